@@ -161,6 +161,11 @@ public final class InProcessTransport implements Transport {
                 && there.self().cluster().equals(self.self().cluster());
     }
 
+    @Override
+    public int frameVersion(NodeId peer) {
+        return FrameCodec.VERSION;
+    }
+
     /** Frames of this node that were dropped: budget spent, link cut, receiver absent, sender forged, or closed. */
     public long framesDropped() {
         return dropped.sum();

@@ -5,6 +5,8 @@ import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Carries frames between members. It may lose, delay, duplicate and reorder them: the protocol repeats what matters. It
@@ -39,6 +41,23 @@ public interface Transport extends AutoCloseable {
 
     /** Whether frames to that node seem to get through just now. A hint for status, never for the protocol. */
     boolean isReachable(NodeId node);
+
+    /**
+     * Returns the highest frame version that both this node and the peer read, or 1 if that is unknown. The transport
+     * drops messages of a higher version. The value can rise or fall when the peer restarts. Any thread may call this
+     * method, and it must not block.
+     */
+    default int frameVersion(NodeId peer) {
+        return 1;
+    }
+
+    /**
+     * Returns the nodes for which this transport has an address, or an empty optional if it needs no addresses. The set
+     * may contain the local node. A node calls this before {@link #start}, to report members without an address.
+     */
+    default Optional<Set<NodeId>> addressedNodes() {
+        return Optional.empty();
+    }
 
     /** Longest frame it carries, encoded, in bytes; it drops what is longer. Asked before it is started. */
     default int frameBytesMax() {

@@ -18,13 +18,17 @@ import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
+import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.Complaints;
 import io.paxos.transport.netty.guard.UnidentifiedConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -191,14 +195,13 @@ public final class NettyTransport implements Transport {
                         channel.pipeline().addLast(new InboundConnection(local, peer -> wake(links.get(peer))));
                     }
                 })
-                .bind(new InetSocketAddress(address.host(), address.port()));
+                .bind(address.resolveForBind());
         if (!bound.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
             bound.channel().close();
             throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");
         }
         if (!bound.isSuccess()) {
-            throw new IOException(
-                    "cannot bind " + address + ": " + bound.cause().getMessage(), bound.cause());
+            throw new IOException("cannot bind " + address + ": " + FailureText.of(bound.cause()), bound.cause());
         }
         return bound.channel();
     }
@@ -282,6 +285,11 @@ public final class NettyTransport implements Transport {
         Running now = running;
         OutboundLink link = now == null || closed ? null : now.links().get(node);
         return link != null && link.isOpen();
+    }
+
+    @Override
+    public Optional<Set<NodeId>> addressedNodes() {
+        return Optional.of(Collections.unmodifiableSet(settings.peers().keySet()));
     }
 
     /** What happened so far. */

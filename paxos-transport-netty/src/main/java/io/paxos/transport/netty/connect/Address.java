@@ -1,9 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.connect;
 
+import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /** A host, by name or number, and a port. */
 public record Address(String host, int port) {
     private static final int PORT_MAX = 65_535;
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(?:([\\w.-]+)|\\[([\\w:.%-]+)\\]):([0-9]{1,5})");
 
     /**
      * Checks what an application gave.
@@ -21,8 +34,68 @@ public record Address(String host, int port) {
         return new Address(host, port);
     }
 
+    /**
+     * Parses a list such as {@code n1=host:7101,n2=[::1]:7101}.
+     *
+     * @param field the setting that error messages name
+     * @throws IllegalArgumentException if an entry is malformed, or a node or an address appears twice
+     */
+    public static Map<NodeId, Address> parseList(String field, String list) {
+        Map<NodeId, Address> addresses = new TreeMap<>();
+        for (String entry : list.split(",", -1)) {
+            int equals = entry.indexOf('=');
+            Matcher parts = HOST_AND_PORT.matcher(entry.substring(equals + 1).strip());
+            if (equals < 0 || !parts.matches()) {
+                throw new IllegalArgumentException(field + ": '" + FailureText.printable(entry)
+                        + "' is not of the form n1=host:port or n1=[IPv6 address]:port");
+            }
+            NodeId node = NodeId.parse(entry.substring(0, equals).strip());
+            String host = parts.group(1) != null ? parts.group(1) : parts.group(2);
+            Address address = checked(field + " " + node, host, Integer.parseInt(parts.group(3)), 1);
+            if (addresses.containsKey(node)) {
+                throw new IllegalArgumentException(field + ": " + node + " appears twice");
+            }
+            if (addresses.containsValue(address)) {
+                throw new IllegalArgumentException(field + ": two nodes have the address " + address);
+            }
+            addresses.put(node, address);
+        }
+        return addresses;
+    }
+
+    /**
+     * Returns the first address of the host that belongs to this machine. Blocks during the name lookup.
+     *
+     * @throws IOException with the message "cannot bind HOST:PORT: unknown host"
+     */
+    public InetSocketAddress resolveForBind() throws IOException {
+        try {
+            return new InetSocketAddress(firstLocal(InetAddress.getAllByName(host)), port);
+        } catch (UnknownHostException unknown) {
+            throw new IOException("cannot bind " + this + ": " + FailureText.of(unknown), unknown);
+        }
+    }
+
+    /** If no candidate is local, returns the first one, so that the caller's bind reports the reason. */
+    static InetAddress firstLocal(InetAddress... candidates) {
+        return candidates.length == 1
+                ? candidates[0]
+                : Arrays.stream(candidates).filter(Address::isLocal).findFirst().orElse(candidates[0]);
+    }
+
+    /** Tries port 0, because a port in use must be an error and not a reason to choose another address. */
+    private static boolean isLocal(InetAddress candidate) {
+        try (Socket socket = new Socket()) {
+            socket.bind(new InetSocketAddress(candidate, 0));
+            return true;
+        } catch (IOException notLocal) {
+            return false;
+        }
+    }
+
     @Override
     public String toString() {
-        return host + ":" + port;
+        boolean needsBrackets = host.contains(":") && !host.startsWith("[");
+        return (needsBrackets ? "[" + host + "]" : host) + ":" + port;
     }
 }

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.connect;
+
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.NotSslRecordException;
+import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
+import org.jspecify.annotations.Nullable;
+
+/** Describes failures of sockets, TLS and certificate files in one line for operators. */
+public final class FailureText {
+    private static final int LENGTH_MAX = 400;
+    private static final int CAUSES_MAX = 16;
+
+    private FailureText() {}
+
+    /** Returns the reason of a failure, such as "unknown host". The caller adds the address or file name. */
+    public static String of(Throwable failure) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+            String reason = wellKnown(cause);
+            if (reason != null) {
+                return reason;
+            }
+            cause = cause.getCause();
+        }
+        Throwable unwrapped = unwrap(failure);
+        String message = unwrapped.getMessage();
+        return printable(message == null || message.isBlank() ? unwrapped.toString() : message);
+    }
+
+    private static @Nullable String wellKnown(Throwable failure) {
+        if (failure instanceof UnknownHostException || failure instanceof UnresolvedAddressException) {
+            return "unknown host";
+        }
+        if (failure instanceof NoSuchFileException) {
+            return "no such file";
+        }
+        if (failure instanceof AccessDeniedException) {
+            return "permission denied";
+        }
+        if (failure instanceof NotSslRecordException) {
+            return "the other end does not use TLS";
+        }
+        if (failure instanceof CertPathBuilderException) {
+            return "the certificate is not signed by a trusted CA";
+        }
+        return failure instanceof ClosedChannelException ? "the connection was closed" : null;
+    }
+
+    /** Returns the exception that a decoder threw, without Netty's wrapper. */
+    public static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof DecoderException && cause != null ? cause : failure;
+    }
+
+    /** Shortens text from another process and replaces its control characters, so that it cannot forge log lines. */
+    public static String printable(String text) {
+        String shortened = text.length() > LENGTH_MAX ? text.substring(0, LENGTH_MAX) + "..." : text;
+        return shortened.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
+    }
+
+    /**
+     * Checks that a file exists and can be read.
+     *
+     * @throws IllegalArgumentException with a message such as "tls: node.crt: no such file"
+     */
+    public static void requireReadable(String setting, Path file) {
+        String reason = whyUnreadable(file);
+        if (reason != null) {
+            throw new IllegalArgumentException(setting + ": " + file + ": " + reason);
+        }
+    }
+
+    /** Returns why the file cannot be read, or null if it can. */
+    public static @Nullable String whyUnreadable(Path file) {
+        if (Files.notExists(file)) {
+            return "no such file";
+        }
+        if (!Files.isReadable(file)) {
+            return "permission denied";
+        }
+        return Files.isDirectory(file) ? "is a directory" : null;
+    }
+}
