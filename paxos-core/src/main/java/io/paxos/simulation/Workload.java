@@ -7,10 +7,10 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What simulated clients do, and to what: the host application's own state machine, commands for it, and a model that says
- * what a correct one answers. Supplied are {@link KeyValueWorkload}, {@link RegisterWorkload} and {@link CounterWorkload}.
+ * Describes the commands that simulated clients send, and the answers that are correct. The library supplies
+ * {@link KeyValueWorkload}, {@link RegisterWorkload} and {@link CounterWorkload}.
  *
- * <p>One object may serve many runs, so it keeps nothing between calls; all chance comes from the argument.
+ * <p>One workload serves many runs, so it must keep no state between calls.
  *
  * @param <S> states of the model
  * @param <I> inputs of the model
@@ -18,37 +18,50 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Workload<S, I, O> {
 
-    /** A fresh state machine, as at the start of a process. Called once a start of each node. */
+    /** Creates a state machine in its initial state. The simulator calls this at each start of a node. */
     StateMachine newStateMachine();
 
     /**
-     * What a client asks next.
+     * Chooses an input that depends on no earlier answer.
      *
-     * @param random the only source of chance
-     * @param operation a number that no other operation of the run has, from 1: a good value to write
+     * @param random the only permitted source of randomness
+     * @param operation a number from 1 that no other command of the run has, and thus a good value to write
      */
     I nextInput(SplittableRandom random, long operation);
 
-    /** The command that asks it; the state machine sees exactly these bytes. */
+    /**
+     * Chooses a client's next input. Override this method to use an earlier answer, such as the token of a lock. The
+     * default ignores the answer. Clients that only query use {@link #nextInput(SplittableRandom, long)}.
+     *
+     * @param random the only permitted source of randomness
+     * @param operation a number from 1 that no other command of the run has
+     * @param lastAnswer the last answer that this client received, as {@link #decode} returned it; null before the
+     *     first answer. A refused command or an unknown outcome leaves it unchanged
+     */
+    default I nextInput(SplittableRandom random, long operation, @Nullable O lastAnswer) {
+        return nextInput(random, operation);
+    }
+
+    /** Encodes an input as a command. The state machine receives exactly these bytes. */
     byte[] encode(I input);
 
     /**
-     * Whether that input only reads. Then it may be asked of {@link StateMachine#query} too, with the same bytes and the same
-     * answer, so that nothing of it is in the log. By default nothing is.
+     * Returns whether an input only reads; false by default. Clients send such an input to {@link StateMachine#query}
+     * as well as to {@link StateMachine#apply}. Both receive the same bytes and must give the same answer.
      */
     default boolean isRead(I input) {
         return false;
     }
 
     /**
-     * What the state machine's answer means.
+     * Decodes an answer of the state machine.
      *
-     * @param result as {@link StateMachine#apply} returned it
-     * @return null if the answer says nothing beyond "done"
+     * @param result the bytes that {@link StateMachine#apply} or {@link StateMachine#query} returned
+     * @return the output, or null if the answer is only an acknowledgement
      */
     @Nullable
     O decode(I input, byte[] result);
 
-    /** What linearizable answers are. */
+    /** Returns the sequential specification against which the answers must be linearizable. */
     Model<S, I, O> model();
 }
