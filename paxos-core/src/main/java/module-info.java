@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The replicated log. Exported is what a host application sees and the interfaces it may implement; every other package
- * may change tomorrow.
+ * The replicated log. The packages that are exported to all modules are the API. All others can change in any release.
  */
 module io.paxos {
-    requires jdk.unsupported;
     requires org.slf4j;
+    // Optional: without it, the journal writes through the page cache.
+    requires static jdk.unsupported;
     requires static org.jspecify;
 
     exports io.paxos;

@@ -62,7 +62,7 @@ final class HouseRules {
 
     ArchRule onlyTheRuntimeHasThreadsAndAClock() {
         return classes()
-                .that(areOutside("the runtime", "runtime"))
+                .that(areOutside("the runtime", Set.of("runtime", "callback")))
                 .should(Words.sayNone(Words.NEW_THREADS, Words.CLOCKS))
                 .allowEmptyShould(true);
     }
@@ -79,9 +79,9 @@ final class HouseRules {
                 "are in " + name, type -> some.isEmpty() ? rooms.contains(type) : rooms.isIn(type, some));
     }
 
-    private DescribedPredicate<JavaClass> areOutside(String name, String room) {
+    private DescribedPredicate<JavaClass> areOutside(String name, Set<String> layers) {
         return DescribedPredicate.describe(
-                "are outside " + name, type -> rooms.contains(type) && !rooms.isIn(type, Set.of(room)));
+                "are outside " + name, type -> rooms.contains(type) && !rooms.isIn(type, layers));
     }
 
     private static ArchCondition<JavaClass> mentionNoDependencyInSignatures() {

@@ -38,9 +38,11 @@ final class Rooms {
         above.add(HOST);
         MAY_TOUCH.put("driver", Set.copyOf(above));
         above.add("driver");
-        // Two ways to turn the same driver; neither knows the other.
-        MAY_TOUCH.put("runtime", Set.copyOf(above));
+        // The simulator and the runtime both run the driver, and do not know each other.
         MAY_TOUCH.put("simulation", Set.copyOf(above));
+        MAY_TOUCH.put("callback", Set.of());
+        above.add("callback");
+        MAY_TOUCH.put("runtime", Set.copyOf(above));
         Set<String> all = new HashSet<>(MAY_TOUCH.keySet());
         MAY_TOUCH.put(HOST, Set.copyOf(all));
     }
