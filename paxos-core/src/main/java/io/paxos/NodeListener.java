@@ -36,10 +36,11 @@ public interface NodeListener {
     default void diskChanged(boolean fitToLead, List<String> reasons) {}
 
     /**
-     * Another member came to another state from the same log, and no majority tells which of the two is wrong. A member that
-     * a majority contradicts stops by itself, and its {@link #failed} says so.
+     * Reports that the log, the digest or the results of another member differ, and that this node continues. Called
+     * once while the difference lasts. If the node stops because of a difference, it calls {@link #failed}. See
+     * {@link StateMachine#release}.
      *
-     * @param reason slot, both digests, and the other member
+     * @param reason the slot, both hashes, the other member and the possible causes
      */
     default void diverged(String reason) {}
 

@@ -13,6 +13,14 @@ public interface Application {
     /** Applies an entry and returns its result, never null. Whatever it throws stops the node. */
     byte[] apply(Entry entry);
 
+    /** Throws if the command must not enter the log. Unlike the other methods, any thread may call it at any time. */
+    default void validate(byte[] command) {}
+
+    /** The release of the state machine, from 0. Members compare results and digests only within one release. */
+    default int release() {
+        return 0;
+    }
+
     /** Whether {@link #apply} never takes longer than a few tens of microseconds, and waits for nothing. */
     default boolean isQuick() {
         return false;

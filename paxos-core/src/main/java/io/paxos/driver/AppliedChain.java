@@ -6,31 +6,43 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
- * A hash over everything that was applied and what came of it: the values, what the session table said of their commands,
- * and the state machine's results. Replicas that applied the same log to equal state have equal chains. What once differed
- * makes every later value differ.
+ * Hashes the applied values, the verdicts of the session table and the results of the state machine.
+ *
+ * <p>Members compare the hashes of the current <em>interval</em>: the slots since the last regular comparison. The
+ * <em>chain</em> covers all slots. It only goes into snapshots, because members of frame version 1 continue it from
+ * there and compare it among themselves. Its computation must not change.
  */
 final class AppliedChain {
 
     private final CRC32C results = new CRC32C();
     private long value;
+    private long intervalLog;
+    private long intervalResults;
+    private boolean intervalComplete;
 
-    /** Goes on from there. */
-    AppliedChain(long value) {
+    /**
+     * @param value the chain so far
+     * @param atIntervalStart whether the next slot is the first of its interval
+     */
+    AppliedChain(long value, boolean atIntervalStart) {
         this.value = value;
+        this.intervalComplete = atIntervalStart;
     }
 
     void verdict(SessionTable.Verdict verdict) {
         results.update(verdict.code());
+        intervalLog = 31 * intervalLog + verdict.code();
     }
 
     void result(byte[] result) {
         results.update(result, 0, result.length);
     }
 
-    /** The slot is done. */
+    /** Ends a slot whose value has this checksum. */
     void slot(long slot, int checksum) {
         value = mix(mix(value, slot), ((long) checksum << 32) | results.getValue());
+        intervalLog = mix(intervalLog, checksum);
+        intervalResults = mix(intervalResults, results.getValue());
         results.reset();
     }
 
@@ -38,9 +50,17 @@ final class AppliedChain {
         return value;
     }
 
-    /** With what the state machine says of its state beside it. */
-    long digest(OptionalLong state) {
-        return state.isPresent() ? mix(value, state.getAsLong()) : value;
+    /** Returns the hashes to compare. Omits those of the interval if a snapshot replaced some of its slots. */
+    StateDigest digest(long slot, int release, OptionalLong state) {
+        return intervalComplete
+                ? new StateDigest(slot, release, OptionalLong.of(intervalLog), OptionalLong.of(intervalResults), state)
+                : new StateDigest(slot, release, OptionalLong.empty(), OptionalLong.empty(), state);
+    }
+
+    void beginInterval() {
+        intervalLog = 0;
+        intervalResults = 0;
+        intervalComplete = true;
     }
 
     /** Steele, Lea and Flood, Fast Splittable Pseudorandom Number Generators (2014): the finalizer. */

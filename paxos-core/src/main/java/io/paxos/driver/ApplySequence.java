@@ -38,11 +38,12 @@ public final class ApplySequence {
     private final Application application;
     private final SessionId ownSession;
     private final long ownBoot;
+    private final int release;
     private final long digestEverySlots;
     private final AttachedSession own;
     private final AttachedSessions attached;
     private SessionTable sessions = new SessionTable();
-    private AppliedChain chain = new AppliedChain(0);
+    private AppliedChain chain = new AppliedChain(0, true);
 
     private long applied;
     private long agreedTimeMillis;
@@ -64,6 +65,7 @@ public final class ApplySequence {
         this.application = application;
         this.ownSession = ownSession;
         this.ownBoot = ownBoot;
+        this.release = application.release();
         this.digestEverySlots = digestEverySlots;
         this.own = new AttachedSession(ownSession, ownBoot, null);
         this.attached = new AttachedSessions(own);
@@ -127,14 +129,25 @@ public final class ApplySequence {
         agreedTimeMillis = Math.max(agreedTimeMillis, batch.agreedTimeMillis());
         sessions.timeIs(agreedTimeMillis);
         List<Command> commands = batch.commands();
+        boolean nodeReturned = false;
         for (int index = 0; index < commands.size(); index++) {
             applyCommand(new Position(slot, index), commands.get(index));
+            nodeReturned |= isOpeningAfterRestart(commands.get(index));
         }
         chain.slot(slot, proposal.value().checksum());
         applied = slot;
-        if (slot % digestEverySlots == 0) {
-            digests.add(new StateDigest(slot, chain.digest(application.digest())));
+        boolean intervalEnds = slot % digestEverySlots == 0;
+        if (intervalEnds || nodeReturned) {
+            digests.add(chain.digest(slot, release, application.digest()));
         }
+        if (intervalEnds) {
+            chain.beginInterval();
+        }
+    }
+
+    /** The session of a client always has boot 1. */
+    private static boolean isOpeningAfterRestart(Command command) {
+        return command.kind() == Command.Kind.SESSION_OPEN && command.boot() > 1;
     }
 
     private void applyCommand(Position position, Command command) {
@@ -285,7 +298,7 @@ public final class ApplySequence {
             application.restore(state);
             applied = id.slot();
             agreedTimeMillis = slotTimeMillis;
-            chain = new AppliedChain(chainThere);
+            chain = new AppliedChain(chainThere, applied % digestEverySlots == 0);
             broken = false;
             attached.forEachReceiver(this::tellStanding);
         }
@@ -307,5 +320,10 @@ public final class ApplySequence {
     /** The last slot that was applied whole. */
     public long applied() {
         return applied;
+    }
+
+    /** Returns the number of sessions in the table. */
+    public int sessionCount() {
+        return sessions.size();
     }
 }

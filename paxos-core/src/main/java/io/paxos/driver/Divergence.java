@@ -4,18 +4,51 @@ package io.paxos.driver;
 import io.paxos.model.MemberId;
 
 /**
- * Two members applied the same log and came to different states.
+ * A difference between this member and another one.
  *
- * @param slot at which they were compared; they parted in the slots before it, behind the last comparison that agreed
- * @param here this member's digest
- * @param member another one
- * @param there its digest
+ * @param subject what differs
+ * @param slot the slot of the comparison; the difference arose at or before it
+ * @param here this member's hash
+ * @param member the other member
+ * @param there the other member's hash
  */
-public record Divergence(long slot, long here, MemberId member, long there) {
+public record Divergence(Subject subject, long slot, long here, MemberId member, long there) {
+
+    /** The values that members compare, the most serious first. */
+    public enum Subject {
+        /** The chosen values and the verdicts of the session table. */
+        LOG("log hash"),
+        /** The state machine's digest. */
+        DIGEST("digest"),
+        /** The state machine's results. */
+        RESULTS("result hash");
+
+        private final String label;
+
+        Subject(String label) {
+            this.label = label;
+        }
+    }
+
+    /** The message of a member that stops because this number of voters has the other hash. */
+    String reasonToStop(int voters) {
+        return "this member's state is not what a majority came to: " + subject.label + " " + Long.toHexString(here)
+                + " at slot " + slot + " here, " + Long.toHexString(there) + " on " + voters + " members. " + causes()
+                + ". To replace this node's state, write and call snapshot() on the healthy nodes until their logs"
+                + " begin after this node's last slot. Then start this node. See docs/operations.md";
+    }
+
+    private String causes() {
+        return subject == Subject.LOG
+                ? "The members applied different logs, so acknowledged commands may be lost."
+                        + " Probably a member's directory was restored from a copy"
+                : "Possible causes: an upgrade of the state machine that did not raise release(),"
+                        + " a state machine that is not deterministic, or damaged memory";
+    }
 
     @Override
     public String toString() {
-        return "the state at slot " + slot + " differs: digest " + Long.toHexString(here) + " here, "
-                + Long.toHexString(there) + " on " + member.node();
+        return "the state at slot " + slot + " differs: " + subject.label + " " + Long.toHexString(here) + " here, "
+                + Long.toHexString(there) + " on " + member.node() + ". " + causes() + ". See docs/operations.md";
     }
 }

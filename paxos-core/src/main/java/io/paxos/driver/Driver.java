@@ -7,6 +7,7 @@ import io.paxos.message.Message.AppliedDigest;
 import io.paxos.message.Message.Heartbeat;
 import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.message.Message.SnapshotRequest;
+import io.paxos.message.Message.StateHashes;
 import io.paxos.model.Command;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
@@ -112,9 +113,17 @@ public final class Driver {
                 window,
                 new Backoff(options.retryMillis(), options.retryMillisMax(), seed));
         this.commands = new CommandHandOff(core, session, clock, chunkBytesMax);
-        this.reads =
-                new Reads(host, options.timing().retransmitMillis(), new SplittableRandom(~seed).nextLong(1, 1L << 62));
-        this.agreement = new StateAgreement(self, host);
+        this.reads = new Reads(
+                core::stepAndDrain,
+                ports::read,
+                options.timing().retransmitMillis(),
+                new SplittableRandom(~seed).nextLong(1, 1L << 62));
+        this.agreement = new StateAgreement(
+                self,
+                options.retryMillis(),
+                outbox::sendIfReadable,
+                new HashComparison(self, ports::diverged, core::stop));
+        agreement.onRestored(restored.slot());
         Founding founding = remembered.founding();
         if (founding != null) {
             agreement.members(founding.membership());
@@ -148,16 +157,19 @@ public final class Driver {
 
     /** A frame arrived. */
     public void receive(Frame frame) {
-        boolean senderStarted = gate.isOfNewBoot(frame);
+        long knownBoot = gate.bootOf(frame.sender());
         if (gate.admits(frame, outbox.founding(), disk.isBehind(), !disk.mayVote())) {
-            if (senderStarted) {
-                core.step(new Event.PeerStarted(frame.sender()));
+            if (frame.boot() > knownBoot) {
+                agreement.onPeerStarted(frame.sender());
+                if (knownBoot > 0) {
+                    core.step(new Event.PeerStarted(frame.sender()));
+                }
             }
             hand(frame.sender(), frame.message());
         }
     }
 
-    /** What snapshots consist of does not go to the core: it is told when one was taken or installed. */
+    /** Passes a message to its handler. Snapshots and hashes bypass the core, and {@link AppliedDigest} is ignored. */
     private void hand(MemberId from, Message message) {
         if (message instanceof SnapshotRequest request) {
             if (!snapshots.onRequest(from.node(), request)) {
@@ -165,9 +177,9 @@ public final class Driver {
             }
         } else if (message instanceof SnapshotPiece piece) {
             snapshots.onPiece(from.node(), piece);
-        } else if (message instanceof AppliedDigest told) {
-            agreement.told(from, new StateDigest(told.slot(), told.digest()));
-        } else {
+        } else if (message instanceof StateHashes hashes) {
+            agreement.onHashes(from, hashes);
+        } else if (!(message instanceof AppliedDigest)) {
             if (message instanceof Heartbeat heartbeat) {
                 leader.heard(heartbeat);
             }
@@ -222,7 +234,7 @@ public final class Driver {
         session.applied(report, clock.turnMillis());
         nextExpiry(report.nothingExpiresBeforeMillis());
         for (StateDigest digest : report.digests()) {
-            agreement.mine(digest);
+            agreement.onApplied(digest);
         }
     }
 
@@ -316,6 +328,10 @@ public final class Driver {
         if (!core.isStopped()) {
             letRead();
         }
+        if (!core.isStopped()) {
+            agreement.onFloor(snapshots.floor());
+            agreement.onTime(clock.turnMillis(), feed.applied());
+        }
         disk.observe();
         tellFitness();
         String slowDisk = disk.reasonToStop();
@@ -390,7 +406,7 @@ public final class Driver {
     }
 
     /** What the parts of the driver ask of it, and through it of each other. */
-    private final class Host implements CoreSteps.Host, StateAgreement.Host, Reads.Host, SnapshotDuties.Host {
+    private final class Host implements CoreSteps.Host, SnapshotDuties.Host {
         @Override
         public void step(Event event) {
             core.stepAndDrain(event);
@@ -428,23 +444,9 @@ public final class Driver {
         }
 
         @Override
-        public void diverged(Divergence divergence) {
-            ports.diverged(divergence);
-        }
-
-        @Override
-        public void want(long nonce, boolean byLease) {
-            core.stepAndDrain(new Event.ReadPointWanted(nonce, byLease));
-        }
-
-        @Override
-        public void hand(ApplyWork.Reads ready) {
-            ports.read(ready);
-        }
-
-        @Override
         public void replaced(InstallReport by) {
             chosen.replaced();
+            agreement.onRestored(by.restored().slot());
             nextExpiry(by.nothingExpiresBeforeMillis());
         }
     }

@@ -2,6 +2,7 @@
 package io.paxos.driver;
 
 import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
@@ -25,6 +26,11 @@ public interface DriverPorts {
     /** Send the frame; it may be lost. */
     void send(NodeId to, Frame frame);
 
+    /** The highest frame version that can be sent to the node. The default suits members that all run this code. */
+    default int frameVersion(NodeId node) {
+        return FrameCodec.VERSION_MAX;
+    }
+
     /**
      * Hand the values to {@link ApplySequence#apply} after those of all earlier calls, then call {@link Driver#applied}.
      *
@@ -44,7 +50,7 @@ public interface DriverPorts {
     /** Something rare happened that an operator or the host application may want to know. */
     void notice(Notice notice);
 
-    /** This member's state differs from another's, and no majority tells which of them is wrong; said once a slot. */
+    /** This member differs from another one, and continues. Called once while the difference lasts. */
     void diverged(Divergence divergence);
 
     /**

@@ -55,10 +55,9 @@ final class FrameGate {
         return false;
     }
 
-    /** Whether its sender was heard before, at an earlier boot. Asked before {@link #admits}. */
-    boolean isOfNewBoot(Frame frame) {
-        Long known = boots.get(frame.sender());
-        return known != null && frame.boot() > known;
+    /** Returns the highest boot that {@link #admits} has seen of the member, or 0. */
+    long bootOf(MemberId member) {
+        return boots.getOrDefault(member, 0L);
     }
 
     private @Nullable DropReason reasonToDrop(
@@ -116,7 +115,8 @@ final class FrameGate {
 
     /** What one without a vote may say once it has the founding. Its digest counts for nothing, but it is told ours. */
     private static boolean isOfFollower(Message message) {
-        return message instanceof Message.AppliedDigest
+        return message instanceof Message.StateHashes
+                || message instanceof Message.AppliedDigest
                 || message instanceof Message.CatchUpRequest
                 || message instanceof Message.SnapshotRequest
                 || message instanceof Message.Forward

@@ -2,6 +2,7 @@
 package io.paxos.driver;
 
 import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
@@ -37,6 +38,13 @@ final class Outbox {
         Founding held = founding;
         FoundingId id = held == null ? FoundingId.NONE : held.id();
         ports.send(to, new Frame(id, 0, self, boot, message));
+    }
+
+    /** Sends a message of a frame version above 1, unless the receiver cannot read it. */
+    void sendIfReadable(NodeId to, Message message) {
+        if (ports.frameVersion(to) >= FrameCodec.versionOf(message)) {
+            send(to, message);
+        }
     }
 
     /** This member adopts a founding by that write. */

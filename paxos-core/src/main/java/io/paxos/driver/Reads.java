@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.protocol.Event;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -8,6 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The reads of this node, from when they are asked for until the state machine is handed them.
@@ -29,15 +31,6 @@ import java.util.TreeMap;
  */
 final class Reads {
 
-    /** What the reads ask of the driver. */
-    interface Host {
-        /** Step the core with a wish for a read point; {@link Reads#ready} may be called within. */
-        void want(long nonce, boolean byLease);
-
-        /** Hand them to the apply side. */
-        void hand(ApplyWork.Reads reads);
-    }
-
     private static final class Waiting {
         private final Read read;
         private final long deadlineMillis;
@@ -52,7 +45,12 @@ final class Reads {
     /** Groups that the apply side has and is not done with; while it stands still, no more are heaped up there. */
     static final int HANDED_MAX = 16;
 
-    private final Host host;
+    /** Steps the core, which may call {@link #ready} during the step. */
+    private final Consumer<Event.ReadPointWanted> step;
+
+    /** Passes reads to the apply side. */
+    private final Consumer<ApplyWork.Reads> execute;
+
     private final long retryMillis;
 
     private List<Waiting> byLease = new ArrayList<>();
@@ -72,8 +70,9 @@ final class Reads {
      * @param retryMillis a request that is not answered for so long is repeated
      * @param nonce where the nonces begin; no other boot of this node may come near it
      */
-    Reads(Host host, long retryMillis, long nonce) {
-        this.host = host;
+    Reads(Consumer<Event.ReadPointWanted> step, Consumer<ApplyWork.Reads> execute, long retryMillis, long nonce) {
+        this.step = step;
+        this.execute = execute;
         this.retryMillis = retryMillis;
         this.lastNonce = nonce;
     }
@@ -163,7 +162,7 @@ final class Reads {
 
     private void wantByLease() {
         leaseNonce = ++lastNonce;
-        host.want(leaseNonce, true);
+        step.accept(new Event.ReadPointWanted(leaseNonce, true));
         leaseNonce = 0;
         arrived.addAll(byLease);
         byLease.clear();
@@ -178,7 +177,7 @@ final class Reads {
         }
         if (!asking.isEmpty() && nowMillis >= retryAtMillis) {
             retryAtMillis = nowMillis + retryMillis;
-            host.want(++lastNonce, false);
+            step.accept(new Event.ReadPointWanted(++lastNonce, false));
         }
     }
 
@@ -195,7 +194,7 @@ final class Reads {
             ready.add(new ApplyWork.Reads.Ready(each.read, each.leaseEndMillis, freshMillis));
         }
         handed.put(++lastId, group);
-        host.hand(new ApplyWork.Reads(lastId, ready));
+        execute.accept(new ApplyWork.Reads(lastId, ready));
     }
 
     // ---- those that get no answer ----------------------------------------------------------------------------

@@ -2,142 +2,178 @@
 package io.paxos.driver;
 
 import io.paxos.message.Message;
-import io.paxos.message.Message.AppliedDigest;
+import io.paxos.message.Message.StateHashes;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what this member's state machine came to with what the other members say theirs came to (hazard C2). After every
- * so many slots each tells its digest. A member that a majority of the voters contradicts alike is wrong, and stops before
- * it answers from a state that nobody else has. Without a majority nobody knows who is wrong; then the operator is told.
+ * Exchanges {@link StateDigest}s with the voters, and passes those of equal slots to the {@link HashComparison}.
  *
- * <p>What is lost on the way is made up for: a digest is over everything before it, so the next one differs too.
+ * <p>A hash covers only one interval, so the next hash does not make up for a lost one. A member therefore asks again
+ * for missing hashes: a few times after it applied the slot, and a few times after a voter returns.
  *
- * <p>Owned by the driver's thread.
+ * <p>A member neither repeats nor answers for slots that its log no longer contains. This lets an operator repair a
+ * diverged node. That node applies its own log again at its start, and must keep running until it has a new snapshot.
+ *
+ * <p>Members that read only frame version 1 get no hashes. Owned by the driver's thread.
  */
 final class StateAgreement {
 
-    /** The driver, as far as it is needed here. */
-    interface Host {
-        void send(NodeId to, Message message);
+    /** Maximum number of comparison slots that are remembered per member. */
+    static final int REMEMBERED_MAX = 256;
 
-        void diverged(Divergence divergence);
+    /** Maximum number of times in a row that a request is repeated. */
+    static final int REPEATS_MAX = 4;
 
-        void stop(String reason);
+    private static final class OwnHashes {
+        private final StateDigest digest;
+        private int repeatsLeft = REPEATS_MAX;
+
+        OwnHashes(StateDigest digest) {
+            this.digest = digest;
+        }
     }
-
-    /** Digests remembered of each member: one may be so much faster than another. */
-    private static final int REMEMBERED_MAX = 64;
 
     private final MemberId self;
-    private final Host host;
-    private final TreeMap<Long, Long> mine = new TreeMap<>();
-    private final Map<MemberId, TreeMap<Long, Long>> theirs = new LinkedHashMap<>();
+    private final long repeatMillis;
+    private final BiConsumer<NodeId, Message> send;
+    private final HashComparison comparison;
+    private final TreeMap<Long, OwnHashes> own = new TreeMap<>();
+    private final Map<MemberId, TreeMap<Long, StateDigest>> received = new TreeMap<>();
     private @Nullable Membership membership;
-    private @Nullable Divergence divergence;
+    private long repeatAtMillis = Long.MIN_VALUE;
+    private long floor;
 
-    StateAgreement(MemberId self, Host host) {
+    /** {@link #own} contains every applied comparison slot above this slot. */
+    private long completeAbove;
+
+    /** @param send drops a message that the receiver cannot read */
+    StateAgreement(MemberId self, long repeatMillis, BiConsumer<NodeId, Message> send, HashComparison comparison) {
         this.self = self;
-        this.host = host;
+        this.repeatMillis = repeatMillis;
+        this.send = send;
+        this.comparison = comparison;
     }
 
-    /** Whose digests count. */
+    /** Sets the voters, whose hashes count. */
     void members(Membership inForce) {
         membership = inForce;
-        theirs.keySet().removeIf(member -> !inForce.isVoter(member));
+        received.keySet().removeIf(member -> !inForce.isVoter(member));
     }
 
-    /** This member's state at a slot. */
-    void mine(StateDigest digest) {
-        remember(mine, digest);
-        Membership inForce = membership;
-        if (inForce == null) {
-            return;
-        }
-        for (MemberId voter : inForce.voters()) {
-            if (!voter.equals(self)) {
-                host.send(voter.node(), new AppliedDigest(digest.slot(), digest.digest()));
-            }
-        }
-        compare(inForce, digest);
+    /** A snapshot of this slot has replaced the state, so earlier comparisons no longer apply. */
+    void onRestored(long slot) {
+        own.clear();
+        completeAbove = slot;
+        received.keySet().forEach(member -> comparison.forget(member.node()));
     }
 
-    /** Another member's state at a slot. */
-    void told(MemberId from, StateDigest digest) {
-        Membership inForce = membership;
-        if (inForce == null || from.equals(self)) {
+    /** The first frame of a process of this member has arrived. */
+    void onPeerStarted(MemberId peer) {
+        received.keySet().removeIf(member -> member.node().equals(peer.node()));
+        comparison.forget(peer.node());
+        if (membership != null && membership.isVoter(peer)) {
+            own.values().forEach(hashes -> hashes.repeatsLeft = REPEATS_MAX);
+        }
+    }
+
+    /** This member has applied a comparison slot. */
+    void onApplied(StateDigest digest) {
+        own.put(digest.slot(), new OwnHashes(digest));
+        if (own.size() > REMEMBERED_MAX) {
+            completeAbove = Math.max(completeAbove, own.pollFirstEntry().getKey());
+        }
+        sendToVoters(digest, false);
+        compare(digest);
+    }
+
+    /** A member without a vote gets a reply, but its hashes do not count. */
+    void onHashes(MemberId from, StateHashes message) {
+        OwnHashes here = own.get(message.slot());
+        if (here != null && message.wantsReply() && message.slot() > floor) {
+            send.accept(from.node(), here.digest.toMessage(false));
+        }
+        if (membership == null || !membership.isVoter(from)) {
             return;
         }
-        Long here = mine.get(digest.slot());
-        if (!inForce.isVoter(from)) { // it has no vote here, but may learn that it is wrong
-            if (here != null && inForce.isVoter(self)) {
-                host.send(from.node(), new AppliedDigest(digest.slot(), here));
-            }
-            return;
+        TreeMap<Long, StateDigest> ofSender = received.computeIfAbsent(from, member -> new TreeMap<>());
+        ofSender.put(message.slot(), StateDigest.of(message));
+        if (ofSender.size() > REMEMBERED_MAX) {
+            ofSender.pollFirstEntry();
         }
-        remember(theirs.computeIfAbsent(from, member -> new TreeMap<>()), digest);
         if (here != null) {
-            compare(inForce, new StateDigest(digest.slot(), here));
+            compare(here.digest);
         }
     }
 
-    private static void remember(NavigableMap<Long, Long> digests, StateDigest digest) {
-        digests.put(digest.slot(), digest.digest());
-        if (digests.size() > REMEMBERED_MAX) {
-            digests.pollFirstEntry();
-        }
+    /** This member's log begins after the slot. */
+    void onFloor(long slot) {
+        floor = slot;
     }
 
-    private void compare(Membership inForce, StateDigest here) {
-        Map<Long, Integer> votes = new TreeMap<>();
-        if (inForce.isVoter(self)) {
-            votes.put(here.digest(), 1);
+    /** @param applied {@link #onApplied} was called for every comparison slot up to this slot */
+    void onTime(long nowMillis, long applied) {
+        if (nowMillis < repeatAtMillis) {
+            return;
         }
-        Divergence found = null;
-        for (Map.Entry<MemberId, TreeMap<Long, Long>> each : theirs.entrySet()) {
-            Long there = each.getValue().get(here.slot());
-            if (there != null) {
-                votes.merge(there, 1, Integer::sum);
-                if (there != here.digest()) {
-                    found = new Divergence(here.slot(), here.digest(), each.getKey(), there);
+        repeatAtMillis = nowMillis + repeatMillis;
+        for (OwnHashes hashes : own.tailMap(floor, false).values()) {
+            if (hashes.repeatsLeft > 0) {
+                hashes.repeatsLeft--;
+                sendToVoters(hashes.digest, true);
+            }
+        }
+        contradictUnexpectedSlots(applied);
+    }
+
+    /**
+     * If A has a comparison slot where B has an ordinary slot, their logs differ. Such a cluster may never choose
+     * another value, so B cannot wait for a common comparison slot.
+     */
+    private void contradictUnexpectedSlots(long applied) {
+        for (TreeMap<Long, StateDigest> ofVoter : received.values()) {
+            for (Long slot : ofVoter.keySet()) {
+                if (slot > Math.max(completeAbove, floor) && slot <= applied && !own.containsKey(slot)) {
+                    onApplied(StateDigest.ofOrdinarySlot(slot));
                 }
             }
         }
-        if (found == null) {
+    }
+
+    private void sendToVoters(StateDigest digest, boolean onlyIfMissing) {
+        if (membership == null) {
             return;
         }
-        int majority = inForce.voters().size() / 2 + 1;
-        if (votes.getOrDefault(here.digest(), 0) >= majority) {
-            divergence = null; // the other one is wrong, and stops
-            return;
-        }
-        for (Map.Entry<Long, Integer> each : votes.entrySet()) {
-            if (each.getValue() >= majority) {
-                host.stop(
-                        "this member's state is not what a majority came to: digest " + Long.toHexString(here.digest())
-                                + " at slot " + here.slot() + " here, " + Long.toHexString(each.getKey()) + " on "
-                                + each.getValue()
-                                + " members. Its state machine is not deterministic, or its memory is damaged;"
-                                + " its snapshots may hold the wrong state too");
-                return;
+        for (MemberId voter : membership.voters()) {
+            TreeMap<Long, StateDigest> ofVoter = received.get(voter);
+            boolean missing = ofVoter == null || !ofVoter.containsKey(digest.slot());
+            if (!voter.node().equals(self.node()) && (missing || !onlyIfMissing)) {
+                send.accept(voter.node(), digest.toMessage(missing));
             }
-        }
-        Divergence before = divergence;
-        divergence = found;
-        if (before == null || before.slot() != found.slot()) {
-            host.diverged(found);
         }
     }
 
-    /** What differs, as last compared, while no majority tells who is wrong; null if nothing. */
+    private void compare(StateDigest here) {
+        Map<MemberId, StateDigest> others = new TreeMap<>();
+        received.forEach((voter, digests) -> {
+            StateDigest there = digests.get(here.slot());
+            if (there != null) {
+                others.put(voter, there);
+            }
+        });
+        if (membership != null) {
+            comparison.compare(membership, here, others);
+        }
+    }
+
+    /** Returns the difference that the node currently reports, or null. */
     @Nullable
     Divergence divergence() {
-        return divergence;
+        return comparison.divergence();
     }
 }

@@ -12,6 +12,7 @@ import io.paxos.model.SlotRange;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Takes the fields of a message one after another. There are two: {@link FieldMeter} counts what {@link FieldWriter}
@@ -34,6 +35,10 @@ interface FieldSink {
 
     default FieldSink putBoolean(boolean value) {
         return putByte(value ? 1 : 0);
+    }
+
+    default FieldSink putHash(OptionalLong hash) {
+        return putBoolean(hash.isPresent()).putLong(hash.orElse(0));
     }
 
     default FieldSink putFoundingId(FoundingId id) {

@@ -19,6 +19,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
@@ -65,6 +66,15 @@ final class FieldSource {
             throw new MalformedFrameException("flag: " + code + " is neither 0 nor 1");
         }
         return code == 1;
+    }
+
+    OptionalLong getHash() {
+        boolean present = getBoolean();
+        long hash = getLong();
+        if (!present && hash != 0) {
+            throw new MalformedFrameException("hash: an absent hash must be 0, but is " + hash);
+        }
+        return present ? OptionalLong.of(hash) : OptionalLong.empty();
     }
 
     FoundingId getFoundingId() {

@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  * offset  0  magic u32            f1 'P' 'X' 'S'
- *         4  version u16          {@value #VERSION}
+ *         4  version u16          of the message's layout, {@value #VERSION} to {@value #VERSION_MAX}
  *         6  kind u16             which message
  *         8  length u32           of the whole frame, this header included
  *        12  value bytes u32      how many bytes at the end of the frame are bytes of values
@@ -44,8 +44,11 @@ public final class FrameCodec {
     /** First four bytes of every frame. The first is no ASCII, so that no text protocol starts like this. */
     public static final int MAGIC = 0xF1_50_58_53;
 
-    /** The version of the layout that this class writes, and the only one it reads. */
+    /** The lowest frame version. Every member reads it. */
     public static final int VERSION = 1;
+
+    /** The highest frame version that this class reads and writes. */
+    public static final int VERSION_MAX = 2;
 
     /** Bytes before the fields; also the shortest frame, and what {@link #lengthOf} needs. */
     public static final int HEADER_BYTES = 64;
@@ -59,6 +62,29 @@ public final class FrameCodec {
     private static final int HEADER_CHECKSUM_OFFSET = 60;
 
     private FrameCodec() {}
+
+    /** Returns the frame version in which the message is written. Send it only to peers that read this version. */
+    public static int versionOf(Message message) {
+        return MessageKind.of(message).version();
+    }
+
+    /**
+     * Returns whether this class knows the kind of the frame at the buffer's position. A transport skips a frame of an
+     * unknown kind, because a later release may have sent it. The position does not move.
+     *
+     * @param header a header that {@link #lengthOf} has accepted
+     */
+    public static boolean hasKnownKind(ByteBuffer header) {
+        int start = header.position();
+        return MessageKind.find(
+                        unsignedShortAt(header, start + KIND_OFFSET), unsignedShortAt(header, start + VERSION_OFFSET))
+                != null;
+    }
+
+    /** Reads big-endian, whatever the order of the buffer. */
+    private static int unsignedShortAt(ByteBuffer in, int index) {
+        return (Byte.toUnsignedInt(in.get(index)) << 8) | Byte.toUnsignedInt(in.get(index + 1));
+    }
 
     /**
      * Bytes that {@link #encode} writes for this frame.
@@ -123,7 +149,7 @@ public final class FrameCodec {
         int end = out.limit();
         int fieldsChecksum = checksumOf(out, start + HEADER_BYTES, fieldsEnd);
         out.limit(end).position(start);
-        out.putInt(MAGIC).putShort((short) VERSION).putShort((short) kind.code());
+        out.putInt(MAGIC).putShort((short) kind.version()).putShort((short) kind.code());
         out.putInt(end - start).putInt(end - fieldsEnd);
         out.putLong(frame.founding().high()).putLong(frame.founding().low()).putInt(frame.group());
         out.putInt(frame.sender().node().number());
@@ -140,7 +166,7 @@ public final class FrameCodec {
      *
      * @param header at least {@link #HEADER_BYTES} bytes
      * @param frameBytesMax longest frame to allow, in bytes
-     * @throws MalformedFrameException if no frame of this version and of an allowed length starts here; there is no way
+     * @throws MalformedFrameException if no frame of a known version and of an allowed length starts here; there is no way
      *     to find the next one, so the connection must be closed
      */
     public static int lengthOf(ByteBuffer header, int frameBytesMax) {
@@ -165,10 +191,10 @@ public final class FrameCodec {
             throw new MalformedFrameException(
                     String.format("frame magic: %08x%s, expected %08x", magic, asText(magic), MAGIC));
         }
-        int version = Short.toUnsignedInt(in.getShort(start + VERSION_OFFSET));
-        if (version != VERSION) {
-            throw new MalformedFrameException(
-                    "frame version: " + version + " is unknown to this version, which knows " + VERSION);
+        int version = unsignedShortAt(in, start + VERSION_OFFSET);
+        if (version < VERSION || version > VERSION_MAX) {
+            throw new MalformedFrameException("frame version: " + version + " is unknown to this version, which knows "
+                    + VERSION + ".." + VERSION_MAX);
         }
         int length = in.getInt(start + LENGTH_OFFSET);
         if (length < HEADER_BYTES || length > frameBytesMax) {
@@ -184,7 +210,7 @@ public final class FrameCodec {
      * Reads the one frame that fills the buffer from position to limit, and moves the position to the limit. What is
      * allocated is at most a small multiple of the bytes that are there, whatever they say.
      *
-     * @throws MalformedFrameException if the bytes are not exactly one frame of this version; nothing else is thrown,
+     * @throws MalformedFrameException if the bytes are not exactly one frame of a known kind; nothing else is thrown,
      *     and the position stays where it was
      */
     public static Frame decode(ByteBuffer in) {
@@ -210,7 +236,12 @@ public final class FrameCodec {
             throw new MalformedFrameException(
                     "frame length: " + length + " bytes, but " + (end - start) + " bytes are there");
         }
-        MessageKind kind = MessageKind.ofCode(Short.toUnsignedInt(in.getShort(start + KIND_OFFSET)));
+        int code = unsignedShortAt(in, start + KIND_OFFSET);
+        int version = unsignedShortAt(in, start + VERSION_OFFSET);
+        MessageKind kind = MessageKind.find(code, version);
+        if (kind == null) {
+            throw new MalformedFrameException("frame kind: " + code + " is unknown in frame version " + version);
+        }
         int valueBytes = in.getInt(start + VALUE_BYTES_OFFSET);
         if (valueBytes < 0 || valueBytes > length - HEADER_BYTES) {
             throw new MalformedFrameException(

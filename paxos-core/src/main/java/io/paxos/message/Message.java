@@ -14,10 +14,11 @@ import io.paxos.model.Slots;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
- * Everything members say to each other. The family is sealed: a new message does not compile until it is handled
- * everywhere. Who sent a message is not in it; the frame says that.
+ * The messages between members. The frame names the sender. The family is sealed, and tests check that every list
+ * that classifies messages covers all of them.
  *
  * <p>Every reply repeats what makes its request unique (ballot and slot, or a nonce), so that late, duplicated and
  * replayed replies change nothing. Every acknowledgement carries the sender's promise; every refusal names the leader
@@ -566,7 +567,8 @@ public sealed interface Message {
     // ---- comparing state ------------------------------------------------------------------------------------
 
     /**
-     * "This is what I came to." A member that most others contradict is wrong and stops.
+     * The state hash that members of frame version 1 send. This library decodes and ignores it, because the hash covers
+     * all results since slot 1, which an upgrade of the state machine may change. See {@link StateHashes}.
      *
      * @param slot everything up to here is applied
      * @param digest hash of what was applied, of its results and of the state
@@ -574,6 +576,30 @@ public sealed interface Message {
     record AppliedDigest(long slot, long digest) implements Message {
         public AppliedDigest {
             Slots.requireSlot(slot);
+        }
+    }
+
+    /**
+     * The sender's hashes after a slot, for comparison with the receiver's. Needs frame version 2.
+     *
+     * <p>{@code log} and {@code results} cover the slots after the previous multiple of 256, up to {@code slot}. They
+     * are empty if the sender did not apply all of these slots.
+     *
+     * @param slot the last applied slot
+     * @param release the release of the sender's state machine, from 0
+     * @param log hash of the values and of the session table's verdicts
+     * @param results hash of the state machine's results
+     * @param digest the state machine's digest, if it has one
+     * @param wantsReply whether the sender asks for the receiver's hashes of this slot
+     */
+    record StateHashes(
+            long slot, int release, OptionalLong log, OptionalLong results, OptionalLong digest, boolean wantsReply)
+            implements Message {
+        public StateHashes {
+            Slots.requireSlot(slot);
+            if (release < 0) {
+                throw new IllegalArgumentException("state hashes: release " + release + " is negative");
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.SessionId;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The table of messages on the wire: for each its code, which never changes and is never used again, and its fields in
@@ -252,6 +253,18 @@ enum MessageKind {
             Message.AppliedDigest.class,
             (m, out) -> out.putLong(m.slot()).putLong(m.digest()),
             in -> new Message.AppliedDigest(in.getLong(), in.getLong())),
+    STATE_HASHES(
+            105,
+            2,
+            Message.StateHashes.class,
+            (m, out) -> out.putLong(m.slot())
+                    .putInt(m.release())
+                    .putHash(m.log())
+                    .putHash(m.results())
+                    .putHash(m.digest())
+                    .putBoolean(m.wantsReply()),
+            in -> new Message.StateHashes(
+                    in.getLong(), in.getInt(), in.getHash(), in.getHash(), in.getHash(), in.getBoolean())),
 
     REMEMBERED(
             112,
@@ -262,13 +275,20 @@ enum MessageKind {
     private static final MessageKind[] ALL = values();
 
     private final int code;
+    private final int version;
     private final Class<? extends Message> type;
     private final BiConsumer<Message, FieldSink> writer;
     private final Function<FieldSource, Message> reader;
 
     <M extends Message> MessageKind(
             int code, Class<M> type, BiConsumer<M, FieldSink> writer, Function<FieldSource, M> reader) {
+        this(code, FrameCodec.VERSION, type, writer, reader);
+    }
+
+    <M extends Message> MessageKind(
+            int code, int version, Class<M> type, BiConsumer<M, FieldSink> writer, Function<FieldSource, M> reader) {
         this.code = code;
+        this.version = version;
         this.type = type;
         this.writer = (message, out) -> writer.accept(type.cast(message), out);
         this.reader = reader::apply;
@@ -276,6 +296,11 @@ enum MessageKind {
 
     int code() {
         return code;
+    }
+
+    /** The frame version that introduced this layout. */
+    int version() {
+        return version;
     }
 
     Class<? extends Message> type() {
@@ -299,18 +324,14 @@ enum MessageKind {
         throw new IllegalStateException("message " + message.getClass().getName() + " has no binary form");
     }
 
-    /**
-     * The kind of that code.
-     *
-     * @throws MalformedFrameException if this version knows no such kind
-     */
-    static MessageKind ofCode(int code) {
+    /** Returns the kind with this code and frame version, or null if there is none. */
+    static @Nullable MessageKind find(int code, int version) {
         for (MessageKind kind : ALL) {
-            if (kind.code == code) {
+            if (kind.code == code && kind.version == version) {
                 return kind;
             }
         }
-        throw new MalformedFrameException("frame kind: " + code + " is unknown to this version");
+        return null;
     }
 
     /** The code of a reason; like the codes of messages it never changes. */

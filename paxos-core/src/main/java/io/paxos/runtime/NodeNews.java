@@ -6,8 +6,11 @@ import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.SnapshotReport;
 import io.paxos.model.Ballot;
+import io.paxos.model.NodeId;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.ReplicaStatus;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -25,6 +28,7 @@ final class NodeNews {
     private final String node;
     private final Callbacks callbacks;
     private final LeadershipTransfers transfers;
+    private final Set<NodeId> uncomparedPeers = new TreeSet<>();
     private long nowMillis;
     private long foundingSaidMillis;
     private long refusedSaidMillis = Long.MIN_VALUE;
@@ -124,10 +128,20 @@ final class NodeNews {
         callbacks.event("diskChanged", () -> callbacks.listener().diskChanged(disk));
     }
 
-    /** Only an operator can tell which of the two is wrong, if anybody can. */
     void diverged(Divergence divergence) {
-        LOG.error("{}: {}, and no majority tells which of them is wrong", node, divergence);
+        LOG.error("{}: {}", node, divergence);
         callbacks.event("diverged", () -> callbacks.listener().diverged(divergence));
+    }
+
+    /** A connected peer reads only frame version 1. Logs one warning per peer. */
+    void peerReadsOldFrames(NodeId peer) {
+        if (uncomparedPeers.add(peer)) {
+            LOG.warn(
+                    "{}: the state is not compared with {}, because the transport reports frame version 1 for it."
+                            + " Upgrade that node. A custom transport must override Transport.frameVersion",
+                    node,
+                    peer);
+        }
     }
 
     void notice(Notice notice) {

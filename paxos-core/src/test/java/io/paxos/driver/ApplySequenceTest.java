@@ -107,11 +107,11 @@ class ApplySequenceTest {
     /** The core's thread reads a report while another one applies the next slots already. */
     @Test
     void aReportThatHasLeftIsNotAddedTo() {
-        ApplySequence digesting = new ApplySequence(this::apply, OWN, BOOT, 2);
-        AppliedReport first = digesting.apply(List.of(slot(1, 0, open(OWN, BOOT))));
-        AppliedReport second = digesting.apply(List.of(slot(2, 0, command(2))));
+        ApplySequence digesting = new ApplySequence(this::apply, OWN, 1, 2);
+        AppliedReport first = digesting.apply(List.of(slot(1, 0, open(OWN, 1))));
+        AppliedReport second = digesting.apply(List.of(slot(2, 0, commandOf(OWN, 1, 2))));
         AppliedReport third = digesting.apply(List.of(slot(3, 0, Command.noOp())));
-        AppliedReport fourth = digesting.apply(List.of(slot(4, 0, command(3))));
+        AppliedReport fourth = digesting.apply(List.of(slot(4, 0, commandOf(OWN, 1, 3))));
         assertEquals(List.of(), first.digests());
         assertEquals(
                 List.of(2L), second.digests().stream().map(StateDigest::slot).toList());

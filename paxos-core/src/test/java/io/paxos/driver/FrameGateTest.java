@@ -57,7 +57,7 @@ class FrameGateTest {
             assertTrue(admits(LEARNER, each), each::toString);
             assertTrue(admits(new MemberId(LEARNER.node(), new Incarnation(99)), each), "whatever its incarnation");
         }
-        Message digest = new Message.AppliedDigest(256, 7);
+        Message digest = StateDigest.ofOrdinarySlot(256).toMessage(true);
         assertTrue(admits(LEARNER, digest), "it is to be told if that is wrong");
         assertTrue(admits(WIPED, digest), "this one too");
         for (Message each : List.of(has, page, piece)) {

@@ -15,19 +15,9 @@ class ReadsTest {
     private final List<Long> wanted = new ArrayList<>();
     private final List<List<Read>> handed = new ArrayList<>();
     private final Reads reads = new Reads(
-            new Reads.Host() {
-                @Override
-                public void want(long nonce, boolean byLease) {
-                    wanted.add(nonce);
-                }
-
-                @Override
-                public void hand(ApplyWork.Reads some) {
-                    handed.add(some.ready().stream()
-                            .map(ApplyWork.Reads.Ready::read)
-                            .toList());
-                }
-            },
+            request -> wanted.add(request.nonce()),
+            some -> handed.add(
+                    some.ready().stream().map(ApplyWork.Reads.Ready::read).toList()),
             100,
             NONCE);
 

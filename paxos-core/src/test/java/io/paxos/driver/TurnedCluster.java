@@ -9,6 +9,7 @@ import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -24,7 +25,11 @@ final class TurnedCluster {
     final TreeSet<Integer> down = new TreeSet<>();
     private final FoundingPlan plan;
     private final DriverOptions options;
+    private final Set<Long> seeds = new TreeSet<>();
     long nowMillis = 1_000_000;
+
+    /** The state machine release of the nodes that start next. */
+    int release = 1;
 
     /** Frames for which this holds are lost. */
     Predicate<TurnedNode.Sent> lost = sent -> false;
@@ -44,7 +49,12 @@ final class TurnedCluster {
     }
 
     private TurnedNode node(int number, long boot, RecordLog log, Restored restored) {
-        return new TurnedNode(number, boot, log, restored, plan, options, new SubmissionWindow(100, 100_000));
+        long seed = 31L * number + boot;
+        while (!seeds.add(seed)) { // a process on a copied directory repeats a boot, but not its random numbers
+            seed += 1_000_000;
+        }
+        return new TurnedNode(
+                number, boot, log, restored, plan, options, new SubmissionWindow(100, 100_000), release, seed);
     }
 
     TurnedNode node(int number) {

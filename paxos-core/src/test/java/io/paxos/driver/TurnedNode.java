@@ -2,6 +2,7 @@
 package io.paxos.driver;
 
 import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
 /** One driver over the real core, turned by hand: its disk, its state machine and its network do what the test says. */
@@ -53,6 +55,9 @@ final class TurnedNode implements DriverPorts {
     /** What the state machine does with an entry, before it is noted. */
     UnaryOperator<byte[]> machine = command -> ("done " + text(command)).getBytes(StandardCharsets.UTF_8);
 
+    /** The frame version that the transport reports for a peer. */
+    ToIntFunction<NodeId> frameVersions = peer -> FrameCodec.VERSION_MAX;
+
     boolean diskStuck;
     boolean applyStuck;
 
@@ -63,16 +68,28 @@ final class TurnedNode implements DriverPorts {
             Restored restored,
             FoundingPlan plan,
             DriverOptions options,
-            SubmissionWindow window) {
+            SubmissionWindow window,
+            int release,
+            long seed) {
         this.self = new MemberId(new NodeId(number), new Incarnation(1_000 + number));
         this.log = log;
         this.window = window;
         var remembered = log.recover(self, boot);
-        long seed = 31L * number + boot;
         Replica replica =
                 new Replica(remembered, plan, new FoundingId(7, number), options.timing(), options.limits(), seed);
         this.driver = new Driver(replica, remembered, restored, options, window, this, seed);
-        this.apply = new ApplySequence(this::call, SessionId.ofNode(self), boot);
+        Application application = new Application() {
+            @Override
+            public byte[] apply(Entry entry) {
+                return call(entry);
+            }
+
+            @Override
+            public int release() {
+                return release;
+            }
+        };
+        this.apply = new ApplySequence(application, SessionId.ofNode(self), boot);
     }
 
     private byte[] call(Entry entry) {
@@ -182,6 +199,11 @@ final class TurnedNode implements DriverPorts {
     @Override
     public void send(NodeId to, Frame frame) {
         sent.add(new Sent(to, frame));
+    }
+
+    @Override
+    public int frameVersion(NodeId node) {
+        return frameVersions.applyAsInt(node);
     }
 
     @Override

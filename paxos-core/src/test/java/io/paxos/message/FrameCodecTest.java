@@ -2,6 +2,7 @@
 package io.paxos.message;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,7 +52,7 @@ class FrameCodecTest {
         assertEquals(
                 List.of(
                         1, 2, 3, 4, 5, 6, 7, 16, 17, 32, 33, 48, 49, 50, 64, 65, 66, 67, 80, 81, 82, 83, 84, 85, 90, 91,
-                        92, 93, 94, 96, 97, 98, 104, 112),
+                        92, 93, 94, 96, 97, 98, 104, 105, 112),
                 Stream.of(MessageKind.values()).map(MessageKind::code).toList());
         assertEquals(1, MessageKind.codeOf(RefusalReason.NO_LEADER));
         assertEquals(2, MessageKind.codeOf(RefusalReason.OVERLOADED));
@@ -150,8 +151,37 @@ class FrameCodecTest {
     @Test
     void anotherVersionIsRefusedByName() {
         assertEquals(
-                "frame version: 2 is unknown to this version, which knows 1",
-                refused(damaged(bytes -> bytes.putShort(4, (short) 2), true)));
+                "frame version: 3 is unknown to this version, which knows 1..2",
+                refused(damaged(bytes -> bytes.putShort(4, (short) 3), true)));
+    }
+
+    @Test
+    void onlyStateHashesNeedVersionTwo() {
+        for (Message message : SampleFrames.messages()) {
+            int expected = message instanceof Message.StateHashes ? 2 : 1;
+            ByteBuffer bytes = ByteBuffer.wrap(SampleFrames.encoded(message));
+            assertEquals(expected, FrameCodec.versionOf(message), message::toString);
+            assertEquals(expected, bytes.getShort(4), message::toString);
+            assertTrue(FrameCodec.hasKnownKind(bytes.order(ByteOrder.LITTLE_ENDIAN)), message::toString);
+        }
+    }
+
+    @Test
+    void aFrameOfAnUnknownKindCanBeSkipped() {
+        byte[] unknownCode = damaged(bytes -> bytes.putShort(6, (short) 777), true);
+        byte[] unknownLayout = damaged(bytes -> bytes.putShort(4, (short) 2), true);
+        for (byte[] frame : List.of(unknownCode, unknownLayout)) {
+            assertEquals(frame.length, FrameCodec.lengthOf(ByteBuffer.wrap(frame), MAX));
+            assertFalse(FrameCodec.hasKnownKind(ByteBuffer.wrap(frame)));
+        }
+    }
+
+    @Test
+    void stateHashesOutOfRangeAreRefused() {
+        Message hashes = SampleFrames.messages().get(33);
+        assertLie(hashes, bytes -> bytes.putInt(72, -1), "release -1 is negative");
+        assertLie(hashes, bytes -> bytes.put(76, (byte) 0), "an absent hash must be 0");
+        assertLie(hashes, bytes -> bytes.putShort(4, (short) 1), "105 is unknown in frame version 1");
     }
 
     @Test

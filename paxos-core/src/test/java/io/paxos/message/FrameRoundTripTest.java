@@ -22,6 +22,7 @@ import io.paxos.model.Value;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -137,6 +138,15 @@ class FrameRoundTripTest {
                                 ballotsOrNone(),
                                 prefixes())
                         .as(Message.ClientRefused::new);
+            case STATE_HASHES ->
+                Combinators.combine(
+                                slots(),
+                                Arbitraries.integers().greaterOrEqual(0),
+                                hashes(),
+                                hashes(),
+                                hashes(),
+                                Arbitraries.of(true, false))
+                        .as(Message.StateHashes::new);
             case APPLIED_DIGEST -> Combinators.combine(slots(), nonces()).as(Message.AppliedDigest::new);
             case REMEMBERED ->
                 Combinators.combine(ballotsOrNone(), prefixes(), ballotsOrNone())
@@ -281,5 +291,9 @@ class FrameRoundTripTest {
 
     private Arbitrary<Boolean> flags() {
         return Arbitraries.of(true, false);
+    }
+
+    private Arbitrary<OptionalLong> hashes() {
+        return Arbitraries.oneOf(Arbitraries.just(OptionalLong.empty()), nonces().map(OptionalLong::of));
     }
 }

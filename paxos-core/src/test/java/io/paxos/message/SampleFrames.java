@@ -21,6 +21,7 @@ import io.paxos.model.Value;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** One message of each kind, with a different number in each field. The golden files hold exactly these. */
 final class SampleFrames {
@@ -106,6 +107,13 @@ final class SampleFrames {
                 new Message.ForwardRefused(RefusalReason.OVERLOADED, 11, N3, HIGH, 47),
                 new Message.ClientRefused(RefusalReason.NO_LEADER, new SessionId(0, 0xd4d4d4d4d4d4d4d4L), 12, HIGH, 47),
                 new Message.AppliedDigest(46, 0x1122334455667788L),
+                new Message.StateHashes(
+                        512,
+                        3,
+                        OptionalLong.of(0x1122334455667788L),
+                        OptionalLong.of(0x99aabbccddeeff00L),
+                        OptionalLong.empty(),
+                        true),
                 new Message.Remembered(HIGH, 44, LOW));
     }
 

@@ -32,6 +32,7 @@ class WireFormatPageTest {
             Map.entry("flag", 1),
             Map.entry("u32", 4),
             Map.entry("u64", 8),
+            Map.entry("hash", 9),
             Map.entry("foundingId", 16),
             Map.entry("member", 12),
             Map.entry("session", 16),

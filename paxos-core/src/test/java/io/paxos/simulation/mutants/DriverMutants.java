@@ -18,11 +18,7 @@ final class DriverMutants {
                                 "learners-digest-dropped",
                                 "C2",
                                 "a member without a vote is not told that its state is not what the voters came to")
-                        .in(
-                                "driver/FrameGate",
-                                "return message instanceof Message.AppliedDigest\n                || message instanceof"
-                                        + " Message.CatchUpRequest",
-                                "return message instanceof Message.CatchUpRequest")
+                        .in("driver/FrameGate", "return message instanceof Message.StateHashes", "return false")
                         .caughtBy(
                                 "io.paxos.driver.FrameGateTest#aLearnerIsHeardOfWhatItHasAndNotOfVotes",
                                 "the simulator's state machines are alike on all members"),

@@ -9,7 +9,7 @@ final class SessionMutants {
     private static final String TABLE = "session/SessionTable";
     private static final String CODEC = "session/SessionCodec";
     private static final String APPLY = "driver/ApplySequence";
-    private static final String AGREEMENT = "driver/StateAgreement";
+    private static final String AGREEMENT = "driver/HashComparison";
     private static final String TABLE_TEST = "io.paxos.session.SessionTableTest#";
     private static final String AGREEMENT_TEST = "io.paxos.driver.StateAgreementTest#";
 
@@ -52,14 +52,14 @@ final class SessionMutants {
                                 "io.paxos.driver.ApplySequenceTest#whatTheStateMachineThrowsLeavesTheAppliedSlotAndEndsApplying",
                                 "the supplied state machines do not throw"),
                 Mutant.of("outvoted-goes-on", "C2", "a member that a majority contradicts goes on")
-                        .in(AGREEMENT, "if (each.getValue() >= majority) {", "if (each.getValue() < 0) {")
+                        .in(AGREEMENT, "if (voters >= majority &&", "if (voters < 0 &&")
                         .caughtBy(
-                                AGREEMENT_TEST + "whoAMajorityContradictsStopsAndNamesTheSlotAndBothDigests",
+                                AGREEMENT_TEST + "aMemberThatAMajorityContradictsStopsAndNamesTheRemedy",
                                 "the supplied state machines do not differ"),
                 Mutant.of("minority-stops-others", "C2", "a member stops because one other says something else")
-                        .in(AGREEMENT, "int majority = inForce.voters().size() / 2 + 1;", "int majority = 1;")
+                        .in(AGREEMENT, "int majority = membership.voters().size() / 2 + 1;", "int majority = 1;")
                         .caughtBy(
-                                AGREEMENT_TEST + "withoutAMajorityItIsSaidAndNobodyStops",
+                                AGREEMENT_TEST + "aDifferenceWithoutAMajorityIsOnlyReported",
                                 "the supplied state machines do not differ"));
     }
 }

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.driver.Divergence.Subject;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares this member's hashes of a slot with those of the other voters, and stops the node or reports a difference.
+ *
+ * <pre>
+ *   value      compared between              if a majority of the voters agrees on another hash
+ *   log        all members                   stop
+ *   digest     members of the same release   stop
+ *   results    members of the same release   stop if the release is above 0, otherwise report
+ * </pre>
+ *
+ * <p>Release 0 tolerates other results, because the application may have been upgraded without declaring it. Results
+ * never decide which commands take effect.
+ *
+ * <p>A report about digests or results ends when later slots agree. Later slots do not repair a log. A report about the
+ * log therefore lasts until one of the two members restarts, even if this member belongs to the majority.
+ */
+final class HashComparison {
+
+    private final MemberId self;
+    private final Consumer<Divergence> report;
+    private final Consumer<String> stop;
+    private final List<Finding> findings =
+            List.of(new Finding(Subject.LOG), new Finding(Subject.DIGEST), new Finding(Subject.RESULTS));
+
+    /** The outcome of the comparisons of one subject so far. */
+    private static final class Finding {
+        private final Subject subject;
+
+        /** Members whose difference was reported and lasts. Prevents a new report at every comparison. */
+        private final Set<MemberId> reported = new TreeSet<>();
+
+        private @Nullable Divergence open;
+
+        /** The newest slot that decided {@link #open}. Late hashes of earlier slots do not change it. */
+        private long slot;
+
+        Finding(Subject subject) {
+            this.subject = subject;
+        }
+    }
+
+    HashComparison(MemberId self, Consumer<Divergence> report, Consumer<String> stop) {
+        this.self = self;
+        this.report = report;
+        this.stop = stop;
+    }
+
+    /** @param others the hashes of the same slot that other voters have sent so far */
+    void compare(Membership membership, StateDigest own, Map<MemberId, StateDigest> others) {
+        for (Finding finding : findings) {
+            if (own.hashOf(finding.subject).isPresent() && !compare(finding, membership, own, others)) {
+                return;
+            }
+        }
+    }
+
+    /** Returns false if the node stops. */
+    private boolean compare(
+            Finding finding, Membership membership, StateDigest own, Map<MemberId, StateDigest> others) {
+        Subject subject = finding.subject;
+        long here = own.hashOf(subject).getAsLong();
+        int majority = membership.voters().size() / 2 + 1;
+        Map<MemberId, Long> hashes = comparableHashes(subject, own, others);
+        Divergence found = null;
+        for (Map.Entry<MemberId, Long> other : hashes.entrySet()) {
+            if (other.getValue() != here) {
+                found = new Divergence(subject, own.slot(), here, other.getKey(), other.getValue());
+                int voters = Collections.frequency(hashes.values(), other.getValue());
+                if (voters >= majority && (subject != Subject.RESULTS || own.release() > 0)) {
+                    stop.accept(found.reasonToStop(voters));
+                    return false;
+                }
+            } else if (subject != Subject.LOG && own.slot() >= finding.slot) {
+                finding.reported.remove(other.getKey());
+            }
+        }
+        if (subject != Subject.LOG) {
+            int agreeing = Collections.frequency(hashes.values(), here) + (membership.isVoter(self) ? 1 : 0);
+            update(finding, own.slot(), found, agreeing >= majority, others.keySet());
+        } else if (found != null) {
+            open(finding, found);
+        }
+        return true;
+    }
+
+    private static Map<MemberId, Long> comparableHashes(
+            Subject subject, StateDigest own, Map<MemberId, StateDigest> others) {
+        Map<MemberId, Long> hashes = new TreeMap<>();
+        others.forEach((member, other) -> {
+            if (subject == Subject.LOG || other.release() == own.release()) {
+                other.hashOf(subject).ifPresent(hash -> hashes.put(member, hash));
+            }
+        });
+        return hashes;
+    }
+
+    private void update(
+            Finding finding, long slot, @Nullable Divergence found, boolean majorityAgrees, Set<MemberId> senders) {
+        if (slot < finding.slot) {
+            return;
+        }
+        boolean differenceEnded = found == null && finding.open != null && senders.contains(finding.open.member());
+        if (majorityAgrees || differenceEnded) {
+            finding.slot = slot;
+            finding.open = null;
+        } else if (found != null) {
+            finding.slot = slot;
+            open(finding, found);
+        }
+    }
+
+    private void open(Finding finding, Divergence found) {
+        boolean isNew = finding.reported.add(found.member()) && finding.open == null;
+        finding.open = found;
+        if (isNew) {
+            report.accept(found);
+        }
+    }
+
+    /** Ends the reports about a node that has restarted. Its new process is compared again. */
+    void forget(NodeId node) {
+        for (Finding finding : findings) {
+            finding.reported.removeIf(member -> member.node().equals(node));
+            if (finding.open != null && finding.open.member().node().equals(node)) {
+                finding.open = null;
+            }
+        }
+    }
+
+    /** Returns the most serious open report, or null. */
+    @Nullable
+    Divergence divergence() {
+        for (int i = 0; i < findings.size(); i++) {
+            if (findings.get(i).open != null) {
+                return findings.get(i).open;
+            }
+        }
+        return null;
+    }
+}
