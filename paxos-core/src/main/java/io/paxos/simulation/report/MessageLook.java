@@ -42,6 +42,7 @@ enum MessageLook {
     FORWARD_REFUSED(Message.ForwardRefused.class, "forwarding", "#c04a5a"),
     CLIENT_REFUSED(Message.ClientRefused.class, "forwarding", "#d98a94"),
     APPLIED_DIGEST(Message.AppliedDigest.class, "learning", "#8e9aaf"),
+    STATE_HASHES(Message.StateHashes.class, "learning", "#8e9aaf"),
     REMEMBERED(Message.Remembered.class, "founding", "#5f6368");
 
     private static final int DETAILS_MAX = 600;
