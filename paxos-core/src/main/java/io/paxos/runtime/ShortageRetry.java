@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.journal.ResourceShortageException;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Repeats a read while its file cannot be opened for lack of file descriptors. Blocks the calling thread. */
+final class ShortageRetry {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShortageRetry.class);
+    private static final long RETRY_MILLIS = 100;
+
+    /** Work that has no effect before it has opened its files. */
+    @FunctionalInterface
+    interface FileRead {
+        void run() throws IOException;
+    }
+
+    private ShortageRetry() {}
+
+    /** Returns when the read has succeeded or the node stops. Any other failure of the read is thrown. */
+    static void run(StopSignal stop, FileRead read) throws IOException {
+        boolean warned = false;
+        while (!stop.isRequested()) {
+            try {
+                read.run();
+                return;
+            } catch (IOException failed) {
+                if (!(failed instanceof ResourceShortageException
+                        || failed.getCause() instanceof ResourceShortageException)) {
+                    throw failed;
+                }
+                if (!warned) {
+                    warned = true;
+                    LOG.warn("a read waits until its file can be opened: {}. Check ulimit -n", failed.getMessage());
+                }
+            }
+            pause(stop);
+        }
+    }
+
+    private static void pause(StopSignal stop) {
+        try {
+            stop.requested().await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException leftByApplication) {
+            // Only the stop signal ends the node's own threads.
+        }
+    }
+}
