@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.build;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Compares the public and protected signatures of a module's exported packages with those of the last release.
+ *
+ * <p>Each signature is one line of the form {@code TYPE: DECLARATION}. Additions are compatible, except for an abstract
+ * method in a released type that users can implement.
+ */
+public final class ExportedApi {
+
+    private static final Path SOURCES = Path.of("src", "main", "java");
+    private static final Path RELEASED = Path.of("src", "test", "resources", "api.txt");
+    private static final Pattern EXPORT = Pattern.compile("(?m)^\\s*exports\\s+([\\w.]+)\\s*;");
+    private static final String ABSTRACT_METHOD = ": abstract ";
+
+    private ExportedApi() {}
+
+    /** Checks the module in the working directory. {@code -Dapi.rewrite=true} records its API as released. */
+    public static void assertCompatibleWithRelease() throws IOException, ClassNotFoundException {
+        Set<String> current = signaturesOfModule();
+        if (Boolean.getBoolean("api.rewrite")) {
+            Files.writeString(RELEASED, String.join("\n", current) + "\n");
+            fail(RELEASED + " was rewritten. Review the difference, and run again without -Dapi.rewrite");
+        }
+        List<String> released = Files.readAllLines(RELEASED);
+        assertFalse(released.isEmpty(), RELEASED + " is empty");
+        List<String> problems = incompatibilities(released, current);
+        assertTrue(problems.isEmpty(), () -> "these changes break the released API:\n" + String.join("\n", problems));
+    }
+
+    static List<String> incompatibilities(Collection<String> released, Set<String> current) {
+        Set<String> releasedTypes = released.stream().map(ExportedApi::typeOf).collect(Collectors.toSet());
+        Stream<String> removed =
+                released.stream().filter(line -> !current.contains(line)).map(line -> "removed or changed: " + line);
+        Stream<String> added = current.stream()
+                .filter(line -> line.contains(ABSTRACT_METHOD) && releasedTypes.contains(typeOf(line)))
+                .filter(line -> !released.contains(line))
+                .map(line -> "needs a default implementation: " + line);
+        return Stream.concat(removed, added).toList();
+    }
+
+    private static String typeOf(String line) {
+        return line.substring(0, line.indexOf(':'));
+    }
+
+    private static Set<String> signaturesOfModule() throws IOException, ClassNotFoundException {
+        List<String> packages = EXPORT.matcher(Files.readString(SOURCES.resolve("module-info.java")))
+                .results()
+                .map(export -> export.group(1))
+                .toList();
+        Set<String> lines = new TreeSet<>();
+        for (String exported : packages) {
+            try (var files = Files.newDirectoryStream(SOURCES.resolve(exported.replace('.', '/')), "[A-Z]*.java")) {
+                for (Path file : files) {
+                    String name = exported + "." + file.getFileName().toString().replace(".java", "");
+                    lines.addAll(signatures(Class.forName(name, false, ExportedApi.class.getClassLoader())));
+                }
+            }
+        }
+        return lines;
+    }
+
+    /** Returns the lines of a type and its nested types, or none if users cannot see the type. */
+    static Set<String> signatures(Class<?> type) {
+        Set<String> lines = new TreeSet<>();
+        if (isVisible(type.getModifiers())) {
+            declarations(type).forEach(each -> lines.add(type.getName() + ": " + each.replace("java.lang.", "")));
+            Stream.of(type.getDeclaredClasses()).forEach(nested -> lines.addAll(signatures(nested)));
+        }
+        return lines;
+    }
+
+    private static List<String> declarations(Class<?> type) {
+        List<String> lines = new ArrayList<>();
+        lines.add((kind(type) + " " + typeParameters(type.getTypeParameters())).strip());
+        if (!type.isInterface() && !type.isEnum() && !type.isRecord() && type.getSuperclass() != Object.class) {
+            lines.add("extends " + type.getGenericSuperclass().getTypeName());
+        }
+        for (Type implemented : type.getGenericInterfaces()) {
+            lines.add("implements " + implemented.getTypeName());
+        }
+        for (Field field : visible(type.getDeclaredFields(), type.getFields())) {
+            lines.add(modifiers(field, Modifier.FINAL) + field.getGenericType().getTypeName() + " " + field.getName());
+        }
+        for (Constructor<?> constructor : visible(type.getDeclaredConstructors(), type.getConstructors())) {
+            lines.add(modifiers(constructor, 0) + signature(constructor, "new"));
+        }
+        for (Method method : visible(type.getDeclaredMethods(), type.getMethods())) {
+            // "abstract" and "final" matter only where users can write a subtype.
+            boolean mustImplement = isExtensible(type) && Modifier.isAbstract(method.getModifiers());
+            if (mustImplement || !isProvidedByJdk(method)) {
+                lines.add((mustImplement ? "abstract " : "")
+                        + modifiers(method, isExtensible(type) ? Modifier.FINAL : 0)
+                        + signature(method, method.getGenericReturnType().getTypeName() + " " + method.getName()));
+            }
+        }
+        return lines;
+    }
+
+    private static String kind(Class<?> type) {
+        if (type.isEnum() || type.isRecord()) {
+            return type.isEnum() ? "enum" : "record";
+        }
+        String sealed = type.isSealed() ? "sealed " : "";
+        return type.isInterface() ? sealed + "interface" : sealed + Modifier.toString(type.getModifiers()) + " class";
+    }
+
+    private static boolean isExtensible(Class<?> type) {
+        return !type.isEnum() && !type.isSealed() && !Modifier.isFinal(type.getModifiers());
+    }
+
+    private static boolean isProvidedByJdk(Method method) {
+        return method.getDeclaringClass().getName().startsWith("java.")
+                || Set.of("toString()", "hashCode()", "equals(java.lang.Object)")
+                        .contains(signature(method, method.getName()));
+    }
+
+    private static <M extends Member> List<M> visible(M[] declared, M[] inherited) {
+        return Stream.concat(Stream.of(declared), Stream.of(inherited))
+                .filter(member -> isVisible(member.getModifiers()) && !member.isSynthetic())
+                .toList();
+    }
+
+    private static boolean isVisible(int modifiers) {
+        return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
+    }
+
+    private static String modifiers(Member member, int alsoShown) {
+        int shown = member.getModifiers() & (Modifier.PROTECTED | Modifier.STATIC | alsoShown);
+        return shown == 0 ? "" : Modifier.toString(shown) + " ";
+    }
+
+    private static String signature(Executable executable, String name) {
+        String parameters = names(executable.getGenericParameterTypes(), ", ");
+        String thrown = names(executable.getGenericExceptionTypes(), ", ");
+        return typeParameters(executable.getTypeParameters()) + name + "("
+                + (executable.isVarArgs() ? parameters.replaceFirst("\\[]$", "...") : parameters) + ")"
+                + (thrown.isEmpty() ? "" : " throws " + thrown);
+    }
+
+    private static String typeParameters(TypeVariable<?>[] variables) {
+        if (variables.length == 0) {
+            return "";
+        }
+        return Stream.of(variables)
+                .map(variable -> variable.getName() + " extends " + names(variable.getBounds(), " & "))
+                .collect(Collectors.joining(", ", "<", "> "))
+                .replace(" extends java.lang.Object", "");
+    }
+
+    private static String names(Type[] types, String separator) {
+        return Stream.of(types).map(Type::getTypeName).collect(Collectors.joining(separator));
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.build;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class ExportedApiTest {
+
+    public interface Original {
+        List<String> names();
+    }
+
+    public interface WithAdditions {
+        List<String> names();
+
+        default void refresh() {}
+
+        interface AddedType {
+            void run();
+        }
+    }
+
+    public interface WithAbstractMethod {
+        List<String> names();
+
+        void refresh() throws IOException;
+    }
+
+    public interface WithInheritedMethod extends Runnable {
+        List<String> names();
+    }
+
+    public interface WithChangedResult {
+        default List<Integer> names() {
+            return List.of();
+        }
+    }
+
+    @Test
+    void theReleasedApiIsIntact() throws Exception {
+        ExportedApi.assertCompatibleWithRelease();
+    }
+
+    @Test
+    void defaultMethodsAndNewTypesAreCompatible() {
+        assertEquals(List.of(), problemsOf(WithAdditions.class));
+    }
+
+    @Test
+    void aNewAbstractMethodIsReportedEvenIfItIsInherited() {
+        assertEquals(
+                List.of("needs a default implementation: T: abstract void refresh() throws java.io.IOException"),
+                problemsOf(WithAbstractMethod.class));
+        assertEquals(
+                List.of("needs a default implementation: T: abstract void run()"),
+                problemsOf(WithInheritedMethod.class));
+    }
+
+    @Test
+    void aChangedSignatureIsReported() {
+        assertEquals(
+                List.of("removed or changed: T: abstract java.util.List<String> names()"),
+                problemsOf(WithChangedResult.class));
+    }
+
+    private static List<String> problemsOf(Class<?> successor) {
+        return ExportedApi.incompatibilities(renamed(Original.class), renamed(successor));
+    }
+
+    private static Set<String> renamed(Class<?> type) {
+        return ExportedApi.signatures(type).stream()
+                .map(line -> line.replace(type.getName(), "T"))
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.paxos.build.ExportedApi;
+import org.junit.jupiter.api.Test;
+
+class ExportedApiTest {
+
+    @Test
+    void theReleasedApiIsIntact() throws Exception {
+        ExportedApi.assertCompatibleWithRelease();
+    }
+}
