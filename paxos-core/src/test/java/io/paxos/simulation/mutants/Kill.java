@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /**
  * How a planted bug was found.
  *
- * @param seed the first from 1 on in which it was; so many seeds it took
+ * @param seed a seed that fails with the bug and passes without it
  * @param property that was violated
  */
 record Kill(long seed, String property) {
@@ -33,7 +33,7 @@ record Kill(long seed, String property) {
 
     static void writeAll(Map<String, Kill> all) throws IOException {
         List<String> lines = new ArrayList<>();
-        lines.add("# planted bug, the first seed from 1 on that shows it, the property that is violated there");
+        lines.add("# planted bug, a seed that shows it, the property that is violated there");
         lines.add("# written by PlantedBugsTest with -Dmutants.search=true");
         new TreeMap<>(all).forEach((id, kill) -> lines.add(id + " " + kill.seed + " " + kill.property));
         Files.write(FILE, lines);

@@ -6,17 +6,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The table of planted bugs in {@code docs/testing.md}. */
+/** The table of planted bugs in {@code src/test/resources/mutants/README.md}. */
 final class LedgerPage {
 
-    private static final Path PAGE = Path.of("..", "docs", "testing.md");
+    static final Path PAGE = Path.of("src", "test", "resources", "mutants", "README.md");
     private static final String BEGIN = "<!-- planted bugs: written by PlantedBugsTest -->\n";
     private static final String END = "<!-- end of planted bugs -->\n";
 
     private LedgerPage() {}
 
     static String table(Map<String, Kill> kills) {
-        StringBuilder table = new StringBuilder("| hazard | planted bug | found by | seeds |\n|---|---|---|---|\n");
+        StringBuilder table = new StringBuilder("| hazard | planted bug | found by | seed |\n|---|---|---|---|\n");
         for (Mutant mutant : Ledger.all()) {
             Kill kill = kills.get(mutant.id());
             String by = "**not found**";

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,6 +49,9 @@ final class MutantLibrary {
     private static final StandardJavaFileManager FILES =
             COMPILER.getStandardFileManager(null, null, StandardCharsets.UTF_8);
 
+    /** The unchanged class files by class name. Each planted bug loads hundreds of them. */
+    private static final Map<String, byte[]> CLASS_FILES = new ConcurrentHashMap<>();
+
     private final ClassLoader loader;
 
     private MutantLibrary(ClassLoader loader) {
@@ -68,7 +72,11 @@ final class MutantLibrary {
         return new MutantLibrary(new Loader(compile(mutant, changed)));
     }
 
-    /** The library as it is, for comparison. */
+    static MutantLibrary withoutBug() {
+        return new MutantLibrary(MutantLibrary.class.getClassLoader());
+    }
+
+    /** Runs seeds in the unchanged library. */
     static LongFunction<String[]> untouched() {
         return new SeedRunner();
     }
@@ -193,13 +201,14 @@ final class MutantLibrary {
 
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
-            byte[] bytes = changed.get(name);
+            byte[] bytes = changed.getOrDefault(name, CLASS_FILES.get(name));
             if (bytes == null) {
                 try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
                     if (in == null) {
                         throw new ClassNotFoundException(name);
                     }
                     bytes = in.readAllBytes();
+                    CLASS_FILES.put(name, bytes);
                 } catch (IOException unreadable) {
                     throw new ClassNotFoundException(name, unreadable);
                 }

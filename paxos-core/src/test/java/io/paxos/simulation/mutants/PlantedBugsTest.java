@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.mutants;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -10,10 +12,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,23 +25,20 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Every planted bug is found: by the property and in the seed that were recorded, or by the test that the ledger names.
+ * Checks that every planted bug is found: by its recorded seed and property, or by the test that it names.
  *
- * <p>A change of the simulator moves the seeds. Then record them anew:
- *
- * <pre>mvn -pl paxos-core test -Dtest=PlantedBugsTest -Dmutants.search=true</pre>
- *
- * which runs each bug from seed 1 on until it is found, writes {@code src/test/resources/mutants/seeds.txt} and the table
- * in {@code docs/testing.md}, and fails, so that nothing is recorded unseen. {@code -Dmutants.only=id,id} searches for
- * some, {@code -Dmutants.budget=…} with another number of seeds.
+ * <p>A change of the simulator or the protocol can invalidate the seeds. {@code src/test/resources/mutants/README.md}
+ * explains how to record them again with {@code -Dmutants.search=true}.
  */
 class PlantedBugsTest {
 
     private static final String SEARCH = "mutants.search";
     private static final int BUDGET = 10_000;
+    private static final int BLOCK_SEEDS_MAX = 64;
 
     @Test
-    @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the kills are being recorded")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
     void everyPlantedBugIsFoundAsRecorded() throws IOException {
         Map<String, Kill> recorded = Kill.readAll();
         List<String> wrong = new ArrayList<>();
@@ -49,8 +50,8 @@ class PlantedBugsTest {
         }
         assertTrue(
                 wrong.isEmpty(),
-                () -> "record the kills anew with -Dmutants.search=true, and look at every bug that is not found any"
-                        + " more:\n" + String.join("\n", wrong));
+                () -> "record the seeds again with -Dmutants.search=true, and examine each bug that stays unfound:\n"
+                        + String.join("\n", wrong));
     }
 
     private static @Nullable String replay(Mutant mutant, @Nullable Kill kill) {
@@ -63,7 +64,7 @@ class PlantedBugsTest {
             }
             by = mutant.witness();
         } else if (kill == null) {
-            return "no kill is recorded";
+            return "no seed is recorded";
         } else {
             String[] violation = library.seeds().apply(kill.seed());
             if (violation.length == 0) {
@@ -79,10 +80,10 @@ class PlantedBugsTest {
         return null;
     }
 
-    /** Else a kill would only show that the simulator finds fault with everything. */
+    /** A seed proves nothing if it also fails without the bug. */
     @Test
-    @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the kills are being recorded")
-    void theLibraryAsItIsIsGoodInAllTheseSeeds() throws IOException {
+    @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
+    void everyRecordedSeedPassesWithoutItsBug() throws IOException {
         Set<Long> seeds = new TreeSet<>();
         Kill.readAll().values().forEach(kill -> seeds.add(kill.seed()));
         LongFunction<String[]> untouched = MutantLibrary.untouched();
@@ -92,13 +93,26 @@ class PlantedBugsTest {
     }
 
     @Test
-    @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the kills are being recorded")
-    void thePageOfTheTestsListsEveryPlantedBug() throws IOException {
+    @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
+    void theReadmeListsEveryPlantedBug() throws IOException {
         assertEquals(LedgerPage.table(Kill.readAll()), LedgerPage.read());
     }
 
+    /** {@link MutantLibrary} calls these tests without JUnit. A test that needs JUnit would seem to catch every bug. */
     @Test
-    void noTwoPlantedBugsHaveOneNameAndNoKillIsOfAnUnknownOne() throws IOException {
+    @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
+    void everyNamedTestPassesWithoutItsBug() {
+        MutantLibrary library = MutantLibrary.withoutBug();
+        assertAll(Ledger.all().stream()
+                .filter(Mutant::hasWitness)
+                .map(Mutant::witness)
+                .distinct()
+                .map(test -> () -> assertNull(library.failureOf(test), test)));
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
+    void idsAreUniqueAndEveryRecordedSeedBelongsToABug() throws IOException {
         Set<String> ids = new TreeSet<>();
         for (Mutant mutant : Ledger.all()) {
             assertTrue(ids.add(mutant.id()), mutant.id());
@@ -109,7 +123,7 @@ class PlantedBugsTest {
     }
 
     @Test
-    void aSnippetThatIsGoneIsSaidSo() {
+    void aMissingSnippetIsReported() {
         Mutant stale = Mutant.of("stale", "S1", "no bug at all").in("protocol/Acceptor", "no such line", "");
         AssertionError said = assertThrows(AssertionError.class, () -> MutantLibrary.with(stale));
         assertTrue(said.getMessage().contains("occurs 0 times in io/paxos/protocol/Acceptor.java"), said.getMessage());
@@ -117,53 +131,57 @@ class PlantedBugsTest {
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
-    @EnabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "runs only to record the kills anew")
+    @EnabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "runs only with -Dmutants.search=true")
     void record() throws IOException {
         List<String> only = List.of(System.getProperty("mutants.only", "").split(",", -1));
         int budget = Integer.getInteger("mutants.budget", BUDGET);
-        List<String> alive = new ArrayList<>();
-        for (Mutant mutant : Ledger.all()) {
-            if (mutant.hasWitness() || (!only.equals(List.of("")) && !only.contains(mutant.id()))) {
-                continue;
+        List<Mutant> simulated =
+                Ledger.all().stream().filter(mutant -> !mutant.hasWitness()).toList();
+        Map<String, Kill> recorded = Kill.readAll();
+        recorded.keySet().retainAll(simulated.stream().map(Mutant::id).toList());
+        List<String> problems = new ArrayList<>();
+        for (Mutant mutant : simulated) {
+            if (only.equals(List.of("")) || only.contains(mutant.id())) {
+                try {
+                    Kill kill = search(mutant, recorded.remove(mutant.id()), budget);
+                    recorded.put(mutant.id(), kill);
+                    System.out.printf("%-36s seed %5d %s%n", mutant.id(), kill.seed(), kill.property());
+                } catch (AssertionError notFound) {
+                    System.out.println(notFound.getMessage());
+                    problems.add(notFound.getMessage());
+                }
             }
-            Kill kill = search(mutant, budget);
-            // Written one by one: a search takes long, and may be cut short.
-            Map<String, Kill> recorded = Kill.readAll();
-            if (kill == null) {
-                recorded.remove(mutant.id());
-                alive.add(mutant.id());
-            } else {
-                recorded.put(mutant.id(), kill);
-            }
+            // Saving after each bug lets an interrupted search resume.
             Kill.writeAll(recorded);
         }
-        LedgerPage.write(LedgerPage.table(Kill.readAll()));
-        fail("the kills were recorded; look at what changed, and run again without -D" + SEARCH
-                + (alive.isEmpty() ? "" : ". Not found within " + budget + " seeds: " + alive));
+        LedgerPage.write(LedgerPage.table(recorded));
+        fail("the seeds were recorded. Review the difference, and run again without -D" + SEARCH + "\n"
+                + String.join("\n", problems));
     }
 
-    /** The first seed that is bad with the bug and good without. */
-    private static @Nullable Kill search(Mutant mutant, int budget) {
-        LongFunction<String[]> seeds = MutantLibrary.with(mutant).seeds();
-        LongFunction<String[]> untouched = MutantLibrary.untouched();
-        long began = System.nanoTime();
-        for (long seed = 1; seed <= budget; seed++) {
-            String[] violation = seeds.apply(seed);
-            if (violation.length > 0 && mutant.isShownBy(violation[0]) && untouched.apply(seed).length == 0) {
-                System.out.printf(
-                        "%-36s %-4s seed %5d %5.1f s %s: %s%n",
-                        mutant.id(),
-                        mutant.hazard(),
-                        seed,
-                        (System.nanoTime() - began) / 1e9,
-                        violation[0],
-                        violation[1].substring(0, Math.min(150, violation[1].length())));
-                return new Kill(seed, violation[0]);
-            }
+    /** Tries the recorded seed, and then all seeds from 1. The result does not depend on the number of processors. */
+    private static Kill search(Mutant mutant, @Nullable Kill recorded, int budget) {
+        MutantLibrary library = MutantLibrary.with(mutant);
+        Optional<Kill> found = recorded == null ? Optional.empty() : attempt(mutant, library, recorded.seed());
+        long first = 1;
+        while (found.isEmpty() && first <= budget) {
+            // The first blocks are small, because most bugs show within a few seeds.
+            long last = Math.min(budget, first + Math.min(first, BLOCK_SEEDS_MAX - 1));
+            found = LongStream.rangeClosed(first, last)
+                    .parallel()
+                    .mapToObj(seed -> attempt(mutant, library, seed))
+                    .flatMap(Optional::stream)
+                    .findFirst();
+            first = last + 1;
         }
-        System.out.printf(
-                "%-36s %-4s ALIVE after %d seeds, %.1f s%n",
-                mutant.id(), mutant.hazard(), budget, (System.nanoTime() - began) / 1e9);
-        return null;
+        return found.orElseThrow(() -> new AssertionError(mutant.id() + " was not found in " + budget + " seeds"));
+    }
+
+    private static Optional<Kill> attempt(Mutant mutant, MutantLibrary library, long seed) {
+        String[] violation = library.seeds().apply(seed);
+        boolean isShown = violation.length > 0
+                && mutant.isShownBy(violation[0])
+                && MutantLibrary.untouched().apply(seed).length == 0;
+        return isShown ? Optional.of(new Kill(seed, violation[0])) : Optional.empty();
     }
 }
