@@ -282,7 +282,7 @@ class ReadsTest {
         }
     }
 
-    /** A continuation that does not return; the node must not heap up what it has to tell behind it. */
+    /** While a continuation blocks the completion thread, the queue of results stays bounded. */
     @Test
     void whileCallersAreNotToldNoMoreIsTaken() throws Exception {
         CountDownLatch chained = new CountDownLatch(1);
@@ -294,16 +294,25 @@ class ReadsTest {
                         return entry.command();
                     }));
             node.awaitReady(PATIENCE);
-            CompletableFuture<Void> first = node.submit(bytes("a")).thenRun(() -> await(goOn, 60_000));
+            CountDownLatch blocked = new CountDownLatch(1);
+            CompletableFuture<Void> first = node.submit(bytes("a")).thenRun(() -> {
+                blocked.countDown();
+                await(goOn, 60_000);
+            });
             chained.countDown();
+            // Until the continuation blocks, reads complete normally and the node accepts any number of them.
+            assertTrue(await(blocked, 30_000));
+            // A request frees its place in the window just before its result is queued. So the node can accept a queue
+            // that is one short of full, one window of requests between these two steps, and one window in flight.
+            int window = 3 + 2;
             List<CompletableFuture<?>> taken = new ArrayList<>();
             long deadline = System.nanoTime() + PATIENCE.toNanos();
             int refused = 0;
-            while (refused < 20) { // neither of the two, so often: no longer since its window is full
+            while (refused < 20) { // a single refusal may only mean that the window is full
                 boolean isTaken = isTaken(node.submit(bytes("b")), taken);
                 isTaken |= isTaken(node.read(ReadLevel.LOCAL, () -> 1), taken);
                 refused = isTaken ? 0 : refused + 1;
-                assertTrue(taken.size() < 3 + 2 + 3 + 2, "taken: " + taken.size());
+                assertTrue(taken.size() < 3 * window, "taken: " + taken.size());
                 assertTrue(System.nanoTime() < deadline, "taken: " + taken.size());
                 assertFalse(await(goOn, 5));
             }

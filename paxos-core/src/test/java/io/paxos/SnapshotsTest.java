@@ -91,6 +91,14 @@ class SnapshotsTest {
         }
     }
 
+    /** No fixed number of commands is enough: a node starts no snapshot while it is still writing the previous one. */
+    private void submitUntilTrimmed(LocalCluster cluster, int number, long slot) {
+        eventually("n" + number + " trims its log beyond slot " + slot, () -> {
+            submit(cluster.node(1), 1);
+            return cluster.node(number).status().floor() > slot;
+        });
+    }
+
     private static PaxosNode start(LocalCluster cluster, int number, Diary diary, long everySlots) {
         return cluster.start(number, cluster.builder(number).stateMachine(diary).snapshotEverySlots(everySlots));
     }
@@ -144,12 +152,9 @@ class SnapshotsTest {
             for (int number = 1; number <= 3; number++) {
                 cluster.node(number).awaitReady(LONG);
             }
-            submit(cluster.node(1), 150);
             for (int number = 1; number <= 3; number++) {
-                int each = number;
-                eventually(
-                        "n" + each + " trims", () -> cluster.node(each).status().floor() > 50);
-                assertTrue(snapshotFiles(directory.resolve("n" + each)).size() >= 2);
+                submitUntilTrimmed(cluster, number, 50);
+                assertTrue(snapshotFiles(directory.resolve("n" + number)).size() >= 2);
             }
         }
     }
@@ -198,11 +203,8 @@ class SnapshotsTest {
                             == cluster.node(1).status().applied());
             long known = cluster.node(3).status().knownChosen();
             cluster.stop(3);
-            submit(cluster.node(1), 150);
             for (int number = 1; number <= 2; number++) {
-                int each = number;
-                eventually(
-                        "n" + each + " trims", () -> cluster.node(each).status().floor() > known);
+                submitUntilTrimmed(cluster, number, known);
             }
             Diary behind = new Diary();
             PaxosNode node = start(cluster, 3, behind, 20);
@@ -213,7 +215,7 @@ class SnapshotsTest {
             assertEquals(submitted.size(), behind.restored() + appliedSinceRestore(behind));
             eventually(
                     "the fetch is over", () -> node.status().snapshotProgress().isEmpty());
-            assertTrue(node.status().floor() > known);
+            eventually("n3 trims its log", () -> node.status().floor() > known);
 
             cluster.stop(3);
             Diary restarted = new Diary();
@@ -238,8 +240,7 @@ class SnapshotsTest {
             for (int number = 1; number <= 3; number++) {
                 cluster.node(number).awaitReady(LONG);
             }
-            submit(cluster.node(1), 120);
-            eventually("n3 trims", () -> cluster.node(3).status().floor() > 20);
+            submitUntilTrimmed(cluster, 3, 20);
             cluster.stop(3);
             for (String each : snapshotFiles(directory.resolve("n3"))) {
                 Files.delete(directory.resolve("n3").resolve(each));
