@@ -53,6 +53,21 @@ public interface ClientGateway {
      */
     boolean submit(List<Command> commands);
 
+    /**
+     * Checks a command with {@link StateMachine#validate} on the calling thread. {@link #submit} does the same check.
+     *
+     * <p>A refused command uses no sequence number. Later commands of its session take effect only after another
+     * command has used that number.
+     *
+     * <p>A refusal concerns this copy only. A node with another release of the state machine may have accepted an
+     * earlier copy. Do not report a resent command as refused unless you know that no copy can take effect.
+     *
+     * @return the reason for the refusal as one line, or empty if the command is valid
+     */
+    default Optional<String> validate(byte[] command) {
+        return Optional.empty();
+    }
+
     /** Most queries that may wait on this node, of all clients and callers, in {@link #read}. */
     int readsMax();
 

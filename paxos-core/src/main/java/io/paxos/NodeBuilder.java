@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -217,6 +218,7 @@ public final class NodeBuilder {
         return this;
     }
 
+    /** Sets the state machine. It must be in its initial state, because the node restores it from the directory. */
     public NodeBuilder stateMachine(StateMachine stateMachine) {
         this.stateMachine = stateMachine;
         return this;
@@ -234,6 +236,18 @@ public final class NodeBuilder {
         return this;
     }
 
+    /**
+     * Completes futures directly on the threads of the node and its transport, which saves a thread switch. Replaces
+     * the {@link #completionExecutor}.
+     *
+     * <p>Use it only if every callback returns within microseconds and <b>never blocks</b>. No thread can take over in
+     * this mode. A blocked callback stalls the node with all its timeouts, and can stop it.
+     */
+    public NodeBuilder completeInline() {
+        return completionExecutor(CallbackDispatcher.INLINE);
+    }
+
+    /** Sets the listener for rare events, such as a change of leader. Default: none. */
     public NodeBuilder listener(NodeListener listener) {
         this.listener = listener;
         return this;

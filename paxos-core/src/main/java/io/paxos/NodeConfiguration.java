@@ -27,6 +27,10 @@ public final class NodeConfiguration {
 
     private static final int SLOT_BYTES = 64;
 
+    private static final Duration DURATION_MIN = Duration.ofMillis(1);
+    private static final Duration INTERVAL_MAX = Duration.ofHours(1);
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(1);
+
     private final ClusterId cluster;
     private final NodeId node;
     private final FoundingPlan plan;
@@ -78,32 +82,19 @@ public final class NodeConfiguration {
         completionExecutor = from.completionExecutor;
         listener = from.listener;
         submitTimeout = requireTimeout("submitTimeout", from.submitTimeout);
-        timing = new Timing(
-                millis("heartbeat", from.heartbeat),
-                millis("electionTimeoutMin", from.electionTimeoutMin),
-                millis("electionTimeoutMax", from.electionTimeoutMax),
-                millis("retransmit", from.retransmit));
-        limits = new Limits(
-                from.inFlightSlotsMax,
-                from.batchBytesMax,
-                from.batchCommandsMax,
-                from.leaderPendingBytesMax,
-                from.pageBytesMax,
-                from.pageSlotsMax,
-                from.openVotesMax);
+        timing = timing(from);
+        limits = limits(from);
         requireCarried(limits, transport.frameBytesMax());
-        // Two leaders' windows may be open above one prefix; an acceptor has to find room for both.
-        require("openVotesMax", limits.openVotesMax(), 2L * plan.alpha(), 1 << 20);
         submittedCommandsMax = (int) require("submittedCommandsMax", from.submittedCommandsMax, 1, 1 << 20);
-        submittedBytesMax = require("submittedBytesMax", from.submittedBytesMax, limits.batchBytesMax(), 1L << 40);
+        submittedBytesMax = requireBuffer("submittedBytesMax", from.submittedBytesMax, "batchBytesMax", limits.batchBytesMax());
         readsMax = (int) require("readsMax", from.readsMax, 1, 1 << 24);
         Integer drift = from.clockDriftPartsPerMillion;
-        leases = drift == null ? LeaseTerms.OFF : LeaseTerms.of(timing.electionTimeoutMinMillis(), drift);
-        inboxBytesMax = require("inboxBytesMax", from.inboxBytesMax, limits.pageBytesMax(), 1L << 40);
+        leases = drift == null ? LeaseTerms.OFF : leases(timing, drift);
+        inboxBytesMax = requireBuffer("inboxBytesMax", from.inboxBytesMax, "pageBytesMax", limits.pageBytesMax());
         applyBacklogBytesMax =
-                require("applyBacklogBytesMax", from.applyBacklogBytesMax, limits.batchBytesMax(), 1L << 40);
+                requireBuffer("applyBacklogBytesMax", from.applyBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
         journalBacklogBytesMax =
-                require("journalBacklogBytesMax", from.journalBacklogBytesMax, limits.batchBytesMax(), 1L << 40);
+                requireBuffer("journalBacklogBytesMax", from.journalBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
         diskPatience = diskPatience(from, timing);
         snapshotWritePercentMax = (int) require("snapshotWritePercentMax", from.snapshotWritePercentMax, 1, 100);
         long most = 1L << 50;
@@ -115,6 +106,62 @@ public final class NodeConfiguration {
                 Math.min(SnapshotOptions.DEFAULT.pieceBytes(), limits.pageBytesMax()),
                 SnapshotOptions.DEFAULT.piecesMax(),
                 require("snapshotFetchBytesPerSecond", from.snapshotFetchBytesPerSecond, 0, most));
+    }
+
+    /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */
+    private static Timing timing(NodeBuilder from) {
+        long heartbeat = require("heartbeat", from.heartbeat, INTERVAL_MAX).toMillis();
+        long min = require("electionTimeout", from.electionTimeoutMin, INTERVAL_MAX).toMillis();
+        long max = require("electionTimeout", from.electionTimeoutMax, INTERVAL_MAX).toMillis();
+        if (min < 3 * heartbeat) {
+            throw new IllegalArgumentException(min == Timing.DEFAULT.electionTimeoutMinMillis()
+                    ? "heartbeat: " + heartbeat + " ms is more than a third of the minimum election timeout of " + min
+                            + " ms; also call electionTimeout(min, max) with at least " + 3 * heartbeat + " ms"
+                    : "electionTimeout: the minimum of " + min + " ms is less than three heartbeats of " + heartbeat
+                            + " ms; raise it, or call heartbeat(interval) with a shorter interval");
+        }
+        if (max <= min) {
+            throw new IllegalArgumentException("electionTimeout: the maximum of " + max + " ms must exceed the minimum of " + min + " ms");
+        }
+        return new Timing(heartbeat, min, max, require("retransmit", from.retransmit, INTERVAL_MAX).toMillis());
+    }
+
+    /** Checks the limits that depend on each other first, so that the messages name both settings. */
+    private static Limits limits(NodeBuilder from) {
+        long batch = require("batchBytesMax", from.batchBytesMax, 1_024, 64 << 20);
+        long inFlight = require("inFlightSlotsMax", from.inFlightSlotsMax, 1, 65_536);
+        requireAtLeast("pageBytesMax", from.pageBytesMax, "batchBytesMax", batch);
+        requireBuffer("leaderPendingBytesMax", from.leaderPendingBytesMax, "batchBytesMax", batch);
+        requireAtLeast("openVotesMax", from.openVotesMax, "inFlightSlotsMax", inFlight);
+        // An acceptor may hold the open slots of two leaders at the same time.
+        requireAtLeast("openVotesMax", from.openVotesMax, "twice alpha", 2L * from.alpha);
+        return new Limits(
+                from.inFlightSlotsMax,
+                from.batchBytesMax,
+                from.batchCommandsMax,
+                from.leaderPendingBytesMax,
+                from.pageBytesMax,
+                from.pageSlotsMax,
+                from.openVotesMax);
+    }
+
+    private static LeaseTerms leases(Timing timing, int driftPartsPerMillion) {
+        try {
+            return LeaseTerms.of(timing.electionTimeoutMinMillis(), driftPartsPerMillion);
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException("leasedReads: " + invalid.getMessage(), invalid);
+        }
+    }
+
+    private static long requireBuffer(String field, long bytes, String otherField, long otherBytes) {
+        requireAtLeast(field, bytes, otherField, otherBytes);
+        return require(field, bytes, otherBytes, 1L << 40);
+    }
+
+    private static void requireAtLeast(String field, long value, String otherField, long otherValue) {
+        if (value < otherValue) {
+            throw new IllegalArgumentException(field + ": " + value + " must be at least " + otherField + ", which is " + otherValue);
+        }
     }
 
     /** A batch that no frame carries would be proposed for ever, and everything behind it stand still. */
@@ -168,20 +215,16 @@ public final class NodeConfiguration {
         return value;
     }
 
-    /** A timeout that a caller or an operator chose: 1 ms to 1 day. */
-    static Duration requireTimeout(String field, Duration value) {
-        if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException(field + ": " + value + " is outside the allowed range PT0.001S..PT24H");
+    private static Duration require(String field, Duration value, Duration max) {
+        if (value.compareTo(DURATION_MIN) < 0 || value.compareTo(max) > 0) {
+            throw new IllegalArgumentException(field + ": " + value + " is outside the allowed range " + DURATION_MIN + ".." + max);
         }
         return value;
     }
 
-    /** What follows in the same slot of {@link Timing} is checked there; this only guards the conversion. */
-    private static long millis(String field, Duration value) {
-        if (value.isNegative() || value.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException(field + ": " + value + " is outside the allowed range PT0S..PT24H");
-        }
-        return value.toMillis();
+    /** Checks that a timeout is between 1 ms and 1 day. */
+    static Duration requireTimeout(String field, Duration value) {
+        return require(field, value, TIMEOUT_MAX);
     }
 
     public ClusterId cluster() {

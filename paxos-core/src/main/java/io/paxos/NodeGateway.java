@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
@@ -21,6 +20,7 @@ final class NodeGateway implements ClientGateway {
     private final NodeConfiguration configuration;
     private final ClientSessions sessions;
     private final Reader reader;
+    private final CommandValidator validator;
 
     /** How reads are served. */
     @FunctionalInterface
@@ -32,6 +32,7 @@ final class NodeGateway implements ClientGateway {
         this.configuration = configuration;
         this.sessions = sessions;
         this.reader = reader;
+        this.validator = new CommandValidator(configuration.stateMachine());
     }
 
     @Override
@@ -72,13 +73,21 @@ final class NodeGateway implements ClientGateway {
             if (!known) {
                 throw new IllegalArgumentException("kind: a client cannot send " + command);
             }
-            int longest = configuration.limits().batchBytesMax() - Batch.HEADER_BYTES - Command.OVERHEAD_BYTES;
-            if (command.payload().length > Math.min(longest, configuration.commandBytesMax())) {
+            if (command.payload().length > commandBytesMax()) {
                 throw new IllegalArgumentException("command: " + command.payload().length
-                        + " bytes is outside the allowed range 0.." + configuration.commandBytesMax());
+                        + " bytes is outside the allowed range 0.." + commandBytesMax());
+            }
+            InvalidCommandException invalid = command.kind() == Command.Kind.COMMAND ? validator.check(command.payload()) : null;
+            if (invalid != null) {
+                throw new IllegalArgumentException(invalid.getMessage(), invalid);
             }
         }
         return commands.isEmpty() || sessions.submit(List.copyOf(commands));
+    }
+
+    @Override
+    public Optional<String> validate(byte[] command) {
+        return Optional.ofNullable(validator.check(command)).map(Throwable::getMessage);
     }
 
     private static void requireClient(SessionId session, long boot) {

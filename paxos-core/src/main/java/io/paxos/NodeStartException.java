@@ -9,11 +9,13 @@ public final class NodeStartException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    NodeStartException(String message) {
+    /** Creates an exception without a cause. */
+    public NodeStartException(String message) {
         super(message);
     }
 
-    NodeStartException(String message, Throwable cause) {
+    /** Creates an exception with a cause. */
+    public NodeStartException(String message, Throwable cause) {
         super(message, cause);
     }
 

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class OneRead<R extends @Nullable Object> implements Read.Reader {
 
     private final Supplier<R> reader;
+    private final Settlement settlement;
     private final CompletableFuture<ReadResult<R>> future = new CompletableFuture<>();
-    private @Nullable Saw<R> saw;
+    private @Nullable ReaderResult<R> latest;
 
     /**
      * What the reader did last.
@@ -22,11 +23,12 @@ final class OneRead<R extends @Nullable Object> implements Read.Reader {
      * @param value what it returned
      * @param thrown or threw
      */
-    private record Saw<R extends @Nullable Object>(
-            R value, @Nullable RuntimeException thrown) {}
+    private record ReaderResult<R extends @Nullable Object>(
+            R value, @Nullable Exception thrown) {}
 
-    OneRead(Supplier<R> reader) {
+    OneRead(Supplier<R> reader, Settlement settlement) {
         this.reader = reader;
+        this.settlement = settlement;
     }
 
     CompletableFuture<ReadResult<R>> future() {
@@ -37,17 +39,17 @@ final class OneRead<R extends @Nullable Object> implements Read.Reader {
     @SuppressWarnings("NullAway") // a value that was not read is not looked at
     public void read() {
         try {
-            saw = new Saw<>(reader.get(), null);
-        } catch (RuntimeException thrown) {
-            saw = new Saw<>(null, thrown);
+            latest = new ReaderResult<>(reader.get(), null);
+        } catch (Exception thrown) {
+            latest = new ReaderResult<>(null, thrown);
         }
     }
 
     @Override
     public void answered(long slot, long ageMillis) {
-        Saw<R> last = saw;
+        ReaderResult<R> last = latest;
         if (last == null) {
-            throw new IllegalStateException("a read was answered that never read");
+            throw new IllegalStateException("a read was answered before its reader ran");
         }
         if (last.thrown != null) {
             future.completeExceptionally(last.thrown);
@@ -81,13 +83,14 @@ final class OneRead<R extends @Nullable Object> implements Read.Reader {
         };
     }
 
-    private static PaxosException exceptionOf(ReadFailure failure) {
+    private PaxosException exceptionOf(ReadFailure failure) {
+        String detail = settlement.detailOf(failure);
         return switch (failure.kind()) {
-            case NO_LEADER -> new NoLeaderException(failure.detail());
-            case TIMED_OUT -> new ReadTimedOutException(failure.detail());
-            case OVERLOADED -> new OverloadedException(failure.detail());
-            case CLOSED -> new NodeClosedException(failure.detail());
-            case FAILED -> new NodeFailedException(failure.detail(), failure.cause(), false);
+            case NO_LEADER -> new NoLeaderException(detail);
+            case TIMED_OUT -> new ReadTimedOutException(detail);
+            case OVERLOADED -> new OverloadedException(detail);
+            case CLOSED -> new NodeClosedException(detail);
+            case FAILED -> new NodeFailedException(detail, failure.cause(), false);
         };
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.model.BytesPreview;
+import io.paxos.model.SessionId;
 import io.paxos.model.Position;
 import java.util.Optional;
 
@@ -11,13 +13,51 @@ import java.util.Optional;
 public sealed interface Outcome {
 
     /**
+     * Returns the result of a command that is {@link Done}.
+     *
+     * @throws PaxosException for every other outcome, of the type that {@link PaxosNode#submit} reports
+     */
+    default byte[] resultOrThrow() {
+        if (this instanceof Done done) {
+            return done.result();
+        }
+        if (this instanceof Refused refused) {
+            throw exceptionOf(refused.reason(), refused.detail());
+        }
+        if (this instanceof Unknown unknown) {
+            throw unknown.token()
+                    .map(token -> new UnknownOutcomeException(unknown.detail(), token.session(), token.boot(), token.sequence()))
+                    .orElseGet(() -> new UnknownOutcomeException(unknown.detail(), SessionId.NONE, 0, UnknownOutcomeException.SEQUENCE_UNKNOWN));
+        }
+        throw new ResultGoneException();
+    }
+
+    private static PaxosException exceptionOf(Reason reason, String detail) {
+        return switch (reason) {
+            case NO_LEADER -> new NoLeaderException(detail);
+            case OVERLOADED -> new OverloadedException(detail);
+            case TOO_LARGE -> new CommandTooLargeException(detail);
+            case CLOSED -> new NodeClosedException(detail);
+            case FAILED -> new NodeFailedException(detail, null, false);
+            case SESSION_EXPIRED, LOST -> new CommandLostException(detail);
+            case INVALID -> new InvalidCommandException(detail);
+        };
+    }
+
+    /**
      * It took effect, once.
      *
      * @param result what the state machine returned; owned by the caller
      * @param position where in the log: read at or behind it to read your write, or use it as a fencing token
      */
     @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
-    record Done(byte[] result, Position position) implements Outcome {}
+    record Done(byte[] result, Position position) implements Outcome {
+
+        @Override
+        public String toString() {
+            return "Done[result=" + BytesPreview.of(result) + ", position=" + position + "]";
+        }
+    }
 
     /**
      * It took effect, once; its result is kept no longer.
@@ -57,6 +97,8 @@ public sealed interface Outcome {
         /** The session of a remote client had expired before the command reached the log. */
         SESSION_EXPIRED,
         /** Asked about later: it had not been applied when its node started again, so that no copy of it ever will be. */
-        LOST
+        LOST,
+        /** {@link StateMachine#validate} refused the command. */
+        INVALID
     }
 }

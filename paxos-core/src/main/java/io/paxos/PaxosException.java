@@ -9,11 +9,13 @@ public abstract class PaxosException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    PaxosException(String message) {
+    /** Creates an exception without a cause. */
+    protected PaxosException(String message) {
         super(message);
     }
 
-    PaxosException(String message, Throwable cause) {
+    /** Creates an exception with a cause. */
+    protected PaxosException(String message, Throwable cause) {
         super(message, cause);
     }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.callback.CallbackDispatcher;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -36,13 +39,15 @@ public final class PaxosNode implements AutoCloseable {
 
     private final NodeConfiguration configuration;
     private final NodeRuntime runtime;
+    private final Settlement settlement;
     private final Submissions submissions;
     private final ClientGateway gateway;
 
     private PaxosNode(NodeConfiguration configuration, NodeRuntime runtime) {
         this.configuration = configuration;
         this.runtime = runtime;
-        this.submissions = new Submissions(configuration, runtime);
+        this.settlement = new Settlement(this::health);
+        this.submissions = new Submissions(configuration, runtime, settlement);
         StateMachine machine = configuration.stateMachine();
         this.gateway = new NodeGateway(
                 configuration,
@@ -52,7 +57,7 @@ public final class PaxosNode implements AutoCloseable {
                         level.slot(),
                         timeoutMillis,
                         false,
-                        new Queries(machine, queries, receiver)));
+                        new Queries(machine, queries, receiver, settlement)));
     }
 
     /** Begins the configuration of a node. */
@@ -94,6 +99,11 @@ public final class PaxosNode implements AutoCloseable {
         return submissions.submit(command, timeout);
     }
 
+    /** Calls {@link #execute(byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
+    public CompletableFuture<Outcome> execute(byte[] command) {
+        return execute(command, configuration.submitTimeout());
+    }
+
     /**
      * As {@link #submit(byte[], Duration)}, with the outcome as a value: the future never fails. It is also the way to learn
      * where in the log the command took effect.
@@ -126,6 +136,7 @@ public final class PaxosNode implements AutoCloseable {
      * @throws PaxosException as {@link #submit(byte[], Duration)}
      */
     public byte[] submitAndWait(byte[] command, Duration timeout) {
+        beforeWaiting();
         try {
             return submit(command, timeout).get();
         } catch (InterruptedException interrupted) {
@@ -139,6 +150,32 @@ public final class PaxosNode implements AutoCloseable {
                     UnknownOutcomeException.SEQUENCE_UNKNOWN);
         } catch (ExecutionException failed) {
             throw (PaxosException) failed.getCause();
+        }
+    }
+
+    /**
+     * Submits a command and waits for its outcome. See {@link #execute(byte[], Duration)}.
+     *
+     * @throws InterruptedException if the caller is interrupted. The command may still take effect
+     */
+    public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
+        beforeWaiting();
+        return await(execute(command, timeout));
+    }
+
+    private void beforeWaiting() {
+        if (runtime.isCoreHeldByCurrentThread()) {
+            throw new IllegalStateException("this thread runs the node and cannot wait for it; chain the next step to"
+                    + " the future, or do not use completeInline()");
+        }
+        CallbackDispatcher.beforeBlocking();
+    }
+
+    private static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+        try {
+            return future.get();
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause ? cause : new CompletionException(failed.getCause());
         }
     }
 
@@ -167,7 +204,7 @@ public final class PaxosNode implements AutoCloseable {
             ReadLevel level, Supplier<R> reader, Duration timeout) {
         long timeoutMillis =
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
-        OneRead<R> read = new OneRead<>(reader);
+        OneRead<R> read = new OneRead<>(reader, settlement);
         runtime.read(OneRead.kindOf(level), level.slot(), timeoutMillis, true, read);
         return read.future();
     }
@@ -186,6 +223,17 @@ public final class PaxosNode implements AutoCloseable {
         byte[] copy = query.clone();
         StateMachine machine = configuration.stateMachine();
         return read(level, () -> Queries.answer(machine, copy.clone()), timeout);
+    }
+
+    /**
+     * Queries the state machine and waits for the answer. Rethrows an exception of {@link StateMachine#query}.
+     *
+     * @throws PaxosException for the reasons that {@link #read(ReadLevel, Supplier, Duration)} lists
+     * @throws InterruptedException if the caller is interrupted
+     */
+    public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout) throws InterruptedException {
+        beforeWaiting();
+        return await(query(level, query, timeout));
     }
 
     // ---- life -----------------------------------------------------------------------------------------------
@@ -211,11 +259,22 @@ public final class PaxosNode implements AutoCloseable {
         }
         var end = runtime.end();
         if (end != null) {
-            throw Settlement.exceptionOf(end, false);
+            throw Settlement.stoppedBy(end);
         }
-        throw new NoLeaderException(
-                (interrupted ? "interrupted before the node was ready" : "not ready within " + timeout) + ": "
-                        + String.join("; ", health().reasons()));
+        throw new NoLeaderException(settlement.withHealth(interrupted ? "interrupted before the node was ready" : "not ready within " + timeout));
+    }
+
+    /**
+     * Waits until the node has been closed or has failed, and its shutdown is complete. Call it at the end of {@code
+     * main} to keep the process alive, because the node has only daemon threads.
+     *
+     * @return the reason why the node stopped
+     * @throws InterruptedException if the caller is interrupted. The node continues
+     * @throws IllegalStateException if the caller is a thread of this node
+     */
+    public NodeEnd awaitEnd() throws InterruptedException {
+        PaxosException end = Settlement.stoppedBy(runtime.awaitEnd());
+        return new NodeEnd(end instanceof NodeFailedException, String.valueOf(end.getMessage()), Optional.ofNullable(end.getCause()));
     }
 
     /**
@@ -254,6 +313,11 @@ public final class PaxosNode implements AutoCloseable {
         return runtime.transferLeadership(target);
     }
 
+    /** Returns the current leader, or empty if this node knows none or has stopped. Never blocks. */
+    public Optional<NodeId> leader() {
+        return runtime.end() == null ? status().leader() : Optional.empty();
+    }
+
     /** What the node says of itself; never blocks, answers also after close or failure. */
     public NodeStatus status() {
         return new NodeStatus(runtime.status(), runtime.end() == null, runtime.damage(), runtime.unknownSlots());
@@ -262,7 +326,7 @@ public final class PaxosNode implements AutoCloseable {
     /** Whether the node works; never blocks and asks no other node. */
     public NodeHealth health() {
         var end = runtime.end();
-        return end == null ? NodeHealth.of(status()) : NodeHealth.ended(Settlement.exceptionOf(end, false));
+        return end == null ? NodeHealth.of(status()) : NodeHealth.ended(Settlement.stoppedBy(end));
     }
 
     /**

@@ -18,15 +18,17 @@ final class Queries implements Read.Reader {
     private final StateMachine machine;
     private final List<byte[]> queries;
     private final ReadReceiver receiver;
+    private final Settlement settlement;
 
-    /** What the machine said to each, a {@code byte[]}, or what it threw; null for those that it was not asked. */
-    private final @Nullable Object[] said;
+    /** What the machine answers to each, a {@code byte[]}, or what it threw; null for those that it was not asked. */
+    private final @Nullable Object[] answers;
 
-    Queries(StateMachine machine, List<byte[]> queries, ReadReceiver receiver) {
+    Queries(StateMachine machine, List<byte[]> queries, ReadReceiver receiver, Settlement settlement) {
         this.machine = machine;
         this.queries = queries;
         this.receiver = receiver;
-        this.said = new Object[queries.size()];
+        this.settlement = settlement;
+        this.answers = new Object[queries.size()];
     }
 
     /** What the machine says, which must be something. */
@@ -41,8 +43,8 @@ final class Queries implements Read.Reader {
     @Override
     public void read() {
         long bytes = 0;
-        for (int i = 0; i < said.length; i++) {
-            said[i] = null;
+        for (int i = 0; i < answers.length; i++) {
+            answers[i] = null;
             if (bytes >= ANSWER_BYTES_MAX) {
                 continue;
             }
@@ -50,27 +52,27 @@ final class Queries implements Read.Reader {
                 // A copy: it may be asked again, and the machine may keep what it is given.
                 byte[] answer = answer(machine, queries.get(i).clone());
                 bytes += answer.length;
-                said[i] = answer;
-            } catch (RuntimeException thrown) {
-                said[i] = thrown;
+                answers[i] = answer;
+            } catch (Exception thrown) {
+                answers[i] = thrown;
             }
         }
     }
 
     @Override
     public int weight() {
-        return said.length;
+        return answers.length;
     }
 
     @Override
     public void answered(long slot, long ageMillis) {
-        for (int i = 0; i < said.length; i++) {
-            if (said[i] instanceof byte[] result) {
+        for (int i = 0; i < answers.length; i++) {
+            if (answers[i] instanceof byte[] result) {
                 receiver.answered(i, result, slot, ageMillis);
-            } else if (said[i] == null) {
+            } else if (answers[i] == null) {
                 receiver.refused(i, ReadRefusal.OVERLOADED, TOO_MUCH);
             } else {
-                receiver.refused(i, ReadRefusal.THREW, String.valueOf(said[i]));
+                receiver.refused(i, ReadRefusal.THREW, String.valueOf(answers[i]));
             }
         }
     }
@@ -78,8 +80,9 @@ final class Queries implements Read.Reader {
     @Override
     public void failed(ReadFailure failure) {
         ReadRefusal refusal = OneRead.refusalOf(failure);
-        for (int i = 0; i < said.length; i++) {
-            receiver.refused(i, refusal, failure.detail());
+        String detail = settlement.detailOf(failure);
+        for (int i = 0; i < answers.length; i++) {
+            receiver.refused(i, refusal, detail);
         }
     }
 }

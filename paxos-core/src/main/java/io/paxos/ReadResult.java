@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.model.BytesPreview;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,4 +17,11 @@ import org.jspecify.annotations.Nullable;
  *     it. Zero for {@code LINEARIZABLE} and {@code LEASED}; empty if no such leader has been heard yet
  * @param <R> what the reader returns
  */
-public record ReadResult<R extends @Nullable Object>(R value, long slot, Optional<Duration> age) {}
+public record ReadResult<R extends @Nullable Object>(R value, long slot, Optional<Duration> age) {
+
+    @Override
+    public String toString() {
+        String shown = value instanceof byte[] bytes ? BytesPreview.of(bytes) : String.valueOf(value);
+        return "ReadResult[value=" + shown + ", slot=" + slot + ", age=" + age + "]";
+    }
+}

@@ -9,8 +9,8 @@ public final class ResultGoneException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    ResultGoneException(String message) {
-        super(message);
+    ResultGoneException() {
+        super("the command was applied, but its result is no longer stored");
     }
 
     /** True: it was. */

@@ -3,64 +3,73 @@ package io.paxos;
 
 import io.paxos.Outcome.Reason;
 import io.paxos.driver.Outcome;
+import io.paxos.driver.ReadFailure;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
-/** Turns the outcome of a submission into what its caller sees. */
+/** Converts internal outcomes to public outcomes and exceptions. Timeouts get the node's health as their reason. */
 final class Settlement {
 
-    private Settlement() {}
+    private final Supplier<NodeHealth> health;
 
-    /** Completes the future of a command that was taken. */
-    static void settle(CompletableFuture<byte[]> future, Outcome outcome) {
+    Settlement(Supplier<NodeHealth> health) {
+        this.health = health;
+    }
+
+    /** Completes the future of a command that the node accepted. */
+    void settle(CompletableFuture<byte[]> future, Outcome outcome) {
         if (outcome instanceof Outcome.Applied applied) {
-            future.complete(applied.result().clone()); // the session table keeps the other one
+            future.complete(applied.result().clone()); // The session table keeps the original.
         } else {
             future.completeExceptionally(exceptionOf(outcome, true));
         }
     }
 
     /**
-     * The exception for an outcome other than {@link Outcome.Applied}.
+     * Returns the exception for an outcome other than {@link Outcome.Applied}.
      *
-     * @param taken whether the node had taken the command before it ended so
+     * @param accepted whether the node had accepted the command
      */
-    static PaxosException exceptionOf(Outcome outcome, boolean taken) {
+    PaxosException exceptionOf(Outcome outcome, boolean accepted) {
         if (outcome instanceof Outcome.NoLeader) {
-            return new NoLeaderException("no leader took the command within its deadline; it never left this node");
+            return new NoLeaderException(
+                    withHealth("no leader took the command within its deadline; it never left this node"));
         }
         if (outcome instanceof Outcome.Overloaded) {
-            return new OverloadedException(
-                    "too many commands are on their way; this one never left this node, try again later");
+            return new OverloadedException("too many commands or callbacks are in progress; the command never left this"
+                    + " node. Try again later, or limit the commands in flight as PaxosNode.submit describes");
         }
         if (outcome instanceof Outcome.Closed) {
             return new NodeClosedException("the node was closed; the command never left it");
         }
         if (outcome instanceof Outcome.ResultGone) {
-            return new ResultGoneException("the command was applied, and its result is kept no longer");
+            return new ResultGoneException();
         }
         if (outcome instanceof Outcome.Unknown unknown) {
-            String when = unknown.closed() ? "the node was closed" : "its deadline passed";
+            String sent = "the command was sent as " + unknown.session() + ", boot " + unknown.boot() + ", sequence "
+                    + unknown.sequence();
             return new UnknownOutcomeException(
-                    "the command was sent as " + unknown.session() + ", boot " + unknown.boot() + ", sequence "
-                            + unknown.sequence() + ", and " + when + " before its outcome was known",
+                    unknown.closed()
+                            ? sent + ", and the node was closed before its outcome was known"
+                            : withHealth(sent + ", and its deadline passed before its outcome was known"),
                     unknown.session(),
                     unknown.boot(),
                     unknown.sequence());
         }
         if (outcome instanceof Outcome.Failed failed) {
-            return failure(failed, taken);
+            return failureOf(failed, accepted);
         }
-        throw new IllegalStateException("no exception stands for " + outcome);
+        throw new IllegalStateException("the outcome " + outcome + " has no exception");
     }
 
     /**
-     * The same as a value.
+     * Returns the public form of an outcome.
      *
-     * @param taken whether the node had taken the command before it ended so
+     * @param accepted whether the node had accepted the command
      */
-    static io.paxos.Outcome outcomeOf(Outcome outcome, boolean taken) {
+    io.paxos.Outcome outcomeOf(Outcome outcome, boolean accepted) {
         if (outcome instanceof Outcome.Applied applied) {
             return new io.paxos.Outcome.Done(applied.result().clone(), applied.position());
         }
@@ -69,9 +78,9 @@ final class Settlement {
         }
         if (outcome instanceof Outcome.NeverApplied) {
             return new io.paxos.Outcome.Refused(
-                    Reason.LOST, "it was not applied before its node started again, and never will be");
+                    Reason.LOST, "the command was not applied before its node restarted, and never will be");
         }
-        PaxosException exception = exceptionOf(outcome, taken);
+        PaxosException exception = exceptionOf(outcome, accepted);
         String detail = String.valueOf(exception.getMessage());
         if (outcome instanceof Outcome.Unknown unknown) {
             CommandToken token = new CommandToken(unknown.session(), unknown.boot(), unknown.sequence());
@@ -81,6 +90,27 @@ final class Settlement {
             return new io.paxos.Outcome.Unknown(Optional.empty(), detail);
         }
         return new io.paxos.Outcome.Refused(reasonOf(outcome), detail);
+    }
+
+    /** Returns the message for a failed read. */
+    String detailOf(ReadFailure failure) {
+        return switch (failure.kind()) {
+            case NO_LEADER, TIMED_OUT -> withHealth(failure.detail());
+            case OVERLOADED, CLOSED, FAILED -> failure.detail();
+        };
+    }
+
+    /** Appends the node's current problems to a message. */
+    String withHealth(String message) {
+        List<String> reasons = health.get().reasons();
+        return reasons.isEmpty() ? message : message + ": " + String.join("; ", reasons);
+    }
+
+    /** Returns the exception that describes a stopped node without reference to a command. */
+    static PaxosException stoppedBy(Outcome end) {
+        return end instanceof Outcome.Failed failed
+                ? failureOf(failed, false)
+                : new NodeClosedException("the node was closed");
     }
 
     private static Reason reasonOf(Outcome refused) {
@@ -93,8 +123,7 @@ final class Settlement {
         return refused instanceof Outcome.Closed ? Reason.CLOSED : Reason.FAILED;
     }
 
-    private static NodeFailedException failure(Outcome.Failed failed, boolean taken) {
-        @Nullable Throwable cause = failed.cause();
-        return new NodeFailedException("the node stopped for good: " + failed.reason(), cause, taken);
+    private static NodeFailedException failureOf(Outcome.Failed failed, boolean accepted) {
+        return new NodeFailedException("the node stopped for good: " + failed.reason(), failed.cause(), accepted);
     }
 }

@@ -11,10 +11,14 @@ final class Submissions {
 
     private final NodeConfiguration configuration;
     private final NodeRuntime runtime;
+    private final Settlement settlement;
+    private final CommandValidator validator;
 
-    Submissions(NodeConfiguration configuration, NodeRuntime runtime) {
+    Submissions(NodeConfiguration configuration, NodeRuntime runtime, Settlement settlement) {
         this.configuration = configuration;
         this.runtime = runtime;
+        this.settlement = settlement;
+        this.validator = new CommandValidator(configuration.stateMachine());
     }
 
     CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
@@ -23,9 +27,14 @@ final class Submissions {
         if (command.length > configuration.commandBytesMax()) {
             return CompletableFuture.failedFuture(new CommandTooLargeException(tooLarge(command)));
         }
+        byte[] copy = command.clone();
+        InvalidCommandException invalid = validator.check(copy);
+        if (invalid != null) {
+            return CompletableFuture.failedFuture(invalid);
+        }
         CompletableFuture<byte[]> future = new CompletableFuture<>();
-        var refused = runtime.submit(command.clone(), timeoutMillis, outcome -> Settlement.settle(future, outcome));
-        return refused == null ? future : CompletableFuture.failedFuture(Settlement.exceptionOf(refused, false));
+        var refused = runtime.submit(copy, timeoutMillis, outcome -> settlement.settle(future, outcome));
+        return refused == null ? future : CompletableFuture.failedFuture(settlement.exceptionOf(refused, false));
     }
 
     CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
@@ -34,10 +43,15 @@ final class Submissions {
         if (command.length > configuration.commandBytesMax()) {
             return CompletableFuture.completedFuture(new Outcome.Refused(Outcome.Reason.TOO_LARGE, tooLarge(command)));
         }
+        byte[] copy = command.clone();
+        InvalidCommandException invalid = validator.check(copy);
+        if (invalid != null) {
+            return CompletableFuture.completedFuture(new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(invalid.getMessage())));
+        }
         CompletableFuture<Outcome> future = new CompletableFuture<>();
         var refused = runtime.submit(
-                command.clone(), timeoutMillis, outcome -> future.complete(Settlement.outcomeOf(outcome, true)));
-        return refused == null ? future : CompletableFuture.completedFuture(Settlement.outcomeOf(refused, false));
+                copy, timeoutMillis, outcome -> future.complete(settlement.outcomeOf(outcome, true)));
+        return refused == null ? future : CompletableFuture.completedFuture(settlement.outcomeOf(refused, false));
     }
 
     CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
@@ -45,12 +59,12 @@ final class Submissions {
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
         CompletableFuture<Outcome> future = new CompletableFuture<>();
         runtime.ask(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
-            Outcome told = Settlement.outcomeOf(outcome, true);
+            Outcome answer = settlement.outcomeOf(outcome, true);
             // That this node stops says nothing of the command.
-            boolean node = told instanceof Outcome.Unknown
-                    || (told instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.LOST);
+            boolean unknown = answer instanceof Outcome.Unknown
+                    || (answer instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.LOST);
             future.complete(
-                    node ? new Outcome.Unknown(Optional.of(token), "what became of it is not known here") : told);
+                    unknown ? new Outcome.Unknown(Optional.of(token), "this node does not know the outcome of the command") : answer);
         });
         return future;
     }

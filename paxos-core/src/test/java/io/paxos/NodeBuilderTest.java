@@ -42,7 +42,7 @@ class NodeBuilderTest {
                 mistake(builder -> builder.alpha(0), "founding alpha: 0 slots is outside the allowed range 1..65536"),
                 mistake(
                         builder -> builder.alpha(2_049).openVotesMax(4_096),
-                        "openVotesMax: 4096 is outside the allowed range 4098..1048576"),
+                        "openVotesMax: 4096 must be at least twice alpha, which is 4098"),
                 mistake(
                         builder -> builder.quorums(new QuorumSystem.FlexibleSizes(1, 2)),
                         "quorum sizes: phase 1 of 1 plus phase 2 of 2 must exceed 3 voters, else a new leader may miss a"
@@ -63,13 +63,21 @@ class NodeBuilderTest {
                         "submitTimeout: PT0S is outside the allowed range PT0.001S..PT24H"),
                 mistake(
                         builder -> builder.heartbeat(Duration.ofNanos(1)),
-                        "heartbeatMillis: 0 ms is outside the allowed range 1..3600000"),
+                        "heartbeat: PT0.000000001S is outside the allowed range PT0.001S..PT1H"),
                 mistake(
                         builder -> builder.heartbeat(Duration.ofDays(2)),
-                        "heartbeat: PT48H is outside the allowed range PT0S..PT24H"),
+                        "heartbeat: PT48H is outside the allowed range PT0.001S..PT1H"),
                 mistake(
                         builder -> builder.electionTimeout(Duration.ofMillis(100), Duration.ofMillis(200)),
-                        "electionTimeoutMinMillis: 100 ms is outside the allowed range 150..3600000"),
+                        "electionTimeout: the minimum of 100 ms is less than three heartbeats of 50 ms; raise it, or"
+ + " call heartbeat(interval) with a shorter interval"),
+mistake(builder -> builder.heartbeat(Duration.ofMillis(250)), "heartbeat: 250 ms is more than a third of the minimum election timeout of 300 ms; also call"
+ + " electionTimeout(min, max) with at least 750 ms"),
+mistake(builder -> builder.electionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(1)), "electionTimeout: the maximum of 1000 ms must exceed the minimum of 1000 ms"),
+mistake(builder -> builder.retransmit(Duration.ZERO), "retransmit: PT0S is outside the allowed range PT0.001S..PT1H"),
+mistake(builder -> builder.batchBytesMax(3 << 20), "pageBytesMax: 2097152 must be at least batchBytesMax, which is 3145728"),
+mistake(builder -> builder.leaderPendingBytesMax(5), "leaderPendingBytesMax: 5 must be at least batchBytesMax, which is 1048576"),
+mistake(builder -> builder.leasedReads(-1), "leasedReads: clock drift: -1 parts per million is outside the allowed range 0..100000"),
                 mistake(
                         builder -> builder.inFlightSlotsMax(0),
                         "inFlightSlotsMax: 0 is outside the allowed range 1..65536"),
@@ -78,16 +86,16 @@ class NodeBuilderTest {
                         "submittedCommandsMax: 0 is outside the allowed range 1..1048576"),
                 mistake(
                         builder -> builder.submittedBytesMax(1),
-                        "submittedBytesMax: 1 is outside the allowed range 1048576..1099511627776"),
+                        "submittedBytesMax: 1 must be at least batchBytesMax, which is 1048576"),
                 mistake(
                         builder -> builder.inboxBytesMax(1),
-                        "inboxBytesMax: 1 is outside the allowed range 2097152..1099511627776"),
+                        "inboxBytesMax: 1 must be at least pageBytesMax, which is 2097152"),
                 mistake(
                         builder -> builder.applyBacklogBytesMax(1),
-                        "applyBacklogBytesMax: 1 is outside the allowed range 1048576..1099511627776"),
+                        "applyBacklogBytesMax: 1 must be at least batchBytesMax, which is 1048576"),
                 mistake(
                         builder -> builder.journalBacklogBytesMax(1),
-                        "journalBacklogBytesMax: 1 is outside the allowed range 1048576..1099511627776"),
+                        "journalBacklogBytesMax: 1 must be at least batchBytesMax, which is 1048576"),
                 mistake(
                         builder -> builder.diskStopAfter(Duration.ofDays(2)),
                         "diskStopAfter: PT48H is outside the allowed range PT0.001S..PT24H"),

@@ -2,13 +2,25 @@
 package io.paxos.model;
 
 /**
- * One command as the state machine sees it.
+ * A command as the state machine receives it.
  *
- * @param position where in the log; unique, totally ordered, usable as a fencing token
- * @param agreedTimeMillis the leader's stamp, the same on every replica; never goes back. Use it where you would read a
- *     clock; a real clock in {@code apply} makes replicas differ
- * @param session whose command it is
- * @param command the submitted bytes; they belong to the state machine from now on
+ * <p><b>Agreed time is not a time of day.</b> It starts near zero when the cluster is founded. Use it for durations,
+ * such as the term of a lease. If the state needs a date, the client puts the date into the command.
+ *
+ * <p>The state machine sees agreed time advance only with commands. A query can therefore show a lease that has
+ * expired in the meantime. Use a command for any decision that depends on expiry.
+ *
+ * @param position the place in the log. Positions are unique and ordered, so they can serve as fencing tokens
+ * @param agreedTimeMillis the leader's timestamp in milliseconds. It is the same on every replica and never decreases
+ * @param session the session that submitted the command
+ * @param command the submitted bytes. The state machine owns the array
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over, not compared
-public record Entry(Position position, long agreedTimeMillis, SessionId session, byte[] command) {}
+@SuppressWarnings("ArrayRecordComponent") // Entries are not compared.
+public record Entry(Position position, long agreedTimeMillis, SessionId session, byte[] command) {
+
+    @Override
+    public String toString() {
+        return "Entry[position=" + position + ", agreedTimeMillis=" + agreedTimeMillis + ", session=" + session
+                + ", command=" + BytesPreview.of(command) + "]";
+    }
+}

@@ -16,6 +16,23 @@ public record Position(long slot, int index) implements Comparable<Position> {
         }
     }
 
+    /**
+     * Parses the format of {@link #toString()}, such as {@code 42:0}.
+     *
+     * @throws IllegalArgumentException if the text has another format, or a number is out of range
+     */
+    public static Position parse(String text) {
+        if (!text.matches("[0-9]+:[0-9]+")) {
+            throw new IllegalArgumentException("position: \"" + text + "\" is not SLOT:INDEX, such as 42:0");
+        }
+        int colon = text.indexOf(':');
+        try {
+            return new Position(Long.parseLong(text.substring(0, colon)), Integer.parseInt(text.substring(colon + 1)));
+        } catch (NumberFormatException tooLarge) {
+            throw new IllegalArgumentException("position: a number in \"" + text + "\" is too large", tooLarge);
+        }
+    }
+
     @Override
     public int compareTo(Position other) {
         int bySlot = Long.compare(slot, other.slot);

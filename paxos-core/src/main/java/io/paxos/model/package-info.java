@@ -1,9 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Values: who the members are, what a ballot is, what a slot holds, what counts as a quorum.
+ * Value types: members, ballots, slots and quorums. Applications need six of them:
  *
- * <p>Everything here is immutable, compares by content and refuses to exist in an impossible state. This room
- * imports nothing of the library; every other room imports it. No clock, thread, file, socket or randomness.
+ * <ul>
+ *   <li>{@link io.paxos.model.ClusterId}: the name of a cluster
+ *   <li>{@link io.paxos.model.NodeId}: the name of a node
+ *   <li>{@link io.paxos.model.Entry}: a command as the state machine receives it
+ *   <li>{@link io.paxos.model.Position}: the place of a command in the log
+ *   <li>{@link io.paxos.model.SessionId}: the sender of a command
+ *   <li>{@link io.paxos.model.QuorumSystem}: the sets of voters that can decide
+ * </ul>
+ *
+ * <p>The other types are public because transports, client servers and diagnostics use them. They may change between
+ * releases.
+ *
+ * <p>Constructors reject impossible values. This package depends on no other package of the library. It uses no clock,
+ * thread, file, socket or randomness.
  */
 @NullMarked
 package io.paxos.model;

@@ -211,6 +211,7 @@ final class Applier {
             apply(slots, measured, onLentThread);
             slots.clear();
             between(next);
+            NodeThreads.clearInterrupt();
         }
         apply(slots, measured, onLentThread);
     }
@@ -237,6 +238,7 @@ final class Applier {
             int to = Math.min(slots.size(), from + SLOTS_PER_REPORT);
             long began = measured ? System.nanoTime() : 0;
             AppliedReport report = sequence.apply(slots.subList(from, to));
+            NodeThreads.clearInterrupt();
             if (measured) {
                 took(System.nanoTime() - began);
             }
@@ -274,7 +276,9 @@ final class Applier {
         try {
             keeper.write(capture.founding(), sequence.capture());
         } catch (UnsupportedOperationException unsupported) {
-            keeper.unsupported(unsupported);
+            keeper.unsupported(sequence.applied(), unsupported);
+        } catch (Throwable thrown) {
+            keeper.failed(sequence.applied(), thrown);
         }
     }
 

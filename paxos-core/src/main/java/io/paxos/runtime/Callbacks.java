@@ -1,26 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.Outcome;
 import io.paxos.driver.Submission;
-import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs what is the host application's: completions on its executor, events on a thread that does nothing else. Never on a
- * thread of the protocol: a continuation that blocks must not hold up the log (apache/ratis and sofa-jraft#1195 tell
- * what happens otherwise).
+ * Runs the application's callbacks outside the protocol's threads. Thread-safe.
+ *
+ * <p>Futures complete through a {@link CallbackDispatcher}. The listener has a separate thread, so it may wait for
+ * futures. No thread takes over from a blocked listener, because its events must stay in order.
  */
 final class Callbacks {
 
@@ -28,156 +27,105 @@ final class Callbacks {
     private static final int EVENTS_MAX = 1_024;
     private static final long IDLE_SECONDS = 5;
 
-    /**
-     * The library's own thread for results.
-     *
-     * @param waiting what it has not begun
-     * @param waitingMax how much of that there should be at most
-     */
-    record Own(Executor executor, Collection<Runnable> waiting, int waitingMax) {
-
-        static Own thread(String node, int waitingMax) {
-            ThreadPoolExecutor thread = singleThread("paxos-" + node + "-callbacks", Integer.MAX_VALUE);
-            return new Own(thread, thread.getQueue(), waitingMax);
-        }
-    }
-
     private final String node;
     private final RuntimeListener listener;
     private final StopSignal stop;
-    private final Own own;
-    private final Executor completions;
+    private final CallbackDispatcher completions;
+    private final int backlogMax;
     private final ThreadPoolExecutor events;
-    private final AtomicBoolean fellBack = new AtomicBoolean();
+    private final Queue<Runnable> awaitingStatus = new ConcurrentLinkedQueue<>();
 
-    /** What no thread would run; guarded by itself, as is whether the node has ended. */
-    private final Queue<Runnable> untold = new ArrayDeque<>();
-
-    private boolean ended;
-
-    /** @param waitingMax results that may wait for the library's own thread before the node {@link #isBehind} */
-    Callbacks(String node, @Nullable Executor completions, int waitingMax, RuntimeListener listener, StopSignal stop) {
-        this(node, completions, Own.thread(node, waitingMax), listener, stop);
-    }
-
-    /** @param own for results where the host gave no executor, or where its executor refuses */
-    Callbacks(String node, @Nullable Executor completions, Own own, RuntimeListener listener, StopSignal stop) {
+    /** @param backlogMax number of undelivered results from which the node {@link #isBehind} */
+    Callbacks(String node, @Nullable Executor executor, int backlogMax, RuntimeListener listener, StopSignal stop) {
         this.node = node;
         this.listener = listener;
         this.stop = stop;
-        this.own = own;
-        this.completions = completions == null ? own.executor() : completions;
-        this.events = singleThread("paxos-" + node + "-events", EVENTS_MAX);
+        this.completions =
+                new CallbackDispatcher("paxos-" + node, executor, error -> stop.fail("completing a future", error));
+        this.backlogMax = backlogMax;
+        this.events = new ThreadPoolExecutor(
+                1,
+                1,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(EVENTS_MAX),
+                body -> daemon("events", body));
+        events.allowCoreThreadTimeOut(true); // The idle thread ends by itself, so the executor needs no shutdown.
     }
 
-    /** One thread, made when it is needed and gone when it is not, so that nobody needs to shut it down. */
-    private static ThreadPoolExecutor singleThread(String name, int queuedMax) {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(queuedMax), work -> {
-                    Thread thread = new Thread(work, name);
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
+    private Thread daemon(String role, Runnable body) {
+        Thread thread = new Thread(body, "paxos-" + node + "-" + role);
+        thread.setDaemon(true);
+        return thread;
     }
 
-    /**
-     * Whether as many results wait for the library's own thread as may be: some continuation of the host's holds it up. How many
-     * wait for an executor of the host's is the host's affair.
-     */
+    /** Returns whether the node must refuse new requests, because too many results wait or callbacks block. */
     boolean isBehind() {
-        return own.waiting().size() >= own.waitingMax();
+        return completions.backlog() >= backlogMax || completions.isSaturated();
     }
 
-    /** Tells a caller how its command ended. An executor that refuses is replaced by the library's own. */
+    /** Delivers the outcome of a command. */
     void complete(Submission.Completion completion, Outcome outcome) {
         run(() -> completion.complete(outcome));
     }
 
-    /**
-     * Runs what ends in the host's code. An error, when no thread can be had say, ends the node as anywhere else, and then
-     * {@link #end} runs what is left: no caller waits for ever.
-     */
-    void run(Runnable telling) {
-        try {
-            completions.execute(telling);
-            return;
-        } catch (RuntimeException refused) {
-            if (fellBack.compareAndSet(false, true)) {
-                LOG.warn("{}: the completion executor refuses; results go to a thread of the library", node, refused);
-            }
-        } catch (Throwable error) {
-            stop.fail("the completion executor", error);
-        }
-        try {
-            own.executor().execute(telling);
-        } catch (Throwable error) {
-            stop.fail("the thread for results", error);
-            runAtTheEnd(telling);
+    /** Runs a task that completes one future. */
+    void run(Runnable completion) {
+        completions.execute(completion);
+    }
+
+    /** Defers the task until the current iteration of the core has published its status. Requires the core lock. */
+    void runAfterStatus(Runnable completion) {
+        awaitingStatus.add(completion);
+    }
+
+    boolean isAwaitingStatus() {
+        return !awaitingStatus.isEmpty();
+    }
+
+    /** Runs the tasks that {@link #runAfterStatus} deferred. */
+    void runDeferred() {
+        for (Runnable next = awaitingStatus.poll(); next != null; next = awaitingStatus.poll()) {
+            run(next);
         }
     }
 
-    private void runAtTheEnd(Runnable telling) {
-        synchronized (untold) {
-            if (!ended) {
-                untold.add(telling);
-                return;
-            }
-        }
-        telling.run(); // by the caller itself, as a rule: it came when the node had ended
-    }
-
-    /** The node has ended: runs what no thread would run, on the calling one. */
+    /** Delivers the remaining results after the node has stopped. Uses the calling thread if no other can start. */
     void end() {
-        List<Runnable> left;
-        synchronized (untold) {
-            ended = true;
-            left = List.copyOf(untold);
-            untold.clear();
-        }
-        for (Runnable telling : left) {
-            try {
-                telling.run();
-            } catch (Throwable thrown) {
-                LOG.warn(
-                        "{}: what was chained to a result threw", node, thrown); // the next caller is told nevertheless
-            }
-        }
+        runDeferred();
+        completions.close();
     }
 
-    /** Tells the listener. Its exceptions are logged; an error ends the node, as anywhere else. */
+    /** Notifies the listener. Its exceptions are logged. An {@link Error} stops the node. */
     void event(String name, Runnable event) {
         try {
             events.execute(() -> {
                 try {
                     event.run();
                 } catch (Exception thrown) {
-                    LOG.warn("{}: the listener threw from {}", node, name, thrown);
+                    LOG.warn("{}: NodeListener.{} threw an exception", node, name, thrown);
                 } catch (Throwable error) {
-                    stop.fail("the listener's " + name, error);
+                    stop.fail("NodeListener." + name, error);
                 }
             });
         } catch (RejectedExecutionException full) {
-            LOG.warn("{}: the listener is {} events behind; {} is dropped", node, EVENTS_MAX, name);
+            LOG.warn("{}: dropped the event {}, because {} events wait for the listener", node, name, EVENTS_MAX);
         }
     }
 
-    /** Tells the listener that the node failed, on a thread that no other event can hold up. */
+    /** Notifies the listener of the node's failure. Uses a new thread, because an earlier event may be blocked. */
     void failed(String reason, @Nullable Throwable cause) {
-        Runnable telling = () -> {
+        Runnable notification = () -> {
             try {
                 listener.failed(reason, cause);
             } catch (Throwable thrown) {
-                LOG.warn("{}: the listener threw from failed", node, thrown);
+                LOG.warn("{}: NodeListener.failed threw an exception", node, thrown);
             }
         };
         try {
-            Thread thread = new Thread(telling, "paxos-" + node + "-failed");
-            thread.setDaemon(true);
-            thread.start();
+            daemon("failed", notification).start();
         } catch (Throwable noThread) {
-            telling.run();
+            notification.run();
         }
     }
 

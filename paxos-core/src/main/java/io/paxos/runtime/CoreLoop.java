@@ -41,6 +41,7 @@ final class CoreLoop implements DriverPorts {
     private final Transport transport;
     private final StopSignal stop;
     private final NodeNews news;
+    private final Callbacks callbacks;
     private final long tickNanos;
     private final NodeClock clock;
 
@@ -62,6 +63,7 @@ final class CoreLoop implements DriverPorts {
             Transport transport,
             StopSignal stop,
             NodeNews news,
+            Callbacks callbacks,
             NodeClock clock,
             long tickMillis) {
         this.inbox = inbox;
@@ -73,6 +75,7 @@ final class CoreLoop implements DriverPorts {
         this.transport = transport;
         this.stop = stop;
         this.news = news;
+        this.callbacks = callbacks;
         this.clock = clock;
         this.tickNanos = TimeUnit.MILLISECONDS.toNanos(tickMillis);
     }
@@ -124,10 +127,11 @@ final class CoreLoop implements DriverPorts {
             driver.dropped(DropReason.INBOX_FULL, dropped);
         }
         turns.incrementAndGet();
-        if (publication.isDue(nowMillis, driver.isReady())) {
+        if (publication.isDue(nowMillis, driver.isReady()) || callbacks.isAwaitingStatus()) {
             DriverStatus status = driver.status();
             publication.publish(status, nowMillis);
             news.turned(status, nowMillis);
+            callbacks.runDeferred();
         }
     }
 

@@ -4,10 +4,7 @@ package io.paxos.runtime;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Notice;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,27 +19,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeadershipTransfers {
 
-    private final Callbacks callbacks;
-    private final long patienceMillis;
-
-    /** Guarded by itself. */
-    private final List<CompletableFuture<NodeId>> waiting = new ArrayList<>();
+    private final long timeoutMillis;
+    private final WaitingCallers<NodeId> callers;
 
     private boolean taken;
     private long takenMillis;
 
-    /** @param patienceMillis how long it may take, once the leadership is given up, until the new leader is heard */
-    LeadershipTransfers(Callbacks callbacks, long patienceMillis) {
-        this.callbacks = callbacks;
-        this.patienceMillis = patienceMillis;
+    /** @param timeoutMillis how long it may take, once the leadership is given up, until the new leader is heard */
+    LeadershipTransfers(Callbacks callbacks, long timeoutMillis) {
+        this.callers = new WaitingCallers<>(callbacks);
+        this.timeoutMillis = timeoutMillis;
     }
 
     /** Somebody asks. */
     CompletableFuture<NodeId> ask(@Nullable NodeId target, FrameInbox inbox, StopSignal stop) {
-        CompletableFuture<NodeId> asked = new CompletableFuture<>();
-        synchronized (waiting) {
-            waiting.add(asked);
-        }
+        CompletableFuture<NodeId> asked = callers.add();
         inbox.put(driver -> driver.handOver(target));
         if (stop.isRequested()) {
             end();
@@ -57,7 +48,7 @@ final class LeadershipTransfers {
             Ballot leader = changed.leader();
             if (!leader.isNone() && !changed.leadsHere()) {
                 taken = false;
-                tell(asked -> asked.complete(leader.owner().node()));
+                callers.complete(leader.owner().node());
             }
         }
     }
@@ -86,29 +77,18 @@ final class LeadershipTransfers {
 
     /** Time passes. */
     void turned(long nowMillis) {
-        if (taken && nowMillis - takenMillis > patienceMillis) {
+        if (taken && nowMillis - takenMillis > timeoutMillis) {
             taken = false;
-            refuse("leadership was given up, and no new leader was heard within " + patienceMillis + " ms");
+            refuse("leadership was given up, and no new leader was heard within " + timeoutMillis + " ms");
         }
     }
 
     /** The node ends. Any thread. */
     void end() {
-        refuse("the node has ended");
+        callers.abort(new IllegalStateException("no transfer: the node has ended"));
     }
 
     private void refuse(String why) {
-        tell(asked -> asked.completeExceptionally(new IllegalStateException("no transfer: " + why)));
-    }
-
-    private void tell(Consumer<CompletableFuture<NodeId>> what) {
-        List<CompletableFuture<NodeId>> told;
-        synchronized (waiting) {
-            told = List.copyOf(waiting);
-            waiting.clear();
-        }
-        if (!told.isEmpty()) {
-            callbacks.run(() -> told.forEach(what));
-        }
+        callers.fail(new IllegalStateException("no transfer: " + why));
     }
 }

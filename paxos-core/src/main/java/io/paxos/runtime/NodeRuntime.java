@@ -4,6 +4,7 @@ package io.paxos.runtime;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import java.util.Objects;
 import io.paxos.driver.ApplySequence;
 import io.paxos.driver.ApplyWork;
 import io.paxos.driver.Driver;
@@ -130,7 +131,7 @@ public final class NodeRuntime {
         news = new NodeNews(node, callbacks, transfers);
         this.clients = new ClientSessions(node, applier, inbox, stop, parts.submittedBytesMax());
         loop = new CoreLoop(
-                inbox, writer, applier, reading, keeper, clients, parts.transport(), stop, news, clock, tickMillis);
+                inbox, writer, applier, reading, keeper, clients, parts.transport(), stop, news, callbacks, clock, tickMillis);
         Driver driver = new Driver(replica, remembered, restored, parts.options(), window, loop, random.nextLong());
         driver.snapshots().partlyHere(found.partly());
         this.publication = new Publication(driver.status(), tickMillis);
@@ -346,12 +347,30 @@ public final class NodeRuntime {
         return publication.awaitReady(millis) && !stop.isRequested();
     }
 
+    /** Waits until the shutdown is complete, and returns {@link #end()}. */
+    public Outcome awaitEnd() throws InterruptedException {
+        if (isInsideNode()) {
+            throw new IllegalStateException("a thread of " + node + " cannot wait for the end of " + node);
+        }
+        stop.ended().await();
+        return Objects.requireNonNull(end());
+    }
+
+    /** Returns whether the calling thread runs the core. Not even a timeout can end a wait of that thread. */
+    public boolean isCoreHeldByCurrentThread() {
+        return turnstile.isHeldByCurrentThread();
+    }
+
+    private boolean isInsideNode() {
+        return threads.isCurrent() || turnstile.isHeldByCurrentThread() || applier.isHeldByCurrentThread();
+    }
+
     /**
      * Stops the node and waits for its end, within bounds; from a thread of the node itself it does not wait. A leader
      * hands over first.
      */
     public void close() {
-        boolean waits = !threads.isCurrent() && !turnstile.isHeldByCurrentThread() && !applier.isHeldByCurrentThread();
+        boolean waits = !isInsideNode();
         boolean interrupted = waits && !handOver();
         stop.close();
         if (!waits) {
@@ -383,7 +402,7 @@ public final class NodeRuntime {
     private boolean handOver() {
         long deadline = System.nanoTime()
                 + MILLISECONDS.toNanos(parts.options().timing().electionTimeoutMaxMillis());
-        boolean another = parts.plan().voters().stream().anyMatch(parts.transport()::isReachable);
+        boolean another = parts.plan().voters().stream().anyMatch(voter -> !voter.equals(remembered.self().node()) && parts.transport().isReachable(voter));
         if (stop.isRequested() || !isLedHere(publication.status()) || !another) {
             return true;
         }

@@ -17,6 +17,12 @@ final class NodeThreads {
         void run() throws Exception;
     }
 
+    private static final class NodeThread extends Thread {
+        NodeThread(Runnable body, String name) {
+            super(body, name);
+        }
+    }
+
     private final String node;
     private final StopSignal stop;
     private final List<Thread> threads = new ArrayList<>();
@@ -28,7 +34,7 @@ final class NodeThreads {
 
     /** Makes a thread {@code paxos-<node>-<role>}, to be started later. */
     Thread add(String role, Body body) {
-        Thread thread = new Thread(
+        Thread thread = new NodeThread(
                 () -> {
                     try {
                         body.run();
@@ -40,6 +46,16 @@ final class NodeThreads {
         thread.setDaemon(true);
         threads.add(thread);
         return thread;
+    }
+
+    /**
+     * Clears an interrupt status that application code has left on a thread of a node. Other threads keep their status,
+     * because it belongs to their owner.
+     */
+    static void clearInterrupt() {
+        if (Thread.currentThread() instanceof NodeThread) {
+            Thread.interrupted();
+        }
     }
 
     /** Whether the caller is one of them, and so must not wait for them. */

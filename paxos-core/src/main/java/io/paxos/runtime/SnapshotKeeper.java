@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import java.util.Arrays;
 import io.paxos.driver.ApplyWork;
 import io.paxos.driver.Capture;
 import io.paxos.driver.SnapshotFiles;
@@ -10,7 +11,6 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -33,22 +33,21 @@ final class SnapshotKeeper {
 
     private final String node;
     private final SnapshotFiles files;
-    private final Callbacks callbacks;
+    private final WaitingCallers<Long> callers;
     private final FrameInbox inbox;
     private final StopSignal stop;
     private final DutyCycle pace;
     private final BatchQueue<Task> tasks = new BatchQueue<>();
-    private boolean saidUnsupported;
 
-    /** Who asked for a snapshot and is to be told; guarded by itself. */
-    private final List<CompletableFuture<Long>> asked = new ArrayList<>();
+    /** The last {@link UnsupportedOperationException} that was logged, as text. Only the apply thread uses it. */
+    private String loggedUnsupported = "";
 
     /** @param pace for the snapshots it writes; those that it receives come at the pace at which they are fetched */
     SnapshotKeeper(
             String node, SnapshotStore store, Callbacks callbacks, FrameInbox inbox, StopSignal stop, DutyCycle pace) {
         this.node = node;
         this.files = new SnapshotFiles(store);
-        this.callbacks = callbacks;
+        this.callers = new WaitingCallers<>(callbacks);
         this.inbox = inbox;
         this.stop = stop;
         this.pace = pace;
@@ -61,6 +60,7 @@ final class SnapshotKeeper {
             while (!batch.isEmpty() && !stop.isRequested()) {
                 for (Task task : batch) {
                     if (!stop.isRequested()) {
+                        NodeThreads.clearInterrupt();
                         task.run();
                     }
                 }
@@ -81,78 +81,91 @@ final class SnapshotKeeper {
 
     /** Completes with the slot of the next snapshot that is durable. */
     CompletableFuture<Long> next() {
-        CompletableFuture<Long> waiting = new CompletableFuture<>();
-        synchronized (asked) {
-            asked.add(waiting);
-        }
-        return waiting;
+        return callers.add();
     }
 
-    private void tell(Consumer<CompletableFuture<Long>> what) {
-        List<CompletableFuture<Long>> told;
-        synchronized (asked) {
-            told = List.copyOf(asked);
-            asked.clear();
-        }
-        if (!told.isEmpty()) {
-            callbacks.run(() -> told.forEach(what));
-        }
-    }
-
-    /** None is taken: nothing was applied yet, the state machine takes none, or the node ends. */
+    /** Fails the waiting callers, because the node has no state or has stopped. */
     void none() {
-        tell(waiting -> waiting.completeExceptionally(new IllegalStateException(
-                "no snapshot is taken: the node has no state yet, takes none, or has ended")));
+        callers.abort(noSnapshot());
     }
 
-    /** Whether there is nothing to capture: no slot was applied, or none since the newest snapshot. Who waits is told then. */
+    private IllegalStateException noSnapshot() {
+        return new IllegalStateException("cannot take a snapshot: the node " + (stop.isRequested() ? "has stopped" : "has applied nothing yet"));
+    }
+
+    /** Ends the attempt and returns true if no slot was applied after the newest snapshot. */
     boolean isUpTo(long applied) {
         long newest = files.newest().slot();
         if (applied > newest) {
             return false;
         }
-        inbox.put(driver -> driver.snapshots().notTaken(true));
         if (newest == 0) {
-            none();
+            reportFailure(noSnapshot());
         } else {
-            tell(waiting -> waiting.complete(newest));
+            inbox.put(driver -> {
+                driver.snapshots().notTaken(true);
+                callers.complete(newest);
+            });
         }
         return true;
     }
 
-    /** The state machine takes no snapshots. */
-    void unsupported(UnsupportedOperationException why) {
-        if (!saidUnsupported) {
-            saidUnsupported = true;
+    /**
+     * Handles an {@link UnsupportedOperationException} from the state machine. The node tries again when the next
+     * snapshot is due, because a bug can throw the same exception as a state machine without snapshots.
+     */
+    void unsupported(long slot, UnsupportedOperationException thrown) {
+        if (!loggedUnsupported.equals(thrown.toString())) {
+            loggedUnsupported = thrown.toString();
+            StackTraceElement[] stack = thrown.getStackTrace();
             LOG.warn(
-                    "{}: the log is never trimmed, and applied from its start after a restart: {}",
-                    node,
-                    why.getMessage());
+                    "{}: no snapshot of slot {}; the log grows until StateMachine.snapshot() succeeds: {}, at {}",
+                    node, slot, loggedUnsupported, Arrays.asList(stack).subList(0, Math.min(stack.length, 3)));
         }
-        inbox.put(driver -> driver.snapshots().notTaken(false));
-        tell(waiting -> waiting.completeExceptionally(why));
+        reportFailure(thrown);
+    }
+
+    /**
+     * Handles a failure to capture or write a snapshot. The node continues, because its log still holds the state.
+     *
+     * @throws OutOfMemoryError if that is the failure, because it can affect every thread of the node
+     */
+    void failed(long slot, Throwable thrown) {
+        if (thrown instanceof OutOfMemoryError fatal) {
+            throw fatal;
+        }
+        LOG.warn("{}: no snapshot of slot {}; the log is kept until a later snapshot succeeds", node, slot, thrown);
+        reportFailure(thrown);
+    }
+
+    private void reportFailure(Throwable failure) {
+        inbox.put(driver -> {
+            driver.snapshots().notTaken(true);
+            callers.fail(failure);
+        });
     }
 
     void write(Founding founding, Capture capture) {
         tasks.put(() -> {
-            long begun = System.nanoTime();
             try {
-                pace.begin();
-                SnapshotId id = files.write(founding, capture, pace);
-                long floor = files.store().floor();
-                LOG.info(
-                        "{}: snapshot of slot {}, {} bytes, in {} ms",
-                        node,
-                        id.slot(),
-                        id.bytes(),
-                        (System.nanoTime() - begun) / 1_000_000);
-                inbox.put(driver -> driver.snapshots().taken(id, floor));
-                tell(waiting -> waiting.complete(id.slot()));
-            } catch (IOException failed) {
-                LOG.warn("{}: no snapshot of slot {}; the log is kept: {}", node, capture.slot(), failed.toString());
-                inbox.put(driver -> driver.snapshots().notTaken(true));
-                tell(waiting -> waiting.completeExceptionally(failed));
+                writeNow(founding, capture);
+            } catch (Throwable thrown) {
+                NodeThreads.clearInterrupt();
+                failed(capture.slot(), thrown);
             }
+        });
+    }
+
+    private void writeNow(Founding founding, Capture capture) throws IOException {
+        long startNanos = System.nanoTime();
+        pace.begin();
+        SnapshotId id = files.write(founding, capture, pace);
+        long floor = files.store().floor();
+        long millis = (System.nanoTime() - startNanos) / 1_000_000;
+        LOG.info("{}: snapshot of slot {}, {} bytes, in {} ms", node, id.slot(), id.bytes(), millis);
+        inbox.put(driver -> {
+            driver.snapshots().taken(id, floor);
+            callers.complete(id.slot());
         });
     }
 

@@ -81,6 +81,7 @@ final class Turnstile {
         } finally {
             turning.unlock();
         }
+        NodeThreads.clearInterrupt();
         try {
             after.run();
         } catch (Throwable thrown) {

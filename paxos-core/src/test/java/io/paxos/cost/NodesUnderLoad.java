@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.cost;
 
+import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.DiskPatience;
 import io.paxos.driver.DiskReport;
 import io.paxos.driver.Divergence;
@@ -68,7 +69,7 @@ final class NodesUnderLoad implements Closeable {
                     100,
                     100,
                     1 << 28,
-                    Runnable::run,
+                    CallbackDispatcher.INLINE,
                     new Silent()));
             node.start();
             nodes.add(node);

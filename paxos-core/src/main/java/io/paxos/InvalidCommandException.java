@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+/** {@link StateMachine#validate} refused the command. On a node, the cause is the exception that it threw. */
+public final class InvalidCommandException extends PaxosException {
+
+    private static final long serialVersionUID = 1L;
+
+    InvalidCommandException(String message) {
+        super(message);
+    }
+
+    InvalidCommandException(String message, Throwable cause) {
+        super(message, cause);
+    }
+
+    /** Returns false, because the command did not enter the log. */
+    @Override
+    public boolean mayHaveBeenApplied() {
+        return false;
+    }
+}

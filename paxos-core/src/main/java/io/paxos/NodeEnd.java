@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import java.util.Optional;
+
+/**
+ * Describes why a node has stopped. {@link PaxosNode#awaitEnd()} returns it.
+ *
+ * @param failed true if the node stopped by itself, false if the application closed it
+ * @param reason a sentence for the operator
+ * @param cause the exception that stopped the node, if there was one
+ */
+public record NodeEnd(boolean failed, String reason, Optional<Throwable> cause) {
+
+    @Override
+    public String toString() {
+        return reason;
+    }
+}

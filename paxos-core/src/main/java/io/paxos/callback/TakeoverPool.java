@@ -1,0 +1,340 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.callback;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs tasks in order on one thread. If a task blocks, another thread takes over the queue. Thread-safe.
+ *
+ * <pre>
+ *   ACTIVE ── the watchdog finds it in the same task repeatedly ──▶ BLOCKED
+ *   BLOCKED ── the task returns, and no thread has taken over ────▶ ACTIVE
+ *   BLOCKED ── the task returns, and another thread is active ────▶ ended
+ *   ACTIVE ── idle for five seconds, or surplus ──────────────────▶ ended
+ * </pre>
+ *
+ * <p>The watchdog counts its checks instead of reading a clock, so a pause of the whole process causes no takeover.
+ */
+final class TakeoverPool {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TakeoverPool.class);
+
+    /** Number of threads above which the pool is saturated. */
+    static final int BLOCKED_MAX = 2_048;
+
+    /** Additional threads that deliver the results which the callbacks of a saturated pool wait for. */
+    private static final int RESERVE_THREADS = 64;
+
+    /** From this number of blocked tasks, the pool expects the queued tasks to block too and doubles its threads. */
+    private static final int MANY_BLOCKED = 4;
+
+    private static final int STARTS_PER_CHECK_MAX = 128;
+    private static final long CHECK_MILLIS = 10;
+
+    /** Checks after which a parked task counts as blocked. */
+    private static final int PARKED_CHECKS = 3;
+
+    /** Checks after which a runnable task counts as blocked. It may read a socket, or only wait for a processor. */
+    private static final int RUNNABLE_CHECKS = 20;
+
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final ThreadLocal<@Nullable PoolWorker> CURRENT = new ThreadLocal<>();
+
+    private final String name;
+    private final @Nullable ExecutorRelay relay;
+    private final Consumer<Throwable> onError;
+    private final ThreadFactory threads;
+    private final int blockedMax;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition workerWakeup = lock.newCondition();
+    private final Condition watchdogWakeup = lock.newCondition();
+
+    // Guarded by the lock.
+    private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
+    private final List<PoolWorker> active = new ArrayList<>();
+    private int blocked;
+    private boolean watched;
+    private boolean closed;
+    private boolean loggedNoThread;
+
+    // Written with the lock, read without it.
+    private volatile int backlog;
+    private volatile boolean saturated;
+
+    /** Creates a pool that passes its tasks to the relay, or runs them itself if the relay is null. */
+    TakeoverPool(
+            String name,
+            @Nullable ExecutorRelay relay,
+            Consumer<Throwable> onError,
+            ThreadFactory threads,
+            int blockedMax) {
+        this.name = name;
+        this.relay = relay;
+        this.onError = onError;
+        this.threads = threads;
+        this.blockedMax = blockedMax;
+    }
+
+    void add(Runnable task) {
+        lock.lock();
+        try {
+            queue.add(task);
+        } finally {
+            scheduleAndUnlock();
+        }
+    }
+
+    void addAll(List<? extends Runnable> tasks) {
+        lock.lock();
+        try {
+            queue.addAll(tasks);
+        } finally {
+            scheduleAndUnlock();
+        }
+    }
+
+    void close() {
+        lock.lock();
+        try {
+            closed = true;
+        } finally {
+            scheduleAndUnlock();
+        }
+    }
+
+    int backlog() {
+        return backlog;
+    }
+
+    boolean isSaturated() {
+        return saturated;
+    }
+
+    static void beforeBlocking() {
+        PoolWorker worker = CURRENT.get();
+        if (worker != null) {
+            worker.leaveQueue();
+        }
+    }
+
+    /** Finds a thread for the queued tasks. After {@link #close}, the last resort is the calling thread. */
+    private void scheduleAndUnlock() {
+        List<Runnable> orphans;
+        try {
+            schedule(1);
+            if (!closed || queue.isEmpty() || workers() > 0) {
+                return;
+            }
+            orphans = List.copyOf(queue);
+            queue.clear();
+            backlog = 0;
+        } finally {
+            lock.unlock();
+        }
+        orphans.forEach(this::runTask);
+    }
+
+    private void runTask(Runnable task) {
+        try {
+            if (relay == null) {
+                task.run();
+            } else {
+                relay.relay(task);
+            }
+        } catch (Throwable thrown) {
+            onError.accept(thrown);
+        }
+    }
+
+    // ---- with the lock ----------------------------------------------------------------------------------------------
+
+    private int workers() {
+        return active.size() + blocked;
+    }
+
+    /** Wakes the threads. If tasks wait and no worker is active, starts up to the given number of workers. */
+    private void schedule(int workersWanted) {
+        backlog = queue.size();
+        workerWakeup.signal();
+        watchdogWakeup.signal();
+        if (queue.isEmpty()) {
+            return;
+        }
+        try {
+            if (active.isEmpty()) {
+                startWorkers(Math.min(workersWanted, queue.size()));
+            }
+            if (!watched) {
+                startThread(this::watch, "-callback-watchdog");
+                watched = true;
+            }
+        } catch (Throwable noThread) {
+            if (workers() == 0) {
+                onError.accept(noThread);
+            } else if (!loggedNoThread) {
+                loggedNoThread = true;
+                LOG.warn("{}: cannot start a thread; results may wait for blocked callbacks", name, noThread);
+            }
+        }
+    }
+
+    private void startWorkers(int count) {
+        for (int i = 0; i < count && workers() < blockedMax + RESERVE_THREADS; i++) {
+            PoolWorker worker = new PoolWorker();
+            startThread(worker, "-callbacks");
+            active.add(worker);
+            saturated = workers() > blockedMax;
+        }
+    }
+
+    private void startThread(Runnable body, String suffix) {
+        Thread thread = threads.newThread(body);
+        thread.setName(name + suffix);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Waits until a task is queued, the pool is closed, or the idle time is over. */
+    private void awaitTask() {
+        long leftNanos = IDLE_NANOS;
+        while (queue.isEmpty() && !closed && leftNanos > 0) {
+            try {
+                leftNanos = workerWakeup.awaitNanos(leftNanos);
+            } catch (InterruptedException ignored) {
+                // The interrupt was meant for a callback that has returned.
+            }
+        }
+    }
+
+    // ---- the watchdog -----------------------------------------------------------------------------------------------
+
+    private void watch() {
+        try {
+            do {
+                Thread.interrupted(); // An interrupted thread would not park.
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
+            } while (check(relay == null ? List.of() : relay.reclaimStalled(CHECK_MILLIS)));
+        } catch (Throwable thrown) {
+            onError.accept(thrown);
+        }
+    }
+
+    /** Replaces blocked workers. Returns false if the watchdog is no longer needed. */
+    private boolean check(List<Runnable> reclaimed) {
+        lock.lock();
+        try {
+            for (int i = reclaimed.size() - 1; i >= 0; i--) {
+                queue.addFirst(reclaimed.get(i));
+            }
+            for (int i = active.size() - 1; i >= 0; i--) {
+                active.get(i).checkProgress();
+            }
+            if (!queue.isEmpty()) {
+                schedule(blocked < MANY_BLOCKED ? 1 : Math.min(blocked, STARTS_PER_CHECK_MAX));
+            } else if (isIdle()) {
+                // A signal keeps the watchdog alive even if a worker has finished the new task already.
+                watched = (!closed && watchdogWakeup.awaitNanos(IDLE_NANOS) > 0) || !isIdle();
+            }
+            return watched;
+        } catch (InterruptedException ignored) {
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean isIdle() {
+        return queue.isEmpty()
+                && blocked == 0
+                && active.stream().allMatch(worker -> worker.runningOn == null)
+                && (relay == null || relay.isEmpty());
+    }
+
+    private final class PoolWorker implements Runnable {
+
+        /** The worker's thread while it runs a task, otherwise null. */
+        private volatile @Nullable Thread runningOn;
+
+        // Guarded by the lock.
+        private int checksInTask;
+        private boolean replaced;
+
+        @Override
+        public void run() {
+            CURRENT.set(this);
+            for (Runnable task = next(); task != null; task = next()) {
+                Thread.interrupted(); // A callback must not inherit the interrupt status of the previous one.
+                runTask(task);
+                runningOn = null;
+            }
+        }
+
+        /** Returns the next task, or null if this worker ends. */
+        private @Nullable Runnable next() {
+            lock.lock();
+            try {
+                if (replaced) {
+                    replaced = false;
+                    blocked--;
+                    active.add(this);
+                }
+                boolean alone = active.size() == 1;
+                if (alone) {
+                    awaitTask();
+                }
+                Runnable task = alone || blocked >= MANY_BLOCKED ? queue.poll() : null;
+                if (task == null) {
+                    active.remove(this);
+                    saturated = workers() > blockedMax;
+                    return null;
+                }
+                backlog = queue.size();
+                checksInTask = 0;
+                runningOn = Thread.currentThread();
+                return task;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        void checkProgress() {
+            Thread thread = runningOn;
+            if (thread == null) {
+                return;
+            }
+            boolean suspect = blocked >= MANY_BLOCKED || thread.getState() != Thread.State.RUNNABLE;
+            if (++checksInTask >= (suspect ? PARKED_CHECKS : RUNNABLE_CHECKS)) {
+                markBlocked();
+            }
+        }
+
+        void leaveQueue() {
+            lock.lock();
+            try {
+                markBlocked();
+                schedule(1);
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void markBlocked() {
+            if (active.remove(this)) {
+                replaced = true;
+                blocked++;
+            }
+        }
+    }
+}

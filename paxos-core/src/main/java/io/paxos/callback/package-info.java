@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs the application's callbacks, for nodes and for remote clients. This package is not part of the API.
+ *
+ * <p>In: tasks that complete one future each, from any thread. Out: each task runs exactly once, on the application's
+ * executor or on a thread of the library.
+ *
+ * <p>What must never happen: a blocked callback stalls the protocol, or prevents another future from completing.
+ */
+@NullMarked
+package io.paxos.callback;
+
+import org.jspecify.annotations.NullMarked;

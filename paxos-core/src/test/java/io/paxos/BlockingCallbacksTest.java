@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.LocalCluster.PATIENCE;
+import static io.paxos.LocalCluster.bytes;
+import static io.paxos.LocalCluster.text;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A callback that blocks delays neither other futures nor timeouts. */
+@Timeout(60)
+class BlockingCallbacksTest {
+
+    private final ExecutorService singleThread = Executors.newSingleThreadExecutor();
+    private final CompletableFuture<Void> release = new CompletableFuture<>();
+
+    /** Holds the state machine back until the test has chained its callbacks. */
+    private final CompletableFuture<Void> chained = new CompletableFuture<>();
+
+    private final HookedMachine machine = new HookedMachine();
+    private LocalCluster cluster;
+
+    @BeforeEach
+    void createCluster(@TempDir Path directory) {
+        cluster = new LocalCluster(directory, 1);
+    }
+
+    private PaxosNode start(UnaryOperator<NodeBuilder> settings) {
+        PaxosNode node = cluster.start(1, settings.apply(machine.builder(cluster, 1)));
+        node.awaitReady(PATIENCE);
+        return node;
+    }
+
+    private PaxosNode startWith(String executor) {
+        machine.onApply = chained::join;
+        return start(builder -> switch (executor) {
+            case "direct" -> builder.completionExecutor(Runnable::run);
+            case "single" -> builder.completionExecutor(singleThread);
+            case "inline" -> builder.completeInline();
+            default -> builder;
+        });
+    }
+
+    @AfterEach
+    void stop() {
+        release.complete(null);
+        cluster.close();
+        singleThread.shutdown();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "direct", "single"})
+    void manyCallbacksWaitForNestedCommands(String executor) throws Exception {
+        PaxosNode node = startWith(executor);
+        List<CompletableFuture<byte[]>> results = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            results.add(node.submit(bytes("c" + i), PATIENCE).thenApply(first -> node.submit(first, PATIENCE).thenApply(second -> node.submitAndWait(second, PATIENCE)).join()));
+        }
+        chained.complete(null);
+        for (int i = 0; i < 50; i++) {
+            assertEquals("c" + i, text(results.get(i).get()));
+        }
+        assertEquals(150, machine.applied.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "direct", "single"})
+    void allFuturesCompleteWhileCallbacksBlock(String executor) throws Exception {
+        PaxosNode node = startWith(executor);
+        machine.onQuery = chained::join;
+        machine.onSnapshot = chained::join;
+        CountDownLatch blocked = new CountDownLatch(4);
+        for (CompletableFuture<?> future : List.of(node.submit(bytes("a")), node.query(ReadLevel.LOCAL, bytes("q")), node.snapshot(), node.snapshot())) {
+            var unused = future.thenRun(() -> {
+                blocked.countDown();
+                release.join();
+            });
+        }
+        chained.complete(null);
+        blocked.await();
+
+        assertEquals("b", text(node.submit(bytes("b")).get()));
+        assertTrue(node.snapshot().get() > 0);
+        assertThrows(ReadTimedOutException.class, () -> node.queryAndWait(ReadLevel.atLeast(1_000_000), bytes("q"), Duration.ofMillis(20)));
+        assertInstanceOf(IllegalStateException.class, assertThrows(ExecutionException.class, node.transferLeadership()::get).getCause());
+    }
+
+    @Test
+    void aListenerMayWaitForACommandAndDelaysNoFuture() throws Exception {
+        CompletableFuture<PaxosNode> started = new CompletableFuture<>();
+        CompletableFuture<byte[]> fromListener = new CompletableFuture<>();
+        started.complete(start(builder -> builder.listener(new NodeListener() {
+            @Override
+            public void ready() {
+                fromListener.complete(started.join().submitAndWait(bytes("a"), PATIENCE));
+                release.join();
+            }
+        })));
+        assertEquals("a", text(fromListener.get()));
+        assertEquals("b", text(started.get().submitAndWait(bytes("b"), PATIENCE)));
+    }
+
+    @Test
+    void anInlineCallbackThatWouldWaitForItselfGetsAnException() {
+        PaxosNode node = startWith("inline");
+        CompletableFuture<byte[]> nested = node.submit(bytes("a")).thenApply(a -> node.submitAndWait(a, PATIENCE));
+        chained.complete(null);
+        assertInstanceOf(IllegalStateException.class, assertThrows(ExecutionException.class, nested::get).getCause());
+        node.submitAndWait(bytes("b"), PATIENCE);
+        assertEquals(List.of("a", "b"), machine.applied);
+    }
+}

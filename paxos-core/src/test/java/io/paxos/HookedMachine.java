@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.LocalCluster.text;
+
+import io.paxos.model.Entry;
+import java.io.DataInput;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Echoes commands and queries, and runs a replaceable hook in each method. */
+final class HookedMachine implements StateMachine {
+
+    final List<String> applied = new CopyOnWriteArrayList<>();
+    volatile Runnable onApply = () -> {};
+    volatile Runnable onValidate = () -> {};
+    volatile Runnable onQuery = () -> {};
+    volatile Runnable onSnapshot = () -> {};
+    volatile Runnable onWrite = () -> {};
+    volatile Runnable onRestore = () -> {};
+    volatile int snapshotBytes = 1;
+
+    /** Returns a builder for a node with this state machine and a short election timeout. */
+    NodeBuilder builder(LocalCluster cluster, int number) {
+        return cluster.builder(number).stateMachine(this).heartbeat(Duration.ofMillis(10)).electionTimeout(Duration.ofMillis(30), Duration.ofMillis(60));
+    }
+
+    /** Returns a hook that throws anything, as code in other JVM languages can. */
+    static Runnable throwing(Throwable thrown) {
+        return () -> HookedMachine.<RuntimeException>throwUnchecked(thrown);
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> void throwUnchecked(Throwable thrown) throws T {
+        throw (T) thrown;
+    }
+
+    @Override
+    public byte[] apply(Entry entry) {
+        onApply.run();
+        applied.add(text(entry.command()));
+        return entry.command();
+    }
+
+    @Override
+    public void validate(byte[] command) {
+        onValidate.run();
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+        onQuery.run();
+        return query;
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        onSnapshot.run();
+        return out -> {
+            onWrite.run();
+            out.write(new byte[snapshotBytes]);
+            onWrite.run();
+        };
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        onRestore.run();
+        in.readFully(new byte[snapshotBytes]);
+        onRestore.run();
+    }
+}

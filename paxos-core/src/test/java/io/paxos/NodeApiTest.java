@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Eventually.eventually;
+import static io.paxos.LocalCluster.PATIENCE;
+import static io.paxos.LocalCluster.bytes;
+import static io.paxos.LocalCluster.text;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.NodeId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The methods that wait, the end of a node, and the reasons in its errors. */
+@Timeout(60)
+class NodeApiTest {
+
+    private final HookedMachine machine = new HookedMachine();
+    private LocalCluster cluster;
+
+    @BeforeEach
+    void createCluster(@TempDir Path directory) {
+        cluster = new LocalCluster(directory, 1);
+    }
+
+    private PaxosNode start(UnaryOperator<NodeBuilder> settings) {
+        PaxosNode node = cluster.start(1, settings.apply(machine.builder(cluster, 1)));
+        node.awaitReady(PATIENCE);
+        return node;
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aNodeHasTheMethodsOfAClient() throws Exception {
+        PaxosNode node = start(builder -> builder);
+        assertEquals("a", text(node.execute(bytes("a")).get().resultOrThrow()));
+        assertEquals("b", text(node.executeAndWait(bytes("b"), PATIENCE).resultOrThrow()));
+        assertEquals("q", text(node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), PATIENCE).value()));
+        assertEquals(Optional.of(new NodeId(1)), node.leader());
+        node.close();
+        assertEquals(Optional.empty(), node.leader());
+    }
+
+    @Test
+    void awaitEndWaitsUntilTheNodeIsClosed() throws Exception {
+        PaxosNode node = start(builder -> builder);
+        FutureTask<NodeEnd> end = new FutureTask<>(node::awaitEnd);
+        Thread main = new Thread(end);
+        main.start();
+        eventually("the thread waits", () -> main.getState() == Thread.State.WAITING);
+        node.close();
+        assertEquals(new NodeEnd(false, "the node was closed", Optional.empty()), end.get());
+    }
+
+    @Test
+    void awaitEndReturnsTheFailure() throws Exception {
+        PaxosNode node = start(builder -> builder);
+        ArithmeticException bug = new ArithmeticException("overflow");
+        machine.onApply = HookedMachine.throwing(bug);
+        assertThrows(NodeFailedException.class, () -> node.submitAndWait(bytes("a"), PATIENCE));
+        NodeEnd end = node.awaitEnd();
+        assertTrue(end.failed());
+        assertTrue(end.reason().contains("overflow"), end.reason());
+        assertEquals(Optional.of(bug), end.cause());
+    }
+
+    @Test
+    void theStatusShowsASnapshotWhenItsFutureCompletes() throws Exception {
+        PaxosNode node = start(NodeBuilder::completeInline);
+        long previous = 0;
+        for (int i = 0; i < 4; i++) {
+            node.submitAndWait(bytes("a"), PATIENCE);
+            CompletableFuture<Long> snapshot = node.snapshot();
+            NodeStatus status = snapshot.thenApply(slot -> node.status()).get();
+            assertEquals(snapshot.get(), status.snapshotSlot());
+            assertEquals(previous, status.floor());
+            assertFalse(status.isTakingSnapshot());
+            previous = snapshot.get();
+        }
+    }
+
+    @Test
+    void aLoopWithASemaphoreIsNeverRefused() throws Exception {
+        PaxosNode node = start(builder -> builder.submittedCommandsMax(100));
+        Semaphore permits = new Semaphore(100);
+        for (int i = 0; i < 1_000; i++) {
+            permits.acquire();
+            var unused = node.submit(bytes("a"), PATIENCE).whenComplete((result, failure) -> permits.release());
+        }
+        permits.acquire(100);
+        assertEquals(1_000, machine.applied.size());
+    }
+
+    @Test
+    void aTimeoutWithoutALeaderNamesTheMissingMembers() throws Exception {
+        PaxosNode node = cluster.start(1, machine.builder(cluster, 1).voters("n1", "n5", "n8"));
+        Duration brief = Duration.ofMillis(20);
+        for (String message : List.of(
+                assertThrows(NoLeaderException.class, () -> node.submitAndWait(bytes("a"), brief)).getMessage(),
+                assertThrows(NoLeaderException.class, () -> node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), brief)).getMessage(),
+                node.executeAndWait(bytes("a"), brief).toString())) {
+            assertTrue(message.contains("[n5, n8]"), message);
+        }
+    }
+
+    @Test
+    void theLastNodeClosesWithoutTransferringLeadership(@TempDir Path directory) {
+        try (LocalCluster pair = new LocalCluster(directory, 2).startAll()) {
+            int leader = pair.leader();
+            PaxosNode last = pair.node(leader);
+            pair.stop(3 - leader);
+            FutureTask<Boolean> transferred = new FutureTask<>(() -> {
+                boolean seen = false;
+                while (last.health().isLive()) {
+                    seen |= last.status().role() == NodeStatus.Role.HANDING_OVER;
+                    Thread.onSpinWait();
+                }
+                return seen;
+            });
+            new Thread(transferred).start();
+            last.close();
+            assertFalse(assertDoesNotThrow(() -> transferred.get()));
+        }
+    }
+}
