@@ -86,15 +86,16 @@ public final class NodeConfiguration {
         limits = limits(from);
         requireCarried(limits, transport.frameBytesMax());
         submittedCommandsMax = (int) require("submittedCommandsMax", from.submittedCommandsMax, 1, 1 << 20);
-        submittedBytesMax = requireBuffer("submittedBytesMax", from.submittedBytesMax, "batchBytesMax", limits.batchBytesMax());
+        submittedBytesMax =
+                requireBuffer("submittedBytesMax", from.submittedBytesMax, "batchBytesMax", limits.batchBytesMax());
         readsMax = (int) require("readsMax", from.readsMax, 1, 1 << 24);
         Integer drift = from.clockDriftPartsPerMillion;
         leases = drift == null ? LeaseTerms.OFF : leases(timing, drift);
         inboxBytesMax = requireBuffer("inboxBytesMax", from.inboxBytesMax, "pageBytesMax", limits.pageBytesMax());
-        applyBacklogBytesMax =
-                requireBuffer("applyBacklogBytesMax", from.applyBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
-        journalBacklogBytesMax =
-                requireBuffer("journalBacklogBytesMax", from.journalBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
+        applyBacklogBytesMax = requireBuffer(
+                "applyBacklogBytesMax", from.applyBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
+        journalBacklogBytesMax = requireBuffer(
+                "journalBacklogBytesMax", from.journalBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
         diskPatience = diskPatience(from, timing);
         snapshotWritePercentMax = (int) require("snapshotWritePercentMax", from.snapshotWritePercentMax, 1, 100);
         long most = 1L << 50;
@@ -111,19 +112,28 @@ public final class NodeConfiguration {
     /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */
     private static Timing timing(NodeBuilder from) {
         long heartbeat = require("heartbeat", from.heartbeat, INTERVAL_MAX).toMillis();
-        long min = require("electionTimeout", from.electionTimeoutMin, INTERVAL_MAX).toMillis();
-        long max = require("electionTimeout", from.electionTimeoutMax, INTERVAL_MAX).toMillis();
+        long min = require("electionTimeout", from.electionTimeoutMin, INTERVAL_MAX)
+                .toMillis();
+        long max = require("electionTimeout", from.electionTimeoutMax, INTERVAL_MAX)
+                .toMillis();
         if (min < 3 * heartbeat) {
-            throw new IllegalArgumentException(min == Timing.DEFAULT.electionTimeoutMinMillis()
-                    ? "heartbeat: " + heartbeat + " ms is more than a third of the minimum election timeout of " + min
-                            + " ms; also call electionTimeout(min, max) with at least " + 3 * heartbeat + " ms"
-                    : "electionTimeout: the minimum of " + min + " ms is less than three heartbeats of " + heartbeat
-                            + " ms; raise it, or call heartbeat(interval) with a shorter interval");
+            throw new IllegalArgumentException(
+                    min == Timing.DEFAULT.electionTimeoutMinMillis()
+                            ? "heartbeat: " + heartbeat + " ms is more than a third of the minimum election timeout of "
+                                    + min + " ms; also call electionTimeout(min, max) with at least " + 3 * heartbeat
+                                    + " ms"
+                            : "electionTimeout: the minimum of " + min + " ms is less than three heartbeats of "
+                                    + heartbeat + " ms; raise it, or call heartbeat(interval) with a shorter interval");
         }
         if (max <= min) {
-            throw new IllegalArgumentException("electionTimeout: the maximum of " + max + " ms must exceed the minimum of " + min + " ms");
+            throw new IllegalArgumentException(
+                    "electionTimeout: the maximum of " + max + " ms must exceed the minimum of " + min + " ms");
         }
-        return new Timing(heartbeat, min, max, require("retransmit", from.retransmit, INTERVAL_MAX).toMillis());
+        return new Timing(
+                heartbeat,
+                min,
+                max,
+                require("retransmit", from.retransmit, INTERVAL_MAX).toMillis());
     }
 
     /** Checks the limits that depend on each other first, so that the messages name both settings. */
@@ -160,7 +170,8 @@ public final class NodeConfiguration {
 
     private static void requireAtLeast(String field, long value, String otherField, long otherValue) {
         if (value < otherValue) {
-            throw new IllegalArgumentException(field + ": " + value + " must be at least " + otherField + ", which is " + otherValue);
+            throw new IllegalArgumentException(
+                    field + ": " + value + " must be at least " + otherField + ", which is " + otherValue);
         }
     }
 
@@ -217,7 +228,8 @@ public final class NodeConfiguration {
 
     private static Duration require(String field, Duration value, Duration max) {
         if (value.compareTo(DURATION_MIN) < 0 || value.compareTo(max) > 0) {
-            throw new IllegalArgumentException(field + ": " + value + " is outside the allowed range " + DURATION_MIN + ".." + max);
+            throw new IllegalArgumentException(
+                    field + ": " + value + " is outside the allowed range " + DURATION_MIN + ".." + max);
         }
         return value;
     }

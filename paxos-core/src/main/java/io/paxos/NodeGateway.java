@@ -77,7 +77,8 @@ final class NodeGateway implements ClientGateway {
                 throw new IllegalArgumentException("command: " + command.payload().length
                         + " bytes is outside the allowed range 0.." + commandBytesMax());
             }
-            InvalidCommandException invalid = command.kind() == Command.Kind.COMMAND ? validator.check(command.payload()) : null;
+            InvalidCommandException invalid =
+                    command.kind() == Command.Kind.COMMAND ? validator.check(command.payload()) : null;
             if (invalid != null) {
                 throw new IllegalArgumentException(invalid.getMessage(), invalid);
             }

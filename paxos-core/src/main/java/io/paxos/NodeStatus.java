@@ -60,6 +60,10 @@ public final class NodeStatus {
         this.unknownSlots = List.copyOf(unknownSlots);
     }
 
+    DriverStatus driverStatus() {
+        return status;
+    }
+
     public NodeId node() {
         return status.self().node();
     }

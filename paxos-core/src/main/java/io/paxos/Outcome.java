@@ -2,8 +2,8 @@
 package io.paxos;
 
 import io.paxos.model.BytesPreview;
-import io.paxos.model.SessionId;
 import io.paxos.model.Position;
+import io.paxos.model.SessionId;
 import java.util.Optional;
 
 /**
@@ -26,8 +26,10 @@ public sealed interface Outcome {
         }
         if (this instanceof Unknown unknown) {
             throw unknown.token()
-                    .map(token -> new UnknownOutcomeException(unknown.detail(), token.session(), token.boot(), token.sequence()))
-                    .orElseGet(() -> new UnknownOutcomeException(unknown.detail(), SessionId.NONE, 0, UnknownOutcomeException.SEQUENCE_UNKNOWN));
+                    .map(token -> new UnknownOutcomeException(
+                            unknown.detail(), token.session(), token.boot(), token.sequence()))
+                    .orElseGet(() -> new UnknownOutcomeException(
+                            unknown.detail(), SessionId.NONE, 0, UnknownOutcomeException.SEQUENCE_UNKNOWN));
         }
         throw new ResultGoneException();
     }

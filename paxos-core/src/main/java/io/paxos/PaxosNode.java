@@ -2,8 +2,6 @@
 package io.paxos;
 
 import io.paxos.callback.CallbackDispatcher;
-import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -12,7 +10,9 @@ import io.paxos.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -175,7 +175,9 @@ public final class PaxosNode implements AutoCloseable {
         try {
             return future.get();
         } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof RuntimeException cause ? cause : new CompletionException(failed.getCause());
+            throw failed.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new CompletionException(failed.getCause());
         }
     }
 
@@ -231,7 +233,8 @@ public final class PaxosNode implements AutoCloseable {
      * @throws PaxosException for the reasons that {@link #read(ReadLevel, Supplier, Duration)} lists
      * @throws InterruptedException if the caller is interrupted
      */
-    public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout) throws InterruptedException {
+    public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
+            throws InterruptedException {
         beforeWaiting();
         return await(query(level, query, timeout));
     }
@@ -261,7 +264,8 @@ public final class PaxosNode implements AutoCloseable {
         if (end != null) {
             throw Settlement.stoppedBy(end);
         }
-        throw new NoLeaderException(settlement.withHealth(interrupted ? "interrupted before the node was ready" : "not ready within " + timeout));
+        throw new NoLeaderException(settlement.withHealth(
+                interrupted ? "interrupted before the node was ready" : "not ready within " + timeout));
     }
 
     /**
@@ -274,7 +278,10 @@ public final class PaxosNode implements AutoCloseable {
      */
     public NodeEnd awaitEnd() throws InterruptedException {
         PaxosException end = Settlement.stoppedBy(runtime.awaitEnd());
-        return new NodeEnd(end instanceof NodeFailedException, String.valueOf(end.getMessage()), Optional.ofNullable(end.getCause()));
+        return new NodeEnd(
+                end instanceof NodeFailedException,
+                String.valueOf(end.getMessage()),
+                Optional.ofNullable(end.getCause()));
     }
 
     /**

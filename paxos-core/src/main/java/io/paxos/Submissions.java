@@ -46,11 +46,12 @@ final class Submissions {
         byte[] copy = command.clone();
         InvalidCommandException invalid = validator.check(copy);
         if (invalid != null) {
-            return CompletableFuture.completedFuture(new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(invalid.getMessage())));
+            return CompletableFuture.completedFuture(
+                    new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(invalid.getMessage())));
         }
         CompletableFuture<Outcome> future = new CompletableFuture<>();
-        var refused = runtime.submit(
-                copy, timeoutMillis, outcome -> future.complete(settlement.outcomeOf(outcome, true)));
+        var refused =
+                runtime.submit(copy, timeoutMillis, outcome -> future.complete(settlement.outcomeOf(outcome, true)));
         return refused == null ? future : CompletableFuture.completedFuture(settlement.outcomeOf(refused, false));
     }
 
@@ -64,7 +65,10 @@ final class Submissions {
             boolean unknown = answer instanceof Outcome.Unknown
                     || (answer instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.LOST);
             future.complete(
-                    unknown ? new Outcome.Unknown(Optional.of(token), "this node does not know the outcome of the command") : answer);
+                    unknown
+                            ? new Outcome.Unknown(
+                                    Optional.of(token), "this node does not know the outcome of the command")
+                            : answer);
         });
         return future;
     }

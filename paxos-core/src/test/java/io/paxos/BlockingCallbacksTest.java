@@ -74,7 +74,9 @@ class BlockingCallbacksTest {
         PaxosNode node = startWith(executor);
         List<CompletableFuture<byte[]>> results = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            results.add(node.submit(bytes("c" + i), PATIENCE).thenApply(first -> node.submit(first, PATIENCE).thenApply(second -> node.submitAndWait(second, PATIENCE)).join()));
+            results.add(node.submit(bytes("c" + i), PATIENCE).thenApply(first -> node.submit(first, PATIENCE)
+                    .thenApply(second -> node.submitAndWait(second, PATIENCE))
+                    .join()));
         }
         chained.complete(null);
         for (int i = 0; i < 50; i++) {
@@ -90,7 +92,8 @@ class BlockingCallbacksTest {
         machine.onQuery = chained::join;
         machine.onSnapshot = chained::join;
         CountDownLatch blocked = new CountDownLatch(4);
-        for (CompletableFuture<?> future : List.of(node.submit(bytes("a")), node.query(ReadLevel.LOCAL, bytes("q")), node.snapshot(), node.snapshot())) {
+        for (CompletableFuture<?> future : List.of(
+                node.submit(bytes("a")), node.query(ReadLevel.LOCAL, bytes("q")), node.snapshot(), node.snapshot())) {
             var unused = future.thenRun(() -> {
                 blocked.countDown();
                 release.join();
@@ -101,8 +104,13 @@ class BlockingCallbacksTest {
 
         assertEquals("b", text(node.submit(bytes("b")).get()));
         assertTrue(node.snapshot().get() > 0);
-        assertThrows(ReadTimedOutException.class, () -> node.queryAndWait(ReadLevel.atLeast(1_000_000), bytes("q"), Duration.ofMillis(20)));
-        assertInstanceOf(IllegalStateException.class, assertThrows(ExecutionException.class, node.transferLeadership()::get).getCause());
+        assertThrows(
+                ReadTimedOutException.class,
+                () -> node.queryAndWait(ReadLevel.atLeast(1_000_000), bytes("q"), Duration.ofMillis(20)));
+        assertInstanceOf(
+                IllegalStateException.class,
+                assertThrows(ExecutionException.class, node.transferLeadership()::get)
+                        .getCause());
     }
 
     @Test
@@ -125,7 +133,9 @@ class BlockingCallbacksTest {
         PaxosNode node = startWith("inline");
         CompletableFuture<byte[]> nested = node.submit(bytes("a")).thenApply(a -> node.submitAndWait(a, PATIENCE));
         chained.complete(null);
-        assertInstanceOf(IllegalStateException.class, assertThrows(ExecutionException.class, nested::get).getCause());
+        assertInstanceOf(
+                IllegalStateException.class,
+                assertThrows(ExecutionException.class, nested::get).getCause());
         node.submitAndWait(bytes("b"), PATIENCE);
         assertEquals(List.of("a", "b"), machine.applied);
     }

@@ -24,7 +24,10 @@ final class HookedMachine implements StateMachine {
 
     /** Returns a builder for a node with this state machine and a short election timeout. */
     NodeBuilder builder(LocalCluster cluster, int number) {
-        return cluster.builder(number).stateMachine(this).heartbeat(Duration.ofMillis(10)).electionTimeout(Duration.ofMillis(30), Duration.ofMillis(60));
+        return cluster.builder(number)
+                .stateMachine(this)
+                .heartbeat(Duration.ofMillis(10))
+                .electionTimeout(Duration.ofMillis(30), Duration.ofMillis(60));
     }
 
     /** Returns a hook that throws anything, as code in other JVM languages can. */

@@ -54,7 +54,10 @@ class NodeApiTest {
         PaxosNode node = start(builder -> builder);
         assertEquals("a", text(node.execute(bytes("a")).get().resultOrThrow()));
         assertEquals("b", text(node.executeAndWait(bytes("b"), PATIENCE).resultOrThrow()));
-        assertEquals("q", text(node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), PATIENCE).value()));
+        assertEquals(
+                "q",
+                text(node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), PATIENCE)
+                        .value()));
         assertEquals(Optional.of(new NodeId(1)), node.leader());
         node.close();
         assertEquals(Optional.empty(), node.leader());
@@ -115,8 +118,12 @@ class NodeApiTest {
         PaxosNode node = cluster.start(1, machine.builder(cluster, 1).voters("n1", "n5", "n8"));
         Duration brief = Duration.ofMillis(20);
         for (String message : List.of(
-                assertThrows(NoLeaderException.class, () -> node.submitAndWait(bytes("a"), brief)).getMessage(),
-                assertThrows(NoLeaderException.class, () -> node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), brief)).getMessage(),
+                assertThrows(NoLeaderException.class, () -> node.submitAndWait(bytes("a"), brief))
+                        .getMessage(),
+                assertThrows(
+                                NoLeaderException.class,
+                                () -> node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), brief))
+                        .getMessage(),
                 node.executeAndWait(bytes("a"), brief).toString())) {
             assertTrue(message.contains("[n5, n8]"), message);
         }

@@ -70,14 +70,26 @@ class NodeBuilderTest {
                 mistake(
                         builder -> builder.electionTimeout(Duration.ofMillis(100), Duration.ofMillis(200)),
                         "electionTimeout: the minimum of 100 ms is less than three heartbeats of 50 ms; raise it, or"
- + " call heartbeat(interval) with a shorter interval"),
-mistake(builder -> builder.heartbeat(Duration.ofMillis(250)), "heartbeat: 250 ms is more than a third of the minimum election timeout of 300 ms; also call"
- + " electionTimeout(min, max) with at least 750 ms"),
-mistake(builder -> builder.electionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(1)), "electionTimeout: the maximum of 1000 ms must exceed the minimum of 1000 ms"),
-mistake(builder -> builder.retransmit(Duration.ZERO), "retransmit: PT0S is outside the allowed range PT0.001S..PT1H"),
-mistake(builder -> builder.batchBytesMax(3 << 20), "pageBytesMax: 2097152 must be at least batchBytesMax, which is 3145728"),
-mistake(builder -> builder.leaderPendingBytesMax(5), "leaderPendingBytesMax: 5 must be at least batchBytesMax, which is 1048576"),
-mistake(builder -> builder.leasedReads(-1), "leasedReads: clock drift: -1 parts per million is outside the allowed range 0..100000"),
+                                + " call heartbeat(interval) with a shorter interval"),
+                mistake(
+                        builder -> builder.heartbeat(Duration.ofMillis(250)),
+                        "heartbeat: 250 ms is more than a third of the minimum election timeout of 300 ms; also call"
+                                + " electionTimeout(min, max) with at least 750 ms"),
+                mistake(
+                        builder -> builder.electionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(1)),
+                        "electionTimeout: the maximum of 1000 ms must exceed the minimum of 1000 ms"),
+                mistake(
+                        builder -> builder.retransmit(Duration.ZERO),
+                        "retransmit: PT0S is outside the allowed range PT0.001S..PT1H"),
+                mistake(
+                        builder -> builder.batchBytesMax(3 << 20),
+                        "pageBytesMax: 2097152 must be at least batchBytesMax, which is 3145728"),
+                mistake(
+                        builder -> builder.leaderPendingBytesMax(5),
+                        "leaderPendingBytesMax: 5 must be at least batchBytesMax, which is 1048576"),
+                mistake(
+                        builder -> builder.leasedReads(-1),
+                        "leasedReads: clock drift: -1 parts per million is outside the allowed range 0..100000"),
                 mistake(
                         builder -> builder.inFlightSlotsMax(0),
                         "inFlightSlotsMax: 0 is outside the allowed range 1..65536"),

@@ -23,8 +23,11 @@ class OutcomeTest {
     void bytesArePrintedAsLengthAndPrefix() {
         assertEquals("Done[result=2 bytes 6f6b, position=42:3]", new Outcome.Done(bytes("ok"), POSITION).toString());
         assertEquals("Done[result=0 bytes, position=42:3]", new Outcome.Done(new byte[0], POSITION).toString());
-        assertEquals("ReadResult[value=900 bytes " + "00".repeat(16) + "..., slot=7, age=Optional.empty]", new ReadResult<>(new byte[900], 7, Optional.empty()).toString());
-        assertTrue(new Entry(POSITION, 5, SessionId.NONE, bytes("\n")).toString().endsWith("command=1 byte 0a]"));
+        assertEquals(
+                "ReadResult[value=900 bytes " + "00".repeat(16) + "..., slot=7, age=Optional.empty]",
+                new ReadResult<>(new byte[900], 7, Optional.empty()).toString());
+        assertTrue(
+                new Entry(POSITION, 5, SessionId.NONE, bytes("\n")).toString().endsWith("command=1 byte 0a]"));
     }
 
     @Test
@@ -41,12 +44,16 @@ class OutcomeTest {
     @Test
     void onlyARefusalThrowsAnExceptionThatAllowsARetry() {
         for (Outcome.Reason reason : Outcome.Reason.values()) {
-            PaxosException thrown = assertThrows(PaxosException.class, new Outcome.Refused(reason, "detail")::resultOrThrow);
+            PaxosException thrown =
+                    assertThrows(PaxosException.class, new Outcome.Refused(reason, "detail")::resultOrThrow);
             assertFalse(thrown.mayHaveBeenApplied());
             assertEquals("detail", thrown.getMessage());
         }
         Outcome unknown = new Outcome.Unknown(Optional.of(new CommandToken(new SessionId(0, 7), 1, 9)), "late");
-        assertEquals(9, assertThrows(UnknownOutcomeException.class, unknown::resultOrThrow).sequence());
+        assertEquals(
+                9,
+                assertThrows(UnknownOutcomeException.class, unknown::resultOrThrow)
+                        .sequence());
         assertThrows(UnknownOutcomeException.class, new Outcome.Unknown(Optional.empty(), "failed")::resultOrThrow);
         assertThrows(ResultGoneException.class, new Outcome.DoneResultGone(Optional.empty())::resultOrThrow);
     }

@@ -33,7 +33,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class StateMachineFailuresTest {
 
-    private static final List<Throwable> FAILURES = List.of(new UnsupportedOperationException("immutable list"), new UncheckedIOException(new IOException("wrapped")), new TimeoutException("undeclared"), new StackOverflowError("deep tree"));
+    private static final List<Throwable> FAILURES = List.of(
+            new UnsupportedOperationException("immutable list"),
+            new UncheckedIOException(new IOException("wrapped")),
+            new TimeoutException("undeclared"),
+            new StackOverflowError("deep tree"));
 
     private final HookedMachine machine = new HookedMachine();
     private LocalCluster cluster;
@@ -100,7 +104,8 @@ class StateMachineFailuresTest {
         for (int i = 0; i < 3; i++) {
             node.submit(bytes("a")).thenRun(interrupt).join();
             Thread.interrupted(); // The callback runs on this thread if the result arrives first.
-            long slot = node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), PATIENCE).slot();
+            long slot = node.queryAndWait(ReadLevel.LINEARIZABLE, bytes("q"), PATIENCE)
+                    .slot();
             assertTrue(node.snapshot().get() >= slot);
         }
         cluster.stop(1);
@@ -125,10 +130,13 @@ class StateMachineFailuresTest {
         PaxosNode node = start(builder -> builder);
         for (Throwable failure : FAILURES) {
             machine.onValidate = HookedMachine.throwing(failure);
-            InvalidCommandException refusal = assertThrows(InvalidCommandException.class, () -> node.submitAndWait(bytes("bad"), PATIENCE));
+            InvalidCommandException refusal =
+                    assertThrows(InvalidCommandException.class, () -> node.submitAndWait(bytes("bad"), PATIENCE));
             assertSame(failure, refusal.getCause());
             assertFalse(refusal.mayHaveBeenApplied());
-            assertEquals(new Outcome.Refused(Outcome.Reason.INVALID, "the state machine refused the command: " + failure), node.execute(bytes("bad")).get());
+            assertEquals(
+                    new Outcome.Refused(Outcome.Reason.INVALID, "the state machine refused the command: " + failure),
+                    node.execute(bytes("bad")).get());
         }
         machine.onValidate = () -> {};
         node.submitAndWait(bytes("good"), PATIENCE);
@@ -139,14 +147,16 @@ class StateMachineFailuresTest {
     void theGatewayRefusesAnInvalidCommandAndLeavesItsNumberFree() {
         ClientGateway gateway = start(builder -> builder).clients();
         SessionId session = new SessionId(0, 7);
-        byte[] opening = SessionOpening.at(gateway.agreedTimeMillis(), 1, 2, 600_000).encode();
+        byte[] opening =
+                SessionOpening.at(gateway.agreedTimeMillis(), 1, 2, 600_000).encode();
         Command open = new Command(Command.Kind.SESSION_OPEN, session, 1, 1, 0, opening);
         Command bad = new Command(Command.Kind.COMMAND, session, 1, 2, 0, bytes("bad"));
         Command good = new Command(Command.Kind.COMMAND, session, 1, 2, 0, bytes("good"));
 
         machine.onValidate = HookedMachine.throwing(new IllegalArgumentException("two\nlines" + "x".repeat(5_000)));
         assertTrue(gateway.submit(List.of(open)), "an opening is not a command for the state machine");
-        String reason = assertThrows(IllegalArgumentException.class, () -> gateway.submit(List.of(bad))).getMessage();
+        String reason = assertThrows(IllegalArgumentException.class, () -> gateway.submit(List.of(bad)))
+                .getMessage();
         assertEquals(Optional.of(reason), gateway.validate(bad.payload()));
         assertTrue(reason.contains("two lines") && reason.length() < 256, reason);
 

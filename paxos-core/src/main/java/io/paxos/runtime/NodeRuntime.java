@@ -4,7 +4,7 @@ package io.paxos.runtime;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import java.util.Objects;
+import io.paxos.runtime.NodeThreads.ThreadRole;
 import io.paxos.driver.ApplySequence;
 import io.paxos.driver.ApplyWork;
 import io.paxos.driver.Driver;
@@ -30,9 +30,9 @@ import io.paxos.transport.Introduction;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,11 +55,6 @@ public final class NodeRuntime {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
-    /** How long an orderly end waits for the threads; one that is inside the host's code or the disk is left there. */
-    private static final long END_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    private static final long LOOK_MILLIS = 500;
-
     private final NodeParts parts;
     private final DurableState remembered;
     private final String node;
@@ -70,25 +65,14 @@ public final class NodeRuntime {
     private final OpenReads reads;
     private final FrameInbox inbox;
     private final SnapshotKeeper keeper;
-    private final JournalWriter writer;
     private final Applier applier;
-    private final Reading reading;
     private final NodeNews news;
     private final LeadershipTransfers transfers;
     private final ClientSessions clients;
-    private final CoreLoop loop;
     private final Turnstile turnstile;
     private final Publication publication;
     private final NodeThreads threads;
-    private final Thread core;
-    private final Thread journal;
-    private final Thread apply;
-    private final Thread read;
-    private final Thread snapshot;
-    private final Thread stopper;
-
-    /** Set once the core can tell no caller any more. */
-    private volatile boolean coreEnded;
+    private final NodeShutdown shutdown;
 
     /**
      * Assembles a node, and restores the state machine from the newest snapshot; nothing runs yet.
@@ -112,9 +96,9 @@ public final class NodeRuntime {
         StartingState found = StartingState.find(parts.snapshots(), remembered);
         Restored restored = Restoring.into(sequence, node, found, keeper.files(), remembered);
         NodeClock clock = new NodeClock();
-        this.writer = new JournalWriter(parts.journal(), inbox, stop);
+        JournalWriter writer = new JournalWriter(parts.journal(), inbox, stop);
         this.applier = new Applier(node, sequence, parts.application().isQuick(), keeper, inbox, stop, clock);
-        this.reading = new Reading(parts.journal(), keeper, inbox, stop);
+        Reading reading = new Reading(parts.journal(), keeper, inbox, stop);
 
         SecureRandom random = new SecureRandom();
         Replica replica = new Replica(
@@ -130,20 +114,33 @@ public final class NodeRuntime {
                 new LeadershipTransfers(callbacks, parts.options().timing().electionTimeoutMaxMillis());
         news = new NodeNews(node, callbacks, transfers);
         this.clients = new ClientSessions(node, applier, inbox, stop, parts.submittedBytesMax());
-        loop = new CoreLoop(
-                inbox, writer, applier, reading, keeper, clients, parts.transport(), stop, news, callbacks, clock, tickMillis);
+        CoreLoop loop = new CoreLoop(
+                inbox,
+                writer,
+                applier,
+                reading,
+                keeper,
+                clients,
+                parts.transport(),
+                stop,
+                news,
+                callbacks,
+                clock,
+                tickMillis);
         Driver driver = new Driver(replica, remembered, restored, parts.options(), window, loop, random.nextLong());
         driver.snapshots().partlyHere(found.partly());
         this.publication = new Publication(driver.status(), tickMillis);
         this.turnstile = loop.turnstile(driver, publication);
-        NodeThreads threads = new NodeThreads(node, stop);
-        this.core = threads.add("core", () -> loop.run(driver, turnstile));
-        this.journal = threads.add("journal", writer::run);
-        this.apply = threads.add("apply", applier::run);
-        this.read = threads.add("read", reading::run);
-        this.snapshot = threads.add("snapshot", keeper::run);
-        this.stopper = threads.add("stop", this::watchAndTakeDown);
-        this.threads = threads;
+        this.threads = new NodeThreads(node, stop);
+        var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, clients, publication);
+        List<NodeThreads.Body> queueClosers = List.of(writer::close, applier::close, reading::close, keeper::close);
+        this.shutdown = new NodeShutdown(node, parts, stop, callbacks, requests, threads, queueClosers);
+        threads.add(ThreadRole.CORE, () -> loop.run(driver, turnstile));
+        threads.add(ThreadRole.JOURNAL, writer::run);
+        threads.add(ThreadRole.APPLY, applier::run);
+        threads.add(ThreadRole.READ, reading::run);
+        threads.add(ThreadRole.SNAPSHOT, keeper::run);
+        threads.add(ThreadRole.STOP, () -> shutdown.run(loop::turns));
     }
 
     /**
@@ -160,13 +157,13 @@ public final class NodeRuntime {
                 remembered.knownChosen());
         boolean started = false;
         try {
-            stopper.start();
+            threads.get(ThreadRole.STOP).start();
             parts.transport().start(new Introduction(parts.cluster(), remembered.self(), remembered.boot()), inbox);
-            journal.start();
-            apply.start();
-            read.start();
-            snapshot.start();
-            core.start(); // last: from then on any thread may turn, and apply
+            threads.get(ThreadRole.JOURNAL).start();
+            threads.get(ThreadRole.APPLY).start();
+            threads.get(ThreadRole.READ).start();
+            threads.get(ThreadRole.SNAPSHOT).start();
+            threads.get(ThreadRole.CORE).start(); // last: from then on any thread may turn, and apply
             started = true;
         } finally {
             if (!started) {
@@ -178,8 +175,8 @@ public final class NodeRuntime {
     /** Ends a node that did not start; here, if even the thread that would do so could not be had. */
     private void endUnstarted() {
         stop.close();
-        if (stopper.getState() == Thread.State.NEW) {
-            takeDown();
+        if (threads.get(ThreadRole.STOP).getState() == Thread.State.NEW) {
+            shutdown.shutDown();
         }
         close();
     }
@@ -197,19 +194,14 @@ public final class NodeRuntime {
     public @Nullable Outcome submit(byte[] payload, long timeoutMillis, Submission.Completion completion) {
         StopSignal.Stop before = stop.reason();
         if (before != null) {
-            return outcomeOf(before);
+            return before.outcome();
         }
         if (callbacks.isBehind() || !window.tryReserve(payload.length)) {
             return new Outcome.Overloaded();
         }
         OpenSubmissions.Ticket ticket = submissions.open(completion);
         inbox.put(driver -> driver.submit(new Submission(payload, timeoutMillis, ticket)));
-        // Whoever stops the node tells all callers, once; a ticket that was opened after that is told here. If the node
-        // was closed, only the core knows whether the command left, so it goes first.
-        StopSignal.Stop after = stop.reason();
-        if (after != null && (after.kind() == StopSignal.Kind.FAILED || coreEnded)) {
-            ticket.complete(outcomeOf(after));
-        }
+        shutdown.completeIfMissed(ticket);
         return null;
     }
 
@@ -224,7 +216,7 @@ public final class NodeRuntime {
     public void read(Read.Kind kind, long slot, long timeoutMillis, boolean onExecutor, Read.Reader reader) {
         StopSignal.Stop before = stop.reason();
         if (before != null) {
-            reader.failed(failureOf(before));
+            reader.failed(before.readFailure());
             return;
         }
         OpenReads.Ticket ticket = reads.open(reader, onExecutor);
@@ -238,14 +230,8 @@ public final class NodeRuntime {
         inbox.put(driver -> driver.read(new Read(kind, slot, timeoutMillis, ticket)));
         StopSignal.Stop after = stop.reason();
         if (after != null) { // else whoever stops the node will find the ticket
-            ticket.failed(failureOf(after));
+            ticket.failed(after.readFailure());
         }
-    }
-
-    private static ReadFailure failureOf(StopSignal.Stop stop) {
-        return stop.kind() == StopSignal.Kind.CLOSED
-                ? new ReadFailure(ReadFailure.Kind.CLOSED, "the node was closed", null)
-                : new ReadFailure(ReadFailure.Kind.FAILED, "the node stopped for good: " + stop.reason(), stop.cause());
     }
 
     /**
@@ -295,10 +281,7 @@ public final class NodeRuntime {
                         fate -> inbox.put(again -> again.found(lookup, outcomeOf(fate, unknown)))));
             }
         });
-        StopSignal.Stop after = stop.reason();
-        if (after != null && (after.kind() == StopSignal.Kind.FAILED || coreEnded)) {
-            ticket.complete(outcomeOf(after));
-        }
+        shutdown.completeIfMissed(ticket);
     }
 
     private static Outcome outcomeOf(SessionFate fate, Outcome unknown) {
@@ -313,12 +296,6 @@ public final class NodeRuntime {
     /** The sessions of remote clients. */
     public ClientSessions clients() {
         return clients;
-    }
-
-    private static Outcome outcomeOf(StopSignal.Stop stop) {
-        return stop.kind() == StopSignal.Kind.CLOSED
-                ? new Outcome.Closed()
-                : new Outcome.Failed(stop.reason(), stop.cause());
     }
 
     /** What the core last said of itself. */
@@ -339,7 +316,7 @@ public final class NodeRuntime {
     /** Why the node runs no more, as an outcome for commands submitted now; null while it runs. */
     public @Nullable Outcome end() {
         StopSignal.Stop reason = stop.reason();
-        return reason == null ? null : outcomeOf(reason);
+        return reason == null ? null : reason.outcome();
     }
 
     /** Waits until the node is ready, has ended, or the time is over; returns whether it is ready. */
@@ -370,41 +347,27 @@ public final class NodeRuntime {
      * hands over first.
      */
     public void close() {
-        boolean waits = !isInsideNode();
-        boolean interrupted = waits && !handOver();
-        stop.close();
-        if (!waits) {
+        if (isInsideNode()) {
+            stop.close();
             return;
         }
-        long deadline = System.nanoTime() + 2 * END_NANOS;
-        long left = deadline - System.nanoTime();
-        while (left > 0) {
-            try {
-                if (stop.ended().await(left, TimeUnit.NANOSECONDS)) {
-                    break;
-                }
-            } catch (InterruptedException remembered) {
-                interrupted = true;
-            }
-            left = deadline - System.nanoTime();
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        handOver();
+        stop.close();
+        shutdown.awaitCompletion();
     }
 
     /**
      * If this node leads and another one can be reached, asks the core to hand over, and waits for another leader, for
      * one election timeout at most.
-     *
-     * @return false if the caller was interrupted meanwhile
      */
-    private boolean handOver() {
+    private void handOver() {
         long deadline = System.nanoTime()
                 + MILLISECONDS.toNanos(parts.options().timing().electionTimeoutMaxMillis());
-        boolean another = parts.plan().voters().stream().anyMatch(voter -> !voter.equals(remembered.self().node()) && parts.transport().isReachable(voter));
+        boolean another = parts.plan().voters().stream()
+                .anyMatch(voter -> !voter.equals(remembered.self().node())
+                        && parts.transport().isReachable(voter));
         if (stop.isRequested() || !isLedHere(publication.status()) || !another) {
-            return true;
+            return;
         }
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         inbox.put(driver -> {
@@ -418,90 +381,14 @@ public final class NodeRuntime {
                         status -> !status.replica().leader().isNone() && !isLedHere(status),
                         NANOSECONDS.toMillis(deadline - System.nanoTime()));
             }
-        } catch (InterruptedException impatient) {
-            return false;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException notBegun) {
             LOG.debug("{}: closes without handing over", node, notBegun);
         }
-        return true;
     }
 
     private static boolean isLedHere(DriverStatus status) {
         return status.replica().leader().owner().equals(status.self());
-    }
-
-    // ---- the end --------------------------------------------------------------------------------------------
-
-    /**
-     * Watches the core's turns while the node runs: a core that hangs, in a transport that blocks say, cannot stop itself
-     * (hazard V8). Looks are counted, not time: while the whole process is stopped nobody looks.
-     */
-    private void watchUntilStopped() throws InterruptedException {
-        long looksMax = Math.max(2, parts.options().disk().stopAfterMillis() / LOOK_MILLIS);
-        long turns = -1;
-        long idleLooks = 0;
-        while (!stop.requested().await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-            idleLooks = loop.turns() == turns ? idleLooks + 1 : 0;
-            turns = loop.turns();
-            if (idleLooks >= looksMax) {
-                stop.fail("the core thread hangs: no turn ended for " + looksMax * LOOK_MILLIS + " ms");
-            }
-        }
-    }
-
-    /** The body of the stop thread. */
-    private void watchAndTakeDown() throws InterruptedException {
-        watchUntilStopped();
-        takeDown();
-    }
-
-    private void takeDown() {
-        StopSignal.Stop reason = stop.reason();
-        quietly(publication::end);
-        if (reason != null && reason.kind() == StopSignal.Kind.FAILED) {
-            // Callers first, then the host: neither may wait for a transport or a disk that hangs.
-            quietly(() -> submissions.completeAll(outcomeOf(reason)));
-            quietly(() -> reads.failAll(failureOf(reason)));
-            quietly(() -> LOG.error("{}: stopped for good: {}", node, reason.reason(), reason.cause()));
-            quietly(() -> callbacks.failed(reason.reason(), reason.cause()));
-        }
-        quietly(parts.transport()::close);
-        quietly(writer::close);
-        quietly(applier::close);
-        quietly(reading::close);
-        quietly(keeper::close);
-        long deadline = System.nanoTime() + END_NANOS;
-        coreEnded = NodeThreads.awaitEnd(core, deadline);
-        Outcome left = coreEnded
-                ? new Outcome.Closed()
-                : new Outcome.Failed("the core thread did not end within " + END_NANOS / 1_000_000 + " ms", null);
-        quietly(() -> submissions.completeAll(left));
-        quietly(transfers::end);
-        quietly(() -> reads.failAll(new ReadFailure(ReadFailure.Kind.CLOSED, "the node was closed", null)));
-        boolean applyEnded = NodeThreads.awaitEnd(apply, deadline);
-        quietly(clients::end);
-        boolean readEnded = NodeThreads.awaitEnd(read, deadline);
-        boolean snapshotEnded = NodeThreads.awaitEnd(snapshot, deadline);
-        if (NodeThreads.awaitEnd(journal, deadline) && readEnded && snapshotEnded) {
-            quietly(parts.journal()::close);
-        } else {
-            quietly(() -> LOG.warn("{}: a disk operation did not end; the directory stays locked", node));
-        }
-        quietly(() -> LOG.info("{}: {}", node, applyEnded ? "ended" : "ended, but for the state machine's apply"));
-        stop.ended().countDown();
-        quietly(callbacks::end); // last: whoever is told on this thread may keep it
-    }
-
-    /** One step of the end; what it throws must not keep the next from happening. */
-    private void quietly(NodeThreads.Body step) {
-        try {
-            step.run();
-        } catch (Throwable thrown) {
-            try {
-                LOG.warn("{}: while stopping: {}", node, thrown.toString());
-            } catch (Throwable noMemory) {
-                // The next step matters more than the log.
-            }
-        }
     }
 }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,6 +19,8 @@ final class NodeThreads {
         void run() throws Exception;
     }
 
+    enum ThreadRole { CORE, JOURNAL, APPLY, READ, SNAPSHOT, STOP }
+
     private static final class NodeThread extends Thread {
         NodeThread(Runnable body, String name) {
             super(body, name);
@@ -25,7 +29,7 @@ final class NodeThreads {
 
     private final String node;
     private final StopSignal stop;
-    private final List<Thread> threads = new ArrayList<>();
+    private final Map<ThreadRole, Thread> threads = new EnumMap<>(ThreadRole.class);
 
     NodeThreads(String node, StopSignal stop) {
         this.node = node;
@@ -33,19 +37,23 @@ final class NodeThreads {
     }
 
     /** Makes a thread {@code paxos-<node>-<role>}, to be started later. */
-    Thread add(String role, Body body) {
+    void add(ThreadRole role, Body body) {
+        String name = role.name().toLowerCase(Locale.ROOT);
         Thread thread = new NodeThread(
                 () -> {
                     try {
                         body.run();
                     } catch (Throwable thrown) {
-                        stop.fail(role + " of " + node, thrown);
+                        stop.fail(name + " of " + node, thrown);
                     }
                 },
-                "paxos-" + node + "-" + role);
+                "paxos-" + node + "-" + name);
         thread.setDaemon(true);
-        threads.add(thread);
-        return thread;
+        threads.put(role, thread);
+    }
+
+    Thread get(ThreadRole role) {
+        return Objects.requireNonNull(threads.get(role));
     }
 
     /**
@@ -60,11 +68,12 @@ final class NodeThreads {
 
     /** Whether the caller is one of them, and so must not wait for them. */
     boolean isCurrent() {
-        return threads.contains(Thread.currentThread());
+        return threads.containsValue(Thread.currentThread());
     }
 
     /** Waits until the thread has ended or the deadline has passed; returns whether it has ended. */
-    static boolean awaitEnd(Thread thread, long deadlineNanos) {
+    boolean awaitEnd(ThreadRole role, long deadlineNanos) {
+        Thread thread = get(role);
         boolean interrupted = false;
         try {
             while (thread.isAlive()) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import java.util.Arrays;
 import io.paxos.driver.ApplyWork;
 import io.paxos.driver.Capture;
 import io.paxos.driver.SnapshotFiles;
@@ -11,6 +10,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -90,7 +90,8 @@ final class SnapshotKeeper {
     }
 
     private IllegalStateException noSnapshot() {
-        return new IllegalStateException("cannot take a snapshot: the node " + (stop.isRequested() ? "has stopped" : "has applied nothing yet"));
+        return new IllegalStateException(
+                "cannot take a snapshot: the node " + (stop.isRequested() ? "has stopped" : "has applied nothing yet"));
     }
 
     /** Ends the attempt and returns true if no slot was applied after the newest snapshot. */
@@ -120,7 +121,10 @@ final class SnapshotKeeper {
             StackTraceElement[] stack = thrown.getStackTrace();
             LOG.warn(
                     "{}: no snapshot of slot {}; the log grows until StateMachine.snapshot() succeeds: {}, at {}",
-                    node, slot, loggedUnsupported, Arrays.asList(stack).subList(0, Math.min(stack.length, 3)));
+                    node,
+                    slot,
+                    loggedUnsupported,
+                    Arrays.asList(stack).subList(0, Math.min(stack.length, 3)));
         }
         reportFailure(thrown);
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.driver.Outcome;
+import io.paxos.driver.ReadFailure;
 import io.paxos.driver.ApplyFailedException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,9 +25,20 @@ final class StopSignal {
      * @param reason a sentence for the operator
      * @param cause what was thrown, if anything was
      */
-    record Stop(Kind kind, String reason, @Nullable Throwable cause) {}
+    record Stop(Kind kind, String reason, @Nullable Throwable cause) {
 
-    private static final Stop CLOSED = new Stop(Kind.CLOSED, "the node was closed", null);
+        Outcome outcome() {
+            return kind == Kind.CLOSED ? new Outcome.Closed() : new Outcome.Failed(reason, cause);
+        }
+
+        ReadFailure readFailure() {
+            return kind == Kind.CLOSED
+                    ? new ReadFailure(ReadFailure.Kind.CLOSED, reason, null)
+                    : new ReadFailure(ReadFailure.Kind.FAILED, "the node stopped for good: " + reason, cause);
+        }
+    }
+
+    static final Stop CLOSED = new Stop(Kind.CLOSED, "the node was closed", null);
     private static final Stop OUT_OF_MEMORY = new Stop(Kind.FAILED, "the JVM is out of memory", null);
 
     private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();

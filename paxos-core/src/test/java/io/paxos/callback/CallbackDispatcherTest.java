@@ -121,14 +121,22 @@ class CallbackDispatcherTest {
 
     @Test
     void aRefusedTaskRunsInThePool() throws Exception {
-        create(task -> { throw new RejectedExecutionException("shut down"); }, 8);
+        create(
+                task -> {
+                    throw new RejectedExecutionException("shut down");
+                },
+                8);
         assertEquals("test-callbacks", threadOfNextTask().get());
         assertEquals(List.of(), errors);
     }
 
     @Test
     void anErrorOfTheExecutorIsReportedAndLosesNoTask() throws Exception {
-        create(task -> { throw noThread; }, 8);
+        create(
+                task -> {
+                    throw noThread;
+                },
+                8);
         assertEquals("test-callbacks", threadOfNextTask().get());
         assertEquals(List.of(noThread), errors);
     }
@@ -149,7 +157,8 @@ class CallbackDispatcherTest {
     void aTaskDoesNotInheritAnInterrupt() throws Exception {
         create(null, 8);
         CompletableFuture<Boolean> inherited = new CompletableFuture<>();
-        dispatcher.executeAll(List.<Runnable>of(() -> Thread.currentThread().interrupt(), () -> inherited.complete(Thread.interrupted())));
+        dispatcher.executeAll(List.<Runnable>of(
+                () -> Thread.currentThread().interrupt(), () -> inherited.complete(Thread.interrupted())));
         assertFalse(inherited.get());
     }
 

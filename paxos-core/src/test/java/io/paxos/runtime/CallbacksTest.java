@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-
 class CallbacksTest {
 
     private final List<String> completed = new ArrayList<>();
 
     private static Callbacks callbacks(int backlogMax) {
-        return new Callbacks("n1", CallbackDispatcher.INLINE, backlogMax, new FaultyParts(1, new RecordLog(), 1), new StopSignal());
+        return new Callbacks(
+                "n1", CallbackDispatcher.INLINE, backlogMax, new FaultyParts(1, new RecordLog(), 1), new StopSignal());
     }
 
     @Test

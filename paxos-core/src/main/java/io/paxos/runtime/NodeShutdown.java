@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.driver.Outcome;
+import io.paxos.runtime.NodeThreads.ThreadRole;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shuts a node down after it was closed or has failed.
+ *
+ * <p>The stop thread does this work. It starts with the node, so the shutdown works even if no thread can be created.
+ * Until then, the thread checks that the core makes progress.
+ */
+final class NodeShutdown {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
+
+    /** Maximum wait for all threads. The shutdown abandons a thread that is stuck in application code or on disk. */
+    private static final long END_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long CHECK_MILLIS = 500;
+
+    /** The components that hold waiting callers. */
+    record OpenRequests(
+            OpenSubmissions submissions,
+            OpenReads reads,
+            LeadershipTransfers transfers,
+            ClientSessions clients,
+            Publication publication) {}
+
+    private final String node;
+    private final NodeParts parts;
+    private final StopSignal stop;
+    private final Callbacks callbacks;
+    private final OpenRequests requests;
+    private final NodeThreads threads;
+    private final List<NodeThreads.Body> queueClosers;
+    private volatile boolean coreEnded;
+
+    /** @param queueClosers close the queues that the node's threads wait on */
+    NodeShutdown(
+            String node,
+            NodeParts parts,
+            StopSignal stop,
+            Callbacks callbacks,
+            OpenRequests requests,
+            NodeThreads threads,
+            List<NodeThreads.Body> queueClosers) {
+        this.node = node;
+        this.parts = parts;
+        this.stop = stop;
+        this.callbacks = callbacks;
+        this.requests = requests;
+        this.threads = threads;
+        this.queueClosers = queueClosers;
+    }
+
+    /** The body of the stop thread. The supplier returns the number of iterations that the core has completed. */
+    void run(LongSupplier iterations) {
+        watchCore(iterations);
+        shutDown();
+    }
+
+    /**
+     * Returns when a stop is requested. Requests it if the core hangs, for example in a transport that blocks. Counts
+     * checks instead of time, so that a pause of the whole process does not stop the node.
+     */
+    private void watchCore(LongSupplier iterations) {
+        long checksMax = Math.max(2, parts.options().disk().stopAfterMillis() / CHECK_MILLIS);
+        long previous = -1;
+        long idleChecks = 0;
+        while (!awaitStopRequest()) {
+            long current = iterations.getAsLong();
+            idleChecks = current == previous ? idleChecks + 1 : 0;
+            previous = current;
+            if (idleChecks >= checksMax) {
+                stop.fail("the core thread hangs: it completed no iteration for " + checksMax * CHECK_MILLIS + " ms");
+            }
+        }
+    }
+
+    private boolean awaitStopRequest() {
+        while (true) {
+            try {
+                return stop.requested().await(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (InterruptedException ignored) {
+                // Only the stop signal ends this thread. Without the thread, the directory would stay locked.
+            }
+        }
+    }
+
+    /** Completes all open requests, ends the threads, and closes the transport and the journal. */
+    void shutDown() {
+        StopSignal.Stop reason = stop.reason();
+        attempt(requests.publication()::end);
+        if (reason != null && reason.kind() == StopSignal.Kind.FAILED) {
+            // Notify the application first, because closing the transport or the journal may hang.
+            attempt(() -> requests.submissions().completeAll(reason.outcome()));
+            attempt(() -> requests.reads().failAll(reason.readFailure()));
+            attempt(() -> LOG.error("{}: stopped for good: {}", node, reason.reason(), reason.cause()));
+            attempt(() -> callbacks.failed(reason.reason(), reason.cause()));
+        }
+        attempt(parts.transport()::close);
+        queueClosers.forEach(this::attempt);
+        long deadline = System.nanoTime() + END_NANOS;
+        coreEnded = threads.awaitEnd(ThreadRole.CORE, deadline);
+        Outcome remaining = coreEnded
+                ? new Outcome.Closed()
+                : new Outcome.Failed("the core thread did not end within " + END_NANOS / 1_000_000 + " ms", null);
+        attempt(() -> requests.submissions().completeAll(remaining));
+        attempt(requests.transfers()::end);
+        attempt(() -> requests.reads().failAll(StopSignal.CLOSED.readFailure()));
+        boolean applyEnded = threads.awaitEnd(ThreadRole.APPLY, deadline);
+        attempt(requests.clients()::end);
+        boolean readEnded = threads.awaitEnd(ThreadRole.READ, deadline);
+        boolean snapshotEnded = threads.awaitEnd(ThreadRole.SNAPSHOT, deadline);
+        if (threads.awaitEnd(ThreadRole.JOURNAL, deadline) && readEnded && snapshotEnded) {
+            attempt(parts.journal()::close);
+        } else {
+            attempt(() -> LOG.warn("{}: a disk operation did not end; the directory stays locked", node));
+        }
+        attempt(() -> LOG.info("{}: {}", node, applyEnded ? "ended" : "ended, but the state machine is still running"));
+        stop.ended().countDown();
+        attempt(callbacks::end); // This step is last, because a callback may block this thread.
+    }
+
+    /** Runs one step of the shutdown. If it fails, the following steps still run. */
+    private void attempt(NodeThreads.Body step) {
+        try {
+            NodeThreads.clearInterrupt();
+            step.run();
+        } catch (Throwable thrown) {
+            try {
+                LOG.warn("{}: a step of the shutdown failed: {}", node, thrown.toString());
+            } catch (Throwable noMemory) {
+                // The next step matters more than the log line.
+            }
+        }
+    }
+
+    /**
+     * Completes a new ticket if the shutdown may have missed it. After a regular close, the core completes tickets
+     * while it runs, because only the core knows whether a command was sent.
+     */
+    void completeIfMissed(OpenSubmissions.Ticket ticket) {
+        StopSignal.Stop reason = stop.reason();
+        if (reason != null && (reason.kind() == StopSignal.Kind.FAILED || coreEnded)) {
+            ticket.complete(reason.outcome());
+        }
+    }
+
+    /** Waits at most ten seconds for the shutdown. An interrupt does not end the wait, and the caller keeps it. */
+    void awaitCompletion() {
+        boolean interrupted = false;
+        long deadline = System.nanoTime() + 2 * END_NANOS;
+        while (true) {
+            try {
+                boolean unused = stop.ended().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                break;
+            } catch (InterruptedException deferred) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
