@@ -96,4 +96,9 @@ public interface ClientGateway {
 
     /** Agreed time as of the last slot applied here; what a client needs to make an opening. */
     long agreedTimeMillis();
+
+    /** Returns the number of sessions of nodes and clients, as of the last slot that this node has applied. */
+    default int sessionCount() {
+        return 0;
+    }
 }

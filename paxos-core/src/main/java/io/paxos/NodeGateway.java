@@ -127,6 +127,11 @@ final class NodeGateway implements ClientGateway {
     }
 
     @Override
+    public int sessionCount() {
+        return sessions.sessionCount();
+    }
+
+    @Override
     public long agreedTimeMillis() {
         return sessions.agreedTimeMillis();
     }

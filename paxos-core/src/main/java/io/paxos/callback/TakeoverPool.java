@@ -232,6 +232,7 @@ final class TakeoverPool {
     }
 
     /** Replaces blocked workers. Returns false if the watchdog is no longer needed. */
+    @SuppressWarnings("WaitNotInLoop") // The loop is in watch(). A spurious wake-up only causes another check.
     private boolean check(List<Runnable> reclaimed) {
         lock.lock();
         try {

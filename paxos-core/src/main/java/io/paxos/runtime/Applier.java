@@ -73,6 +73,8 @@ final class Applier {
     /** As of the last slot applied. */
     private volatile long agreedTimeMillis;
 
+    private volatile int sessionCount;
+
     /** @param quick whether threads that have other things to do may call the state machine */
     Applier(
             String node,
@@ -89,7 +91,7 @@ final class Applier {
         this.inbox = inbox;
         this.stop = stop;
         this.clock = clock;
-        this.agreedTimeMillis = sequence.agreedTimeMillis();
+        publishProgress();
     }
 
     // ---- any thread ------------------------------------------------------------------------------------------------
@@ -101,6 +103,10 @@ final class Applier {
 
     long agreedTimeMillis() {
         return agreedTimeMillis;
+    }
+
+    int sessionCount() {
+        return sessionCount;
     }
 
     /** Whether the calling thread applies just now, and so must not wait for what is applied. */
@@ -242,7 +248,7 @@ final class Applier {
             if (measured) {
                 took(System.nanoTime() - began);
             }
-            agreedTimeMillis = report.agreedTimeMillis();
+            publishProgress();
             // Who turned the core before it came here looks at the inbox when it leaves: it needs no turn within the
             // apply.
             if (report.isWaitedFor() && !onLentThread) {
@@ -251,6 +257,11 @@ final class Applier {
                 inbox.putQuietly(driver -> driver.applied(report));
             }
         }
+    }
+
+    private void publishProgress() {
+        agreedTimeMillis = sequence.agreedTimeMillis();
+        sessionCount = sequence.sessionCount();
     }
 
     private void took(long nanos) {
@@ -287,7 +298,7 @@ final class Applier {
             return;
         }
         InstallReport report = keeper.files().restore(install.id(), null, sequence);
-        agreedTimeMillis = sequence.agreedTimeMillis();
+        publishProgress();
         inbox.put(driver -> driver.snapshots().installed(report));
     }
 }

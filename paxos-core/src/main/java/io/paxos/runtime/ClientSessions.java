@@ -123,6 +123,11 @@ public final class ClientSessions {
         return applier.agreedTimeMillis();
     }
 
+    /** Returns the size of the session table as of the last applied slot. */
+    public int sessionCount() {
+        return applier.sessionCount();
+    }
+
     // ---- whoever turns the core ------------------------------------------------------------------------------------
 
     void refused(Notice.CommandsRefused refused) {

@@ -11,6 +11,7 @@ import io.paxos.driver.JournalRead;
 import io.paxos.driver.SnapshotPorts;
 import io.paxos.driver.SnapshotRead;
 import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
@@ -183,6 +184,17 @@ final class CoreLoop implements DriverPorts {
             transport.send(to, frame);
             unflushed = true;
         }
+    }
+
+    @Override
+    public int frameVersion(NodeId node) {
+        // A transport also reports the oldest version for a peer that is not connected, so check before and after.
+        boolean connected = transport.isReachable(node);
+        int version = transport.frameVersion(node);
+        if (connected && version == FrameCodec.VERSION && transport.isReachable(node)) {
+            news.peerReadsOldFrames(node);
+        }
+        return version;
     }
 
     @Override

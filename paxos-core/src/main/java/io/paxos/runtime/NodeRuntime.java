@@ -4,7 +4,6 @@ package io.paxos.runtime;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.paxos.runtime.NodeThreads.ThreadRole;
 import io.paxos.driver.ApplySequence;
 import io.paxos.driver.ApplyWork;
 import io.paxos.driver.Driver;
@@ -25,6 +24,7 @@ import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
 import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
+import io.paxos.runtime.NodeThreads.ThreadRole;
 import io.paxos.session.SessionResult;
 import io.paxos.transport.Introduction;
 import java.io.IOException;

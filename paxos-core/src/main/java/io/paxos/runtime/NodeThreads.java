@@ -19,7 +19,14 @@ final class NodeThreads {
         void run() throws Exception;
     }
 
-    enum ThreadRole { CORE, JOURNAL, APPLY, READ, SNAPSHOT, STOP }
+    enum ThreadRole {
+        CORE,
+        JOURNAL,
+        APPLY,
+        READ,
+        SNAPSHOT,
+        STOP
+    }
 
     private static final class NodeThread extends Thread {
         NodeThread(Runnable body, String name) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.driver.ApplyFailedException;
 import io.paxos.driver.Outcome;
 import io.paxos.driver.ReadFailure;
-import io.paxos.driver.ApplyFailedException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

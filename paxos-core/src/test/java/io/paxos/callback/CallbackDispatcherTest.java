@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.channels.Selector;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -77,9 +78,9 @@ class CallbackDispatcherTest {
     @Test
     void aTaskThatWaitsForAMonitorIsReplaced() throws Exception {
         create(null, 8);
-        StringBuffer monitor = new StringBuffer();
+        List<String> monitor = Collections.synchronizedList(new ArrayList<>());
         synchronized (monitor) {
-            dispatcher.execute(() -> monitor.append('x'));
+            dispatcher.execute(() -> monitor.add("x"));
             assertEquals("test-callbacks", threadOfNextTask().get());
         }
     }
