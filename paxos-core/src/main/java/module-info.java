@@ -2,6 +2,7 @@
 /**
  * The replicated log. The packages that are exported to all modules are the API. All others can change in any release.
  */
+@SuppressWarnings("module") // the target of the qualified exports is compiled later
 module io.paxos {
     requires org.slf4j;
     // Optional: without it, the journal writes through the page cache.
@@ -18,4 +19,6 @@ module io.paxos {
     exports io.paxos.simulation.report;
     exports io.paxos.simulation.trace;
     exports io.paxos.transport;
+    exports io.paxos.session.client to
+            io.paxos.transport.netty;
 }

@@ -2,13 +2,14 @@
 package io.paxos.simulation;
 
 import io.paxos.driver.Outcome;
-import io.paxos.driver.Submission;
+import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.check.History;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Answer;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -65,7 +66,7 @@ final class SimulatedClients<I, O> {
     /** No faults from now on: the rest is asked for without thinking, and something new must be answered. */
     void hurry() {
         faultsEnded = true;
-        remote.values().forEach(SimulatedSession::quiet);
+        remote.values().forEach(SimulatedSession::endFaults);
         thinkMostMicros = Math.min(thinkMostMicros, 5_000);
         left = Math.max(left, config.clients());
     }
@@ -118,10 +119,10 @@ final class SimulatedClients<I, O> {
                 : random.nextLong(100, 8 * config.electionTimeoutMaxMillis());
         byte[] payload = Payload.of(operation, workload.encode(input));
         cluster.recorder().seal(Payload.checksumOf(payload));
-        Submission.Completion completion = outcome -> {
+        Consumer<CommandOutcome> completion = outcome -> {
             openOperations--;
             end(client, node, operation, input, recorded, outcome);
-            if (outcome instanceof Outcome.Applied) {
+            if (outcome instanceof CommandOutcome.Applied) {
                 tally.answered(world.nowMicros() - invokedMicros);
                 progressed |= fresh;
             }
@@ -132,22 +133,42 @@ final class SimulatedClients<I, O> {
         if (config.hasRemoteClients() && client % 2 == 0) {
             remote.computeIfAbsent(client, each -> newSession()).submit(payload, timeoutMillis, completion);
         } else {
-            node.submit(payload, timeoutMillis, completion);
+            node.submit(payload, timeoutMillis, outcome -> completion.accept(fromDriver(outcome)));
         }
+    }
+
+    private static CommandOutcome fromDriver(Outcome outcome) {
+        if (outcome instanceof Outcome.Applied applied) {
+            return new CommandOutcome.Applied(applied.result(), applied.position());
+        }
+        if (outcome instanceof Outcome.ResultGone gone) {
+            return new CommandOutcome.ResultGone(gone.position());
+        }
+        if (outcome instanceof Outcome.Unknown unknown) {
+            return new CommandOutcome.Unknown(unknown.session(), unknown.boot(), unknown.sequence(), "");
+        }
+        if (outcome instanceof Outcome.Failed failed) {
+            return new CommandOutcome.Failed(failed.reason(), failed.cause());
+        }
+        if (outcome instanceof Outcome.Overloaded) {
+            return new CommandOutcome.Refused(CommandOutcome.Reason.OVERLOADED, "");
+        }
+        return new CommandOutcome.Refused(
+                outcome instanceof Outcome.Closed ? CommandOutcome.Reason.CLOSED : CommandOutcome.Reason.NO_LEADER, "");
     }
 
     private SimulatedSession newSession() {
         SimulatedSession session = new SimulatedSession(cluster, random.split());
         if (faultsEnded) {
-            session.quiet();
+            session.endFaults();
         }
         return session;
     }
 
-    private void end(int client, SimulatedNode node, long operation, I input, int recorded, Outcome outcome) {
+    private void end(int client, SimulatedNode node, long operation, I input, int recorded, CommandOutcome outcome) {
         Answer answer;
         Object said;
-        if (outcome instanceof Outcome.Applied applied) {
+        if (outcome instanceof CommandOutcome.Applied applied) {
             cluster.recorder().seal(Payload.checksumOf(applied.result()));
             O output = workload.decode(input, applied.result());
             answer = Answer.DONE;
@@ -159,9 +180,9 @@ final class SimulatedClients<I, O> {
                 history.respond(recorded, output, world.nowMicros());
                 said = output;
             }
-        } else if (outcome instanceof Outcome.Unknown
-                || outcome instanceof Outcome.ResultGone
-                || outcome instanceof Outcome.Failed) {
+        } else if (outcome instanceof CommandOutcome.Unknown
+                || outcome instanceof CommandOutcome.ResultGone
+                || outcome instanceof CommandOutcome.Failed) {
             history.leaveOpen(recorded);
             answer = Answer.UNKNOWN;
             said = outcome.getClass().getSimpleName();
@@ -171,7 +192,7 @@ final class SimulatedClients<I, O> {
         } else {
             history.neverTookEffect(recorded);
             answer = Answer.REFUSED;
-            said = outcome.getClass().getSimpleName();
+            said = ((CommandOutcome.Refused) outcome).reason().name();
             tally.refused++;
             // The one case in which asking again is safe.
             left++;

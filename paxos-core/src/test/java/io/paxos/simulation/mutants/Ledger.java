@@ -20,6 +20,7 @@ final class Ledger {
         all.addAll(ReadMutants.all());
         all.addAll(LearnerMutants.all());
         all.addAll(SessionMutants.all());
+        all.addAll(ClientSessionMutants.all());
         return all;
     }
 }

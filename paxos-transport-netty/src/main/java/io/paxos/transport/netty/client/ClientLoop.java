@@ -7,6 +7,13 @@ import io.paxos.Outcome;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
+import io.paxos.session.client.ClientRefusals;
+import io.paxos.session.client.ClientSession;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.NodeLimits;
+import io.paxos.session.client.OutcomeQuery;
+import io.paxos.session.client.PendingCommand;
+import io.paxos.session.client.RetryBackoff;
 import io.paxos.transport.netty.client.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.ClientMessage.ReadRequest;
@@ -28,6 +35,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,9 +103,9 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
         SecureRandom random = new SecureRandom();
         this.session = new ClientSession(
                 this,
-                settings.sessionTiming(),
+                settings.sessionSettings(),
                 settings.budget(2 * settings.commandsMax()),
-                settings.reconnectPause(),
+                new RetryBackoff(settings.retryMillisMin(), settings.retryMillisMax(), random.nextLong()),
                 random::nextLong);
         this.reads = new OpenReads(
                 this, settings.budget(2 * settings.readsMax()), settings.answerMillis(), settings.retryMillisMin());
@@ -127,7 +135,7 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
         return room;
     }
 
-    /** A {@link Submission}, {@link Question} or {@link PendingRead} for which room was taken. */
+    /** A {@link PendingCommand}, {@link OutcomeQuery} or {@link PendingRead} for which room was taken. */
     void submit(Object something) {
         submitted.add(something);
         if (woken.compareAndSet(false, true)) {
@@ -136,6 +144,19 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
         if (ended) {
             refuseSubmitted(); // nobody else would, if the loop had ended before it came
         }
+    }
+
+    /** Returns a callback that releases the capacity of a command, and completes its future on the executor. */
+    Consumer<CommandOutcome> completerOf(CompletableFuture<Outcome> future, int bytes) {
+        return outcome -> {
+            room.giveCommand(bytes);
+            Runnable completion = () -> future.complete(Outcomes.of(outcome));
+            if (ended) {
+                told.run(completion);
+            } else {
+                told.add(completion);
+            }
+        };
     }
 
     private void wake() {
@@ -151,12 +172,10 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
 
     private void refuseSubmitted() {
         for (Object next = submitted.poll(); next != null; next = submitted.poll()) {
-            if (next instanceof Submission submission) {
-                room.give(submission);
-                told.run(submission.settled(Outcomes.closed()));
-            } else if (next instanceof Question question) {
-                room.give(question.asking());
-                told.run(question.asking().settled(Outcomes.unknown(question.token())));
+            if (next instanceof PendingCommand command) {
+                command.complete(ClientRefusals.CLOSED);
+            } else if (next instanceof OutcomeQuery query) {
+                query.completeAsUnknown();
             } else if (next instanceof PendingRead read) {
                 room.giveRead();
                 told.run(read.settled(CLOSED));
@@ -203,10 +222,10 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     private void drain() {
         woken.set(false);
         for (Object next = submitted.poll(); next != null; next = submitted.poll()) {
-            if (next instanceof Submission submission) {
-                session.offer(submission);
-            } else if (next instanceof Question question) {
-                session.ask(question);
+            if (next instanceof PendingCommand command) {
+                session.submit(command);
+            } else if (next instanceof OutcomeQuery query) {
+                session.query(query);
             } else if (next instanceof PendingRead read) {
                 reads.offer(read);
             }
@@ -243,7 +262,7 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
         }
         long now = settings.nowMillis();
         chooseHome(now);
-        session.pump(now);
+        session.flush(now);
         chooseHome(now);
         reads.pump(now);
         packCommands();
@@ -276,7 +295,7 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
         leaveLink();
         home = next;
         if (home != NONE) {
-            session.homeOpened(limits.get(home), now);
+            session.onHomeConnected(limits.get(home), now);
         }
     }
 
@@ -284,9 +303,9 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     private void leaveLink() {
         packCommands();
         if (home != NONE) {
-            session.homeLost();
+            session.onHomeLost();
             if (links.get(home).isOpen()) {
-                links.get(home).send(new ClientMessage.Detach(session.session()));
+                links.get(home).send(new ClientMessage.Detach(session.id()));
             }
         }
         home = NONE;
@@ -336,7 +355,7 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
         reads.closed(link, settings.nowMillis());
         readsOut.get(link).clear();
         if (home == link) {
-            session.homeLost();
+            session.onHomeLost();
             home = NONE;
             commandsOut.clear();
         }
@@ -361,21 +380,21 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     private void leaderNamed(int link, NodeId leader, long now) {
         boolean movesThere = !leader.equals(nodes.get(link)) && choice.isOpenTo(leader);
         if (link == home && !leader.isNone() && !movesThere) {
-            session.leaderNamed(now);
+            session.onLeaderChanged(now);
         }
     }
 
     private void receivedFromHome(ClientMessage message, long now) {
         if (message instanceof ClientMessage.Results results) {
-            session.results(results.session(), results.results(), now);
+            session.onResults(results.session(), results.results(), now);
         } else if (message instanceof ClientMessage.Attached attached) {
-            session.attached(attached.session(), attached.due(), attached.agreedTimeMillis(), now);
+            session.onAttached(attached.session(), attached.due(), attached.agreedTimeMillis(), now);
         } else if (message instanceof ClientMessage.Gap gap) {
-            session.gap(gap.session(), gap.due(), now);
+            session.onGap(gap.session(), gap.due(), now);
         } else if (message instanceof ClientMessage.Refused refused) {
-            session.refused(refused.session(), refused.first(), refused.why(), now);
+            session.onRefused(refused.session(), refused.first(), refused.why(), now);
         } else if (message instanceof ClientMessage.Ended ended) {
-            session.ended(ended.session(), ended.text());
+            session.onEnded(ended.session(), ended.text());
         }
     }
 
@@ -441,9 +460,8 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     }
 
     @Override
-    public void settle(Submission submission, Outcome outcome) {
-        room.give(submission);
-        told.add(submission.settled(outcome));
+    public String describeMissingHome() {
+        return "no node could be reached within its deadline";
     }
 
     @Override

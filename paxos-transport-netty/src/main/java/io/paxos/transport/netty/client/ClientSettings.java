@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.session.client.RetryBudget;
+import io.paxos.session.client.SessionSettings;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.Backoff;
@@ -79,8 +81,7 @@ record ClientSettings(
         return new RetryBudget(capacity, RETRIES_PER_ANSWER, retriesPerSecond, nowMillis());
     }
 
-    SessionTiming sessionTiming() {
-        return new SessionTiming(
-                commandsMax, commandBytesMax, sessionTimeoutMillis, answerMillis, retryMillisMin, retryMillisMax);
+    SessionSettings sessionSettings() {
+        return new SessionSettings(commandsMax, commandBytesMax, sessionTimeoutMillis, answerMillis);
     }
 }

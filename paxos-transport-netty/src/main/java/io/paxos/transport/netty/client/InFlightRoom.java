@@ -46,11 +46,9 @@ final class InFlightRoom {
     }
 
     /** Gives back the room of one that has its outcome. */
-    void give(Submission submission) {
-        if (submission.takesRoom()) {
-            commandBytes.release(submission.bytes());
-            commands.release();
-        }
+    void giveCommand(int bytes) {
+        commandBytes.release(bytes);
+        commands.release();
     }
 
     /** Takes the room of one read; false if there is none. */

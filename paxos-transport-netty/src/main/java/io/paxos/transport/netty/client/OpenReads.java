@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
+import io.paxos.session.client.RetryBudget;
 import io.paxos.transport.netty.client.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.ClientMessage.ReadStatus;
@@ -119,7 +120,7 @@ final class OpenReads {
             waiting.add(read);
             return;
         }
-        budget.answered();
+        budget.onAnswer();
         port.settle(read, answer);
     }
 

@@ -7,6 +7,8 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
 import io.paxos.model.NodeId;
+import io.paxos.session.client.OutcomeQuery;
+import io.paxos.session.client.PendingCommand;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +107,7 @@ public final class PaxosClient implements AutoCloseable {
 
     private CompletableFuture<Outcome> submit(byte[] command, long deadlineMillis) {
         CompletableFuture<Outcome> future = new CompletableFuture<>();
-        loop.submit(new Submission(command.clone(), deadlineMillis, future));
+        loop.submit(new PendingCommand(command.clone(), deadlineMillis, loop.completerOf(future, command.length)));
         return future;
     }
 
@@ -122,7 +124,12 @@ public final class PaxosClient implements AutoCloseable {
             return CompletableFuture.completedFuture(Outcomes.unknown(token));
         }
         CompletableFuture<Outcome> future = new CompletableFuture<>();
-        loop.submit(new Question(token, new Submission(new byte[0], loop.nowMillis() + timeoutMillis, future)));
+        loop.submit(new OutcomeQuery(
+                token.session(),
+                token.boot(),
+                token.sequence(),
+                loop.nowMillis() + timeoutMillis,
+                loop.completerOf(future, 0)));
         return future;
     }
 

@@ -10,6 +10,7 @@ import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
+import io.paxos.session.client.ModelLog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,9 +68,14 @@ final class FakeCluster implements AutoCloseable {
         return thread.submit(() -> List.copyOf(log.effects)).get();
     }
 
-    /** Agreed time goes on by so much at once. */
+    /** Advances agreed time in a slot of its own, so that idle sessions expire. */
     void pass(long millis) throws Exception {
-        thread.submit(() -> log.agreedMillis += millis).get();
+        thread.submit(() -> {
+                    log.agreedMillis += millis;
+                    log.append(new Command(Command.Kind.TICK, SessionId.NONE, 0, 0, 0, new byte[0]));
+                    turn();
+                })
+                .get();
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.paxos.ReadLevel;
+import io.paxos.session.client.RetryBudget;
 import io.paxos.transport.netty.client.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.ClientMessage.ReadStatus;

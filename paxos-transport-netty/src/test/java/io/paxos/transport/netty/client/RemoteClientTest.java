@@ -328,8 +328,8 @@ class RemoteClientTest {
                 "they were sent",
                 () -> cluster.node(1).submitted.get() > before
                         || cluster.node(1).submitted.get() >= 12);
-        proxy.cut();
         cluster.pass(120_000);
+        proxy.cut();
         cluster.node(1).loses = false;
         for (CompletableFuture<Outcome> each : sent) {
             assertInstanceOf(Outcome.Unknown.class, each.get(30, TimeUnit.SECONDS));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.session.client;
 
 import io.paxos.model.Command;
 import io.paxos.model.Position;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * A log of commands, and replicas of a dumb session table that apply it, each at its own pace: what a client's rules are
  * compared with. A payload's result is the payload. One thread at a time.
  */
-final class ModelLog {
+public final class ModelLog {
     private static final byte[] NOTHING = {};
 
     /** One slot. */
@@ -26,27 +26,27 @@ final class ModelLog {
 
     private final List<Entry> entries = new ArrayList<>();
     private final int resultsKept;
-    long agreedMillis = 1_000;
+    public long agreedMillis = 1_000;
 
     /** Payloads in the order in which they took effect, by the first replica that got there. */
-    final List<String> effects = new ArrayList<>();
+    public final List<String> effects = new ArrayList<>();
 
     private int effectsUpTo;
 
-    ModelLog(int resultsKept) {
+    public ModelLog(int resultsKept) {
         this.resultsKept = resultsKept;
     }
 
-    void append(Command command) {
+    public void append(Command command) {
         entries.add(new Entry(command, agreedMillis));
     }
 
-    int size() {
+    public int size() {
         return entries.size();
     }
 
     /** One replica of the table, and the receivers attached to it. */
-    final class Replica {
+    public final class Replica {
         private final Map<SessionId, Session> table = new TreeMap<>();
         private final Map<SessionId, SessionReceiver> receivers = new LinkedHashMap<>();
         private int applied;
@@ -60,7 +60,7 @@ final class ModelLog {
             return agreed;
         }
 
-        void attach(SessionId id, SessionReceiver receiver) {
+        public void attach(SessionId id, SessionReceiver receiver) {
             SessionReceiver earlier = receivers.put(id, receiver);
             if (earlier != null) {
                 earlier.ended("attached anew");
@@ -71,7 +71,7 @@ final class ModelLog {
                     session == null ? List.of() : List.copyOf(session.results.values()));
         }
 
-        void detach(SessionId id, SessionReceiver receiver) {
+        public void detach(SessionId id, SessionReceiver receiver) {
             receivers.remove(id, receiver);
         }
 
@@ -79,14 +79,14 @@ final class ModelLog {
             receivers.clear();
         }
 
-        void endAll(String why) {
+        public void endAll(String why) {
             List<SessionReceiver> all = List.copyOf(receivers.values());
             receivers.clear();
             all.forEach(each -> each.ended(why));
         }
 
         /** The same log from its beginning, as a node that starts again reads it. */
-        void applyAll() {
+        public void applyAll() {
             while (isBehind()) {
                 applyNext();
             }

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.session.client;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.Outcome;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
-import io.paxos.transport.netty.connect.Backoff;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,7 +18,6 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,9 +48,9 @@ class ClientSessionModelTest {
             } catch (Throwable failed) { // an Error counts as well
                 throw new AssertionError("replay with -Dpaxos.client.seed=" + seed, failed);
             }
-            done += world.count(Outcome.Done.class);
-            refused += world.count(Outcome.Refused.class);
-            unknown += world.count(Outcome.Unknown.class);
+            done += world.count(CommandOutcome.Applied.class);
+            refused += world.count(CommandOutcome.Refused.class);
+            unknown += world.count(CommandOutcome.Unknown.class);
             sessions += world.sessions.size();
         }
         if (runs == RUNS) {
@@ -73,8 +70,8 @@ class ClientSessionModelTest {
         private final PriorityQueue<Happening> agenda = new PriorityQueue<>((a, b) ->
                 a.atMillis != b.atMillis ? Long.compare(a.atMillis, b.atMillis) : Long.compare(a.order, b.order));
         private final ClientSession client;
-        private final Map<Submission, Outcome> told = new LinkedHashMap<>();
-        private final List<Submission> given = new ArrayList<>();
+        private final Map<String, CommandOutcome> told = new LinkedHashMap<>();
+        private final List<String> given = new ArrayList<>();
         private final Set<SessionId> sessions = new HashSet<>();
         private final int lossPercent;
         private final int copyPercent;
@@ -101,13 +98,13 @@ class ClientSessionModelTest {
             awayPercent = random.nextInt(2) * 30;
             latencyMillisMax = random.nextBoolean() ? 10 : 150;
             sessionTimeoutMillis = random.nextInt(3) == 0 ? 1_000 : 20_000;
-            SessionTiming timing = new SessionTiming(
-                    1 + random.nextInt(32), 1_000, sessionTimeoutMillis, 200 + random.nextInt(300), 5, 100);
+            SessionSettings timing =
+                    new SessionSettings(1 + random.nextInt(32), 1_000, sessionTimeoutMillis, 200 + random.nextInt(300));
             client = new ClientSession(
                     this,
                     timing,
                     new RetryBudget(50, 0.2, 100, now),
-                    new Backoff(5, 100, bound -> random.nextLong(bound)),
+                    new RetryBackoff(5, 100, bound -> random.nextLong(bound)),
                     random::nextLong);
         }
 
@@ -129,7 +126,7 @@ class ClientSessionModelTest {
             every(10, () -> {
                 client.tick(now);
                 home();
-                client.pump(now);
+                client.flush(now);
             });
             every(20, () -> log.agreedMillis += 20);
             for (ModelLog.Replica replica : replicas) {
@@ -163,10 +160,11 @@ class ClientSessionModelTest {
 
         private void give(byte[] payload) {
             long deadline = now + (random.nextInt(3) == 0 ? 100 + random.nextInt(1_000) : END_MILLIS);
-            Submission submission = new Submission(payload, deadline, new CompletableFuture<>());
-            given.add(submission);
-            client.offer(submission);
-            client.pump(now);
+            String name = new String(payload, StandardCharsets.US_ASCII);
+            given.add(name);
+            client.submit(new PendingCommand(
+                    payload, deadline, outcome -> assertEquals(null, told.put(name, outcome), "completed twice")));
+            client.flush(now);
         }
 
         private void apply(ModelLog.Replica replica) {
@@ -184,7 +182,7 @@ class ClientSessionModelTest {
                 connection++;
                 toNodeMillis = now;
                 toClientMillis = now;
-                client.homeOpened(new NodeLimits(1 + random.nextInt(32), 1_000, 1, 1_000, 4_096), now);
+                client.onHomeConnected(new NodeLimits(1 + random.nextInt(32), 1_000, 1, 1_000, 4_096), now);
             }
         }
 
@@ -193,7 +191,7 @@ class ClientSessionModelTest {
                 replicas.get(node).detachAll();
                 node = -1;
                 connection++;
-                client.homeLost();
+                client.onHomeLost();
             }
         }
 
@@ -213,7 +211,7 @@ class ClientSessionModelTest {
             agenda.add(new Happening(toClientMillis, order++, () -> {
                 if (connection == sentOn) {
                     what.run();
-                    client.pump(now);
+                    client.flush(now);
                 }
             }));
         }
@@ -243,7 +241,7 @@ class ClientSessionModelTest {
                     SessionReceiver.Refusal why = random.nextBoolean()
                             ? SessionReceiver.Refusal.NO_LEADER
                             : SessionReceiver.Refusal.OVERLOADED;
-                    toClient(sentOn, () -> client.refused(command.session(), command.sequence(), why, now));
+                    toClient(sentOn, () -> client.onRefused(command.session(), command.sequence(), why, now));
                 }
                 return;
             }
@@ -263,8 +261,8 @@ class ClientSessionModelTest {
         }
 
         @Override
-        public void settle(Submission submission, Outcome outcome) {
-            assertEquals(null, told.put(submission, outcome), "told twice");
+        public String describeMissingHome() {
+            return "no home";
         }
 
         private final class Receiver implements SessionReceiver {
@@ -280,29 +278,29 @@ class ClientSessionModelTest {
             public void attached(long due, List<SessionResult> cached) {
                 long agreed = replicas.get(node).agreedMillis();
                 toClient(sentOn, () -> {
-                    client.results(session, cached, now);
-                    client.attached(session, due, agreed, now);
+                    client.onResults(session, cached, now);
+                    client.onAttached(session, due, agreed, now);
                 });
             }
 
             @Override
             public void results(List<SessionResult> results) {
-                toClient(sentOn, () -> client.results(session, results, now));
+                toClient(sentOn, () -> client.onResults(session, results, now));
             }
 
             @Override
             public void gap(long due) {
-                toClient(sentOn, () -> client.gap(session, due, now));
+                toClient(sentOn, () -> client.onGap(session, due, now));
             }
 
             @Override
             public void refused(long firstSequence, Refusal reason) {
-                toClient(sentOn, () -> client.refused(session, firstSequence, reason, now));
+                toClient(sentOn, () -> client.onRefused(session, firstSequence, reason, now));
             }
 
             @Override
             public void ended(String reason) {
-                toClient(sentOn, () -> client.ended(session, reason));
+                toClient(sentOn, () -> client.onEnded(session, reason));
             }
         }
 
@@ -314,18 +312,17 @@ class ClientSessionModelTest {
                 times.merge(effect, 1, Integer::sum);
             }
             List<String> expectedOrder = new ArrayList<>();
-            for (Submission submission : given) {
-                String name = new String(submission.payload(), StandardCharsets.US_ASCII);
-                Outcome outcome = told.get(submission);
+            for (String name : given) {
+                CommandOutcome outcome = told.get(name);
                 int effects = times.getOrDefault(name, 0);
                 assertTrue(outcome != null, name + " was never told");
                 assertTrue(effects <= 1, name + " took effect " + effects + " times");
-                if (outcome instanceof Outcome.Done done) {
+                if (outcome instanceof CommandOutcome.Applied done) {
                     assertEquals(1, effects, name + " was said to be done");
-                    assertArrayEquals(submission.payload(), done.result());
-                } else if (outcome instanceof Outcome.DoneResultGone) {
+                    assertArrayEquals(name.getBytes(StandardCharsets.US_ASCII), done.result());
+                } else if (outcome instanceof CommandOutcome.ResultGone) {
                     assertEquals(1, effects, name + " was said to be done");
-                } else if (outcome instanceof Outcome.Refused) {
+                } else if (outcome instanceof CommandOutcome.Refused) {
                     assertEquals(0, effects, name + " was said to be refused: " + outcome);
                 }
                 if (effects == 1) {
@@ -335,7 +332,7 @@ class ClientSessionModelTest {
             assertEquals(expectedOrder, log.effects, "effects in the order of the commands");
         }
 
-        long count(Class<? extends Outcome> type) {
+        long count(Class<? extends CommandOutcome> type) {
             return told.values().stream().filter(type::isInstance).count();
         }
     }

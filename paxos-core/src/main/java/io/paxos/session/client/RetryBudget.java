@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.session.client;
 
 /**
- * How much may be sent a second time: a bucket of tokens, one for each command or read that is sent again. It fills with what
- * is answered, and slowly with time. So a cluster that answers is asked again as often as needed, and one that does not is not
- * buried under the retries of all its clients (hazard V4: overload that outlives its cause). One thread at a time.
+ * A token bucket that limits retries. Each resent command or read costs one token. Answers refill the bucket, and so
+ * does time, slowly. A cluster that has stopped answering therefore receives few retries, and can recover. Not
+ * thread-safe.
  */
-final class RetryBudget {
+public final class RetryBudget {
     private final double capacity;
     private final double perAnswer;
     private final double perMilli;
@@ -14,11 +14,13 @@ final class RetryBudget {
     private long filledMillis;
 
     /**
-     * @param capacity most tokens, and how many there are at first
-     * @param perAnswer tokens that an answer is worth
-     * @param perSecond tokens that a second is worth
+     * Creates a full bucket.
+     *
+     * @param capacity maximum number of tokens
+     * @param perAnswer tokens that each answer adds
+     * @param perSecond tokens that each second adds
      */
-    RetryBudget(double capacity, double perAnswer, double perSecond, long nowMillis) {
+    public RetryBudget(double capacity, double perAnswer, double perSecond, long nowMillis) {
         this.capacity = capacity;
         this.perAnswer = perAnswer;
         this.perMilli = perSecond / 1_000;
@@ -27,7 +29,7 @@ final class RetryBudget {
     }
 
     /** Takes one token, if there is one. */
-    boolean take(long nowMillis) {
+    public boolean take(long nowMillis) {
         fill(nowMillis);
         if (tokens < 1) {
             return false;
@@ -36,8 +38,8 @@ final class RetryBudget {
         return true;
     }
 
-    /** Something was answered. */
-    void answered() {
+    /** Adds the tokens for one answer. */
+    public void onAnswer() {
         tokens = Math.min(capacity, tokens + perAnswer);
     }
 

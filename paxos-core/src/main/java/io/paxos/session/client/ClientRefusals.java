@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.session.client;
+
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.SessionTable;
+import io.paxos.session.client.CommandOutcome.Reason;
+import io.paxos.session.client.CommandOutcome.Refused;
+
+/** The refusals that a remote client reports, with their texts. */
+public final class ClientRefusals {
+
+    /** The client was closed before it sent the command. */
+    public static final Refused CLOSED = new Refused(Reason.CLOSED, "the client was closed before it sent the command");
+
+    static final Refused SESSION_ENDED =
+            new Refused(Reason.SESSION_EXPIRED, "the session ended before the command reached the log");
+
+    static final Refused NOT_OPENED = new Refused(
+            Reason.NO_LEADER, "no leader opened a session before the deadline; check that a quorum of voters is up");
+
+    static final Refused QUEUED = new Refused(
+            Reason.OVERLOADED, "the deadline passed while the command waited for the results of earlier commands");
+
+    private ClientRefusals() {}
+
+    /** Returns the refusal of a command whose payload exceeds the limit. */
+    public static Refused tooLarge(int bytes, int bytesMax) {
+        return new Refused(
+                Reason.TOO_LARGE, "command: " + bytes + " bytes is outside the allowed range 0.." + bytesMax);
+    }
+
+    static Refused byNode(SessionReceiver.Refusal refusal) {
+        return switch (refusal) {
+            case OVERLOADED -> new Refused(Reason.OVERLOADED, "the leader had no capacity before the deadline");
+            case NO_LEADER ->
+                new Refused(
+                        Reason.NO_LEADER,
+                        "no leader accepted the command before the deadline; check that a quorum of voters is up");
+        };
+    }
+
+    static Refused bySessionTable(SessionResult.Status status) {
+        String remedy = status == SessionResult.Status.REFUSED_TOO_MANY_SESSIONS
+                ? "; all " + SessionTable.CLIENT_SESSIONS_MAX + " sessions of the cluster are in use."
+                        + " Reuse clients, or wait until idle sessions expire"
+                : "";
+        return new Refused(Reason.OVERLOADED, "no session could be opened within its deadline: " + status + remedy);
+    }
+}

@@ -1,0 +1,454 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.session.client;
+
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.client.CommandOutcome.Reason;
+import io.paxos.session.client.CommandOutcome.Refused;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what a remote client sends, so that its commands take effect at most once and in order. The session talks to
+ * one node at a time, its <em>home</em>. The owner of the session selects that node.
+ *
+ * <pre>
+ * DISCONNECTED ── home connected ──▶ IDLE ── work to do ──▶ ATTACHING ── confirmed ──▶ ATTACHED
+ *
+ * any state ── home lost, silent or without a leader ──▶ DISCONNECTED
+ * ATTACHED  ── session expired or refused ─────────────▶ IDLE, with a new session id
+ * ATTACHED  ── command rejected as invalid ────────────▶ ATTACHING
+ * </pre>
+ *
+ * <p>A command gets its sequence number when it is first sent. It keeps that number while any copy can take effect. The
+ * home reports all results of the session, whichever node forwarded the command. To change its home, the session
+ * attaches to another node, and resends from the sequence that is due there.
+ *
+ * <p>Not thread-safe. The caller passes the time in milliseconds, which must never decrease.
+ */
+public final class ClientSession {
+
+    /** Connects the session to its home. Messages must arrive in order. Only methods of the session call the port. */
+    public interface Port {
+        /** Subscribes to the results of the session. Replaces an earlier attachment. */
+        void attach(SessionId session, long boot);
+
+        /** Ends the subscription. */
+        void detach(SessionId session);
+
+        /** Sends a command. */
+        void send(Command command);
+
+        /** Requests another home. The session is disconnected until {@link ClientSession#onHomeConnected}. */
+        void leaveHome(String reason);
+
+        /** Explains why there is no home, for the callers of commands that time out. */
+        String describeMissingHome();
+    }
+
+    /** The boot of every client session. A client that restarts uses a new session id instead. */
+    public static final long BOOT = 1;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** The session leaves its home after this many consecutive answer timeouts. */
+    private static final int TIMEOUTS_MAX = 2;
+
+    /** The session leaves a home without a leader after this many consecutive refusals. */
+    private static final int REFUSALS_MAX = 3;
+
+    private enum State {
+        DISCONNECTED,
+        IDLE,
+        ATTACHING,
+        ATTACHED
+    }
+
+    private final Port port;
+    private final SessionSettings settings;
+    private final RetryBackoff backoff;
+    private final LongSupplier random;
+    private final OpenCommands commands = new OpenCommands();
+    private final SendCursor cursor;
+
+    private SessionOpener opener;
+    private State state = State.DISCONNECTED;
+    private NodeLimits limits = NodeLimits.NONE;
+
+    /** Commands from this sequence on were sent through the current attachment only. */
+    private long exclusiveFrom;
+
+    /** If a command from this sequence on takes effect, the current attachment reports it. */
+    private long observedFrom;
+
+    /** Whether the home drops new commands, because it has rejected one. The next attachment ends this. */
+    private boolean fenced;
+
+    /** Whether the session takes no new commands, and is replaced when its window is empty. */
+    private boolean retiring;
+
+    /** Maximum window size. It shrinks after a rejection, because each rejection resends the rest of the window. */
+    private int windowSizeMax;
+
+    /** Since when the session waits without any answer, or {@link #NEVER} if it expects none. */
+    private long awaitingSinceMillis = NEVER;
+
+    private long pausedUntilMillis = Long.MIN_VALUE;
+    private long lastSentMillis;
+    private int timeouts;
+    private int refusals;
+
+    /** The latest refusal by the home or the session table. Null if the session has made progress afterwards. */
+    private @Nullable Refused lastRefusal;
+
+    private boolean closing;
+    private boolean closeSent;
+
+    /**
+     * Creates a disconnected session.
+     *
+     * @param backoff the pauses after refusals
+     * @param random supplies the random bits of session ids and nonces
+     */
+    public ClientSession(
+            Port port, SessionSettings settings, RetryBudget budget, RetryBackoff backoff, LongSupplier random) {
+        this.port = port;
+        this.settings = settings;
+        this.backoff = backoff;
+        this.random = random;
+        this.cursor = new SendCursor(commands, budget);
+        this.opener = new SessionOpener(random, settings.sessionTimeoutMillis());
+        this.windowSizeMax = settings.commandsMax();
+    }
+
+    /** Queues a command for the next {@link #flush}. */
+    public void submit(PendingCommand command) {
+        if (closing) {
+            command.complete(ClientRefusals.CLOSED);
+        } else {
+            commands.enqueue(command);
+        }
+    }
+
+    /** Reports the outcome of an earlier command, as soon as it is known. */
+    public void query(OutcomeQuery query) {
+        commands.query(query, id());
+    }
+
+    // ---- sending -------------------------------------------------------------------------------------------------
+
+    /** Sends everything that the limits allow. Call it after each batch of other calls. */
+    public void flush(long nowMillis) {
+        if (state == State.ATTACHED && commands.window().isEmpty()) {
+            if (retiring) {
+                openNewSession();
+            } else if (fenced) {
+                attach(nowMillis);
+            }
+        }
+        if (state == State.IDLE && (opener.wasOpened() || !commands.isEmpty())) {
+            attach(nowMillis);
+        }
+        if (state != State.ATTACHED || nowMillis < pausedUntilMillis) {
+            return;
+        }
+        Command opening = opener.takeOpening();
+        if (opening != null) {
+            send(opening, nowMillis);
+        }
+        for (Command next = cursor.takeResend(nowMillis); next != null; next = cursor.takeResend(nowMillis)) {
+            send(next, nowMillis);
+        }
+        if (opener.wasOpened() && cursor.isAtEnd() && !fenced && !retiring) {
+            sendQueued(nowMillis);
+        }
+    }
+
+    private void sendQueued(long nowMillis) {
+        PendingCommand next = commands.peekQueued();
+        while (next != null && fitsWindow(next)) {
+            commands.removeQueued();
+            if (next.bytes() > limits.commandBytesMax()) {
+                next.complete(ClientRefusals.tooLarge(next.bytes(), limits.commandBytesMax()));
+            } else {
+                send(commands.number(next, id()), nowMillis);
+            }
+            next = commands.peekQueued();
+        }
+        if (closing && next == null && !closeSent) {
+            closeSent = true;
+            send(commands.number(PendingCommand.sessionClose(), id()), nowMillis);
+        }
+        cursor.moveToEnd();
+    }
+
+    private boolean fitsWindow(PendingCommand next) {
+        SequenceWindow window = commands.window();
+        return window.isEmpty()
+                || (window.size() < Math.min(windowSizeMax, limits.commandsMax())
+                        && window.bytes() + next.bytes() <= Math.min(settings.bytesMax(), limits.bytesMax()));
+    }
+
+    private void send(Command command, long nowMillis) {
+        lastSentMillis = nowMillis;
+        if (awaitingSinceMillis == NEVER) {
+            awaitingSinceMillis = nowMillis;
+        }
+        port.send(command);
+    }
+
+    private void resendAll() {
+        opener.resendIfInFlight();
+        cursor.rewind();
+    }
+
+    private void attach(long nowMillis) {
+        state = State.ATTACHING;
+        exclusiveFrom = commands.window().next();
+        observedFrom = commands.window().next();
+        fenced = false;
+        timeouts = 0;
+        refusals = 0;
+        awaitingSinceMillis = nowMillis;
+        port.attach(id(), BOOT);
+    }
+
+    // ---- events of the home --------------------------------------------------------------------------------------
+
+    /** Makes a connected node the home. */
+    public void onHomeConnected(NodeLimits nodeLimits, long nowMillis) {
+        limits = nodeLimits;
+        state = State.IDLE;
+        pausedUntilMillis = nowMillis;
+    }
+
+    /** Stops sending until there is a new home. */
+    public void onHomeLost() {
+        state = State.DISCONNECTED;
+        awaitingSinceMillis = NEVER;
+    }
+
+    /**
+     * Handles the confirmation of an attachment, which follows the stored results. The home repeats both when it
+     * installs a snapshot.
+     *
+     * @param due the next sequence that the home expects; 1 if the session is not open there
+     */
+    public void onAttached(SessionId session, long due, long agreedTimeMillis, long nowMillis) {
+        if (!isCurrent(session)) {
+            return;
+        }
+        SequenceWindow window = commands.window();
+        while (!window.isEmpty() && window.first() < due) {
+            commands.complete(window.first(), new CommandOutcome.ResultGone(null));
+        }
+        boolean openAtHome = due > SessionOpener.SEQUENCE;
+        // If the session has already expired at the home, no node remembers which of its commands took effect.
+        observedFrom = openAtHome ? window.first() : window.next();
+        opener.onAttached(openAtHome, agreedTimeMillis);
+        cursor.rewind();
+        state = State.ATTACHED;
+        restartAnswerTimeout(nowMillis);
+    }
+
+    /** Handles results, which are in log order. */
+    public void onResults(SessionId session, List<SessionResult> results, long nowMillis) {
+        for (SessionResult result : results) {
+            if (!isCurrent(session)) {
+                return;
+            }
+            switch (result.status()) {
+                case APPLIED, RESULT_GONE -> onApplied(result);
+                case EXPIRED -> openNewSession();
+                case COLLISION, REFUSED_TOO_MANY_SESSIONS, REFUSED_OUT_OF_RANGE -> onOpeningRefused(result, nowMillis);
+            }
+        }
+        restartAnswerTimeout(nowMillis);
+    }
+
+    private void onApplied(SessionResult result) {
+        if (result.sequence() == SessionOpener.SEQUENCE) {
+            opener.onOpened();
+        } else if (commands.complete(result.sequence(), CommandOutcome.of(result))) {
+            cursor.onResult();
+            windowSizeMax = Math.min(windowSizeMax + 1, settings.commandsMax());
+        } else {
+            return;
+        }
+        backoff.reset();
+        refusals = 0;
+        lastRefusal = null;
+    }
+
+    private void onOpeningRefused(SessionResult result, long nowMillis) {
+        if (opener.wasOpened()) {
+            return; // A lagging home reports an early copy of the opening. A later copy succeeded.
+        }
+        openNewSession();
+        if (result.status() != SessionResult.Status.COLLISION) {
+            lastRefusal = ClientRefusals.bySessionTable(result.status());
+            pausedUntilMillis = nowMillis + backoff.nextMillis();
+        }
+    }
+
+    /** Replaces a session in which no further command can take effect. Commands without effect move to the new one. */
+    private void openNewSession() {
+        port.detach(id());
+        commands.endSession(observedFrom);
+        opener = new SessionOpener(random, settings.sessionTimeoutMillis());
+        retiring = false;
+        closeSent = false;
+        state = State.IDLE;
+        awaitingSinceMillis = NEVER;
+    }
+
+    /** Resends from {@code due} on. The log skipped later commands, because that one was missing. */
+    public void onGap(SessionId session, long due, long nowMillis) {
+        if (isCurrent(session)) {
+            cursor.onGap(due, nowMillis);
+        }
+    }
+
+    /** Resends from {@code first} on after a pause, because no leader could accept the commands. */
+    public void onRefused(SessionId session, long first, SessionReceiver.Refusal reason, long nowMillis) {
+        if (!isCurrent(session)) {
+            return;
+        }
+        lastRefusal = ClientRefusals.byNode(reason);
+        cursor.rewindTo(first);
+        if (first == SessionOpener.SEQUENCE) {
+            opener.resendIfInFlight();
+        }
+        restartAnswerTimeout(nowMillis);
+        if (nowMillis >= pausedUntilMillis) {
+            pausedUntilMillis = nowMillis + backoff.nextMillis();
+            refusals++;
+        }
+        if (refusals >= REFUSALS_MAX && reason == SessionReceiver.Refusal.NO_LEADER) {
+            leave("it knows no leader");
+        }
+    }
+
+    /**
+     * Handles a command that the home's state machine rejects as invalid. See {@link RejectionFence}.
+     *
+     * <p>If no copy can reach the log, the command is refused, and later commands get new sequences. Otherwise its
+     * outcome is unknown: node A may have forwarded it, before node B with a stricter release rejected it. The session
+     * then sends its close under the same sequence, and the log applies one of the two.
+     *
+     * @param neverForwarded whether this attachment has forwarded neither the command nor a later one
+     */
+    public void onRejected(SessionId session, long sequence, boolean neverForwarded, String detail, long nowMillis) {
+        if (!isCurrent(session) || state != State.ATTACHED) {
+            return;
+        }
+        if (commands.window().get(sequence) == null) {
+            attach(nowMillis);
+        } else if (neverForwarded && sequence >= exclusiveFrom) {
+            // A sequence that a caller holds as a token must never name another command.
+            retiring |= commands.hasReportedSequenceFrom(sequence);
+            commands.refuse(sequence, new Refused(Reason.INVALID, detail));
+            windowSizeMax = 1;
+            closeSent = false;
+            fenced = true;
+        } else {
+            commands.replaceBySessionClose(sequence, id(), detail + "; an earlier copy may have been accepted");
+            attach(nowMillis);
+        }
+    }
+
+    /** Resends everything in flight, because the home may have forwarded it to the previous leader. */
+    public void onLeaderChanged(long nowMillis) {
+        if (state == State.ATTACHED) {
+            pausedUntilMillis = nowMillis;
+            refusals = 0;
+            resendAll();
+        }
+    }
+
+    /** Leaves the home, which has ended the attachment. */
+    public void onEnded(SessionId session, String reason) {
+        if (isCurrent(session)) {
+            leave(reason);
+        }
+    }
+
+    private void leave(String reason) {
+        onHomeLost();
+        port.leaveHome(reason);
+    }
+
+    /** Returns false for a delayed message about an earlier session or home. */
+    private boolean isCurrent(SessionId session) {
+        return id().equals(session) && (state == State.ATTACHING || state == State.ATTACHED);
+    }
+
+    // ---- time ----------------------------------------------------------------------------------------------------
+
+    /** Checks deadlines and timeouts. Call it regularly, and every few milliseconds while {@link #isBusy}. */
+    public void tick(long nowMillis) {
+        commands.completeOverdue(this::whyQueued, nowMillis);
+        if (awaitingSinceMillis == NEVER) {
+            if (state == State.ATTACHED && nowMillis - lastSentMillis >= settings.keepAliveMillis()) {
+                opener.keepAlive();
+            }
+        } else if (nowMillis - awaitingSinceMillis >= settings.answerMillis()) {
+            timeouts++;
+            awaitingSinceMillis = nowMillis;
+            if (state == State.ATTACHING || timeouts >= TIMEOUTS_MAX) {
+                leave("no answer for " + (long) timeouts * settings.answerMillis() + " ms");
+            } else {
+                resendAll();
+            }
+        }
+    }
+
+    private Refused whyQueued() {
+        if (state == State.DISCONNECTED) {
+            return new Refused(Reason.NO_LEADER, port.describeMissingHome());
+        }
+        if (lastRefusal != null) {
+            return lastRefusal;
+        }
+        return opener.wasOpened() ? ClientRefusals.QUEUED : ClientRefusals.NOT_OPENED;
+    }
+
+    private void restartAnswerTimeout(long nowMillis) {
+        boolean awaiting = state == State.ATTACHING
+                || (state == State.ATTACHED && (opener.isInFlight() || cursor.isAwaitingResult()));
+        awaitingSinceMillis = awaiting ? nowMillis : NEVER;
+        timeouts = 0;
+    }
+
+    // ---- closing -------------------------------------------------------------------------------------------------
+
+    /** Refuses further commands, and closes the session after the submitted ones. */
+    public void close() {
+        closing = true;
+    }
+
+    /** Returns whether {@link #close} has finished. */
+    public boolean isClosed() {
+        return closing && commands.isEmpty() && (closeSent || !opener.wasOpened());
+    }
+
+    /** Stops at once. Queued commands are refused, and commands in flight are reported as unknown. */
+    public void abandon() {
+        closing = true;
+        commands.abandon();
+        onHomeLost();
+    }
+
+    /** Returns whether a command is queued or in flight. */
+    public boolean isBusy() {
+        return !commands.isEmpty() || opener.isInFlight();
+    }
+
+    /** Returns the id of the current session. */
+    public SessionId id() {
+        return opener.id();
+    }
+}

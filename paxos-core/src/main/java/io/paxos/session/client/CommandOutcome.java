@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.session.client;
+
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionResult;
+import org.jspecify.annotations.Nullable;
+
+/** The outcome of a command. The API layer maps it to a public outcome or exception. */
+public sealed interface CommandOutcome {
+
+    /** Returns the outcome of a command that took effect. */
+    static CommandOutcome of(SessionResult result) {
+        Position position = result.position();
+        return result.status() == SessionResult.Status.APPLIED && position != null
+                ? new Applied(result.result(), position)
+                : new ResultGone(position);
+    }
+
+    /**
+     * The command took effect.
+     *
+     * @param result what the state machine returned; may be shared with the session table
+     * @param position its position in the log
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Applied(byte[] result, Position position) implements CommandOutcome {}
+
+    /**
+     * The command took effect, and its result is no longer stored.
+     *
+     * @param position its position in the log, or null if that is unknown too
+     */
+    record ResultGone(@Nullable Position position) implements CommandOutcome {}
+
+    /**
+     * The command had no effect, and never will.
+     *
+     * @param detail a human-readable explanation
+     */
+    record Refused(Reason reason, String detail) implements CommandOutcome {}
+
+    /**
+     * The command was sent, and may take effect or not. Session, boot and sequence identify it in the log.
+     *
+     * @param detail a human-readable explanation
+     */
+    record Unknown(SessionId session, long boot, long sequence, String detail) implements CommandOutcome {}
+
+    /**
+     * The node stopped permanently while the command was in flight. The command may have taken effect.
+     *
+     * @param reason an explanation for the operator
+     * @param cause the exception that stopped the node, if there was one
+     */
+    record Failed(String reason, @Nullable Throwable cause) implements CommandOutcome {}
+
+    /** Why a command was refused. Each constant has a namesake in the public {@code Outcome.Reason}. */
+    enum Reason {
+        NO_LEADER,
+        OVERLOADED,
+        TOO_LARGE,
+        CLOSED,
+        SESSION_EXPIRED,
+        LOST,
+        INVALID
+    }
+}

@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.session.client;
+
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands of a client that have no result yet. Commands in flight are in a {@link SequenceWindow}. The others wait
+ * in a queue for their sequence number. Each caller receives one outcome, by its deadline. Not thread-safe.
+ */
+final class OpenCommands {
+
+    /** The sequence of the first command after the opening of a session. */
+    static final long FIRST_SEQUENCE = 2;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final LateOutcomes late = new LateOutcomes();
+    private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
+    private SequenceWindow window = new SequenceWindow(FIRST_SEQUENCE);
+    private long nearestDeadlineMillis = NEVER;
+
+    void enqueue(PendingCommand command) {
+        queue.add(command);
+        watchDeadline(command);
+    }
+
+    @Nullable
+    PendingCommand peekQueued() {
+        return queue.peek();
+    }
+
+    void removeQueued() {
+        queue.remove();
+    }
+
+    SequenceWindow window() {
+        return window;
+    }
+
+    boolean isEmpty() {
+        return queue.isEmpty() && window.isEmpty();
+    }
+
+    /** Gives the command the next sequence of the session. */
+    Command number(PendingCommand command, SessionId session) {
+        command.setNumbered(session, window.next(), window);
+        window.add(command);
+        return command.numbered();
+    }
+
+    /** Completes the command with this sequence. Returns false if it is not in flight. */
+    boolean complete(long sequence, CommandOutcome outcome) {
+        PendingCommand command = window.remove(sequence);
+        if (command != null) {
+            complete(command, outcome);
+        }
+        return command != null;
+    }
+
+    private void complete(PendingCommand command, CommandOutcome outcome) {
+        if (command.isCompleted()) {
+            late.add(command.numbered(), outcome);
+        } else {
+            command.complete(outcome);
+        }
+    }
+
+    void query(OutcomeQuery query, SessionId session) {
+        late.query(query, query.session().equals(session) && window.get(query.sequence()) != null);
+    }
+
+    /** Returns whether a caller knows a sequence from this one on, because its outcome was reported as unknown. */
+    boolean hasReportedSequenceFrom(long first) {
+        for (long sequence = first; sequence < window.next(); sequence++) {
+            PendingCommand command = window.get(sequence);
+            if (command != null && command.isCompleted()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Refuses a command in flight, and queues all later ones again. None of them may be able to reach the log. */
+    void refuse(long sequence, CommandOutcome.Refused refusal) {
+        requeueFrom(sequence + 1);
+        complete(Objects.requireNonNull(window.removeLast()), refusal);
+    }
+
+    /** Reports a command in flight as unknown, and gives its sequence to a command that closes the session. */
+    void replaceBySessionClose(long sequence, SessionId session, String detail) {
+        PendingCommand close = PendingCommand.sessionClose();
+        close.setNumbered(session, sequence, window);
+        Objects.requireNonNull(window.replace(sequence, close)).completeAsUnknown(detail);
+    }
+
+    /**
+     * Empties the window when its session has ended.
+     *
+     * @param notAppliedFrom commands from this sequence on certainly had no effect, and are queued again. Earlier ones
+     *     are reported as unknown
+     */
+    void endSession(long notAppliedFrom) {
+        requeueFrom(notAppliedFrom);
+        discardWindow("the session expired before the result arrived; the command may have taken effect");
+    }
+
+    private void requeueFrom(long sequence) {
+        while (!window.isEmpty() && window.next() > sequence) {
+            PendingCommand command = window.removeLast();
+            if (command == null || command.isSessionClose()) {
+                continue;
+            }
+            if (command.isCompleted()) {
+                late.add(command.numbered(), ClientRefusals.SESSION_ENDED);
+            } else {
+                queue.addFirst(command);
+            }
+        }
+    }
+
+    private void discardWindow(String detail) {
+        late.completeAllQueries();
+        for (long sequence = window.first(); sequence < window.next(); sequence++) {
+            PendingCommand command = window.get(sequence);
+            if (command != null) {
+                command.completeAsUnknown(detail);
+            }
+        }
+        window = new SequenceWindow(FIRST_SEQUENCE);
+    }
+
+    /** Completes all commands and queries whose deadline has passed. */
+    void completeOverdue(Supplier<CommandOutcome.Refused> whyQueued, long nowMillis) {
+        late.completeOverdueQueries(nowMillis);
+        if (nowMillis < nearestDeadlineMillis) {
+            return;
+        }
+        nearestDeadlineMillis = NEVER;
+        CommandOutcome.Refused refusal = whyQueued.get();
+        for (PendingCommand queued : queue) {
+            if (queued.deadlineMillis() <= nowMillis) {
+                queued.complete(refusal);
+            }
+            watchDeadline(queued);
+        }
+        queue.removeIf(PendingCommand::isCompleted);
+        for (long sequence = window.first(); sequence < window.next(); sequence++) {
+            PendingCommand sent = window.get(sequence);
+            if (sent == null || sent.isCompleted()) {
+                continue;
+            }
+            if (sent.deadlineMillis() <= nowMillis) {
+                // The command stays in the window, because the log applies no later command without it.
+                sent.completeAsUnknown("the command was sent, and no result arrived before the deadline");
+            }
+            watchDeadline(sent);
+        }
+    }
+
+    private void watchDeadline(PendingCommand command) {
+        if (!command.isCompleted()) {
+            nearestDeadlineMillis = Math.min(nearestDeadlineMillis, command.deadlineMillis());
+        }
+    }
+
+    /** Refuses all queued commands, and reports all commands in flight as unknown. */
+    void abandon() {
+        queue.forEach(queued -> queued.complete(ClientRefusals.CLOSED));
+        queue.clear();
+        discardWindow("the command was sent, and the client was closed before the result arrived");
+    }
+}

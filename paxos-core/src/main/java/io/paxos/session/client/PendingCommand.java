@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.session.client;
+
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A command without a final outcome. After it is submitted, only the thread of the session uses it. */
+public final class PendingCommand {
+    private static final byte[] NO_PAYLOAD = {};
+
+    private final Command.Kind kind;
+    private final byte[] payload;
+    private final long deadlineMillis;
+
+    /** Null after the caller has received an outcome. */
+    private @Nullable Consumer<CommandOutcome> callback;
+
+    /** The command as it is sent. Null until it has a sequence number. */
+    private @Nullable Command numbered;
+
+    /**
+     * Creates a command for the state machine.
+     *
+     * @param payload must not change afterwards
+     * @param deadlineMillis when the caller stops waiting, on the clock of the session
+     * @param callback receives the outcome exactly once; must not call the session
+     */
+    public PendingCommand(byte[] payload, long deadlineMillis, Consumer<CommandOutcome> callback) {
+        this(Command.Kind.COMMAND, payload, deadlineMillis, callback);
+    }
+
+    private PendingCommand(Command.Kind kind, byte[] payload, long deadlineMillis, Consumer<CommandOutcome> callback) {
+        this.kind = kind;
+        this.payload = payload;
+        this.deadlineMillis = deadlineMillis;
+        this.callback = callback;
+    }
+
+    /** Creates the command that closes a session. It has no caller and no deadline. */
+    static PendingCommand sessionClose() {
+        return new PendingCommand(Command.Kind.SESSION_CLOSE, NO_PAYLOAD, Long.MAX_VALUE, outcome -> {});
+    }
+
+    /** Passes the outcome to the caller, unless the caller has already received one. */
+    public void complete(CommandOutcome outcome) {
+        Consumer<CommandOutcome> waiting = callback;
+        callback = null;
+        if (waiting != null) {
+            waiting.accept(outcome);
+        }
+    }
+
+    boolean isCompleted() {
+        return callback == null;
+    }
+
+    boolean isSessionClose() {
+        return kind == Command.Kind.SESSION_CLOSE;
+    }
+
+    int bytes() {
+        return payload.length;
+    }
+
+    long deadlineMillis() {
+        return deadlineMillis;
+    }
+
+    void setNumbered(SessionId session, long sequence, SequenceWindow window) {
+        numbered = new Command(kind, session, ClientSession.BOOT, sequence, window.first(), payload);
+    }
+
+    Command numbered() {
+        return Objects.requireNonNull(numbered, "the command has no sequence number");
+    }
+
+    /** Reports that the numbered command may take effect or not. */
+    void completeAsUnknown(String detail) {
+        Command sent = numbered();
+        complete(new CommandOutcome.Unknown(sent.session(), sent.boot(), sent.sequence(), detail));
+    }
+}

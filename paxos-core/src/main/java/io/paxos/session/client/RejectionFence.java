@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.session.client;
+
+/**
+ * The node's part of rejecting an invalid command, for one attachment of a session. After a rejection, the node drops
+ * that sequence and all later ones until the client attaches again. {@link ClientSession#onRejected} relies on this
+ * when it reuses the sequences. Not thread-safe.
+ */
+public final class RejectionFence {
+    private static final long NONE = Long.MAX_VALUE;
+
+    private long highestForwarded;
+    private long blockedFrom = NONE;
+
+    /** Creates the fence of a new attachment, which blocks nothing. */
+    public RejectionFence() {}
+
+    /** Returns whether the node must drop the command with this sequence. */
+    public boolean isBlocked(long sequence) {
+        return sequence >= blockedFrom;
+    }
+
+    /** Records that the command with this sequence may reach the log. */
+    public void onForwarded(long sequence) {
+        highestForwarded = Math.max(highestForwarded, sequence);
+    }
+
+    /**
+     * Blocks this sequence and all later ones.
+     *
+     * @return true if this attachment has forwarded none of them
+     */
+    public boolean block(long sequence) {
+        blockedFrom = Math.min(blockedFrom, sequence);
+        return sequence > highestForwarded;
+    }
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.session.client;
+
+import io.paxos.model.Command;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks which command of the window the home node needs next, and limits how fast commands are resent. */
+final class SendCursor {
+
+    /**
+     * Maximum number of commands that are resent before a result arrives. Without this limit, an outage would use up
+     * the retry budget, which the client needs when the cluster answers again.
+     */
+    static final int PROBES = 16;
+
+    /** Minimum time between two resends for the same gap. The node reports a gap once for each later command. */
+    static final int GAP_QUIET_MILLIS = 100;
+
+    private final OpenCommands commands;
+    private final RetryBudget budget;
+    private long next = OpenCommands.FIRST_SEQUENCE;
+    private int probesLeft = PROBES;
+    private long lastGap;
+    private long gapQuietUntilMillis;
+
+    SendCursor(OpenCommands commands, RetryBudget budget) {
+        this.commands = commands;
+        this.budget = budget;
+    }
+
+    /** Returns the next command to resend. Returns null if there is none, or if a limit is reached. */
+    @Nullable
+    Command takeResend(long nowMillis) {
+        for (; !isAtEnd(); next++) {
+            PendingCommand command = commands.window().get(next);
+            if (command != null) {
+                if (probesLeft == 0 || !budget.take(nowMillis)) {
+                    return null;
+                }
+                probesLeft--;
+                next++;
+                return command.numbered();
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether the whole window has been sent. */
+    boolean isAtEnd() {
+        return next >= commands.window().next();
+    }
+
+    /** Returns whether a command has been sent whose result is missing. */
+    boolean isAwaitingResult() {
+        return !commands.window().isEmpty() && next > commands.window().first();
+    }
+
+    void moveToEnd() {
+        next = commands.window().next();
+    }
+
+    /** Resends the whole window. */
+    void rewind() {
+        next = commands.window().first();
+        probesLeft = PROBES;
+        lastGap = 0;
+    }
+
+    /** Resends from this sequence on, unless the cursor is already before it. */
+    void rewindTo(long sequence) {
+        next = Math.min(next, Math.max(sequence, commands.window().first()));
+        probesLeft = PROBES;
+    }
+
+    void onGap(long due, long nowMillis) {
+        boolean wasSent = due >= commands.window().first() && due < next;
+        if (wasSent && (due != lastGap || nowMillis >= gapQuietUntilMillis)) {
+            lastGap = due;
+            gapQuietUntilMillis = nowMillis + GAP_QUIET_MILLIS;
+            rewindTo(due);
+        }
+    }
+
+    void onResult() {
+        next = Math.max(next, commands.window().first());
+        probesLeft = Integer.MAX_VALUE;
+        budget.onAnswer();
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.session.client;
+
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionOpening;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the id of one session and the command that opens it. The same command keeps an idle session alive.
+ *
+ * <p>The command is created once. A second one with a later time limit could reopen the session after it has expired,
+ * and delayed copies of its commands would then take effect twice.
+ */
+final class SessionOpener {
+
+    /** The sequence of the opening. */
+    static final long SEQUENCE = 1;
+
+    private final LongSupplier random;
+    private final long timeoutMillis;
+    private final SessionId id;
+    private @Nullable Command opening;
+    private boolean opened;
+    private boolean sendDue;
+    private boolean inFlight;
+
+    SessionOpener(LongSupplier random, long timeoutMillis) {
+        this.random = random;
+        this.timeoutMillis = timeoutMillis;
+        long tag = random.getAsLong();
+        while (tag == 0) {
+            tag = random.getAsLong();
+        }
+        this.id = new SessionId(0, tag);
+    }
+
+    SessionId id() {
+        return id;
+    }
+
+    /** Returns whether the log has opened the session. It may have expired in the meantime. */
+    boolean wasOpened() {
+        return opened;
+    }
+
+    boolean isInFlight() {
+        return inFlight;
+    }
+
+    /** If the session is not open at the node, it is new, it has expired, or the node lags. The opening shows which. */
+    void onAttached(boolean openAtNode, long agreedTimeMillis) {
+        if (opening == null) {
+            byte[] payload = SessionOpening.at(agreedTimeMillis, random.getAsLong(), random.getAsLong(), timeoutMillis)
+                    .encode();
+            opening = new Command(Command.Kind.SESSION_OPEN, id, ClientSession.BOOT, SEQUENCE, SEQUENCE, payload);
+        }
+        opened |= openAtNode;
+        sendDue = !openAtNode;
+        inFlight = false;
+    }
+
+    void onOpened() {
+        opened = true;
+        inFlight = false;
+    }
+
+    void keepAlive() {
+        sendDue = true;
+    }
+
+    void resendIfInFlight() {
+        sendDue |= inFlight;
+    }
+
+    /** Returns the opening if it must be sent, and null otherwise. */
+    @Nullable
+    Command takeOpening() {
+        if (!sendDue) {
+            return null;
+        }
+        sendDue = false;
+        inFlight = true;
+        return opening;
+    }
+}

@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.client.ClientSession;
+import io.paxos.session.client.RejectionFence;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection between a {@link SimulatedSession} and one process, including the node's endpoint. Messages arrive in
+ * order, after a random delay. After the client has closed the connection, its requests still arrive, but the answers
+ * are lost.
+ */
+final class SimulatedConnection {
+
+    private static final long DELAY_MICROS_MAX = 3_000;
+
+    private final SimulatedSession client;
+    private final ClientSession session;
+    private final Cluster cluster;
+    private final World world;
+    private final SimulatedNode node;
+    private final SimulatedProcess process;
+    private final SplittableRandom random;
+
+    /** The commands that the client is sending at this moment. They travel as one frame. */
+    private @Nullable List<Command> frame;
+
+    private long frameMicros;
+    private long lastRequestMicros;
+    private long lastAnswerMicros;
+    private @Nullable Attachment attachment;
+    private Ballot reportedLeader;
+    private boolean closed;
+
+    SimulatedConnection(
+            SimulatedSession client,
+            ClientSession session,
+            Cluster cluster,
+            SimulatedNode node,
+            SimulatedProcess process,
+            SplittableRandom random) {
+        this.client = client;
+        this.session = session;
+        this.cluster = cluster;
+        this.world = cluster.world();
+        this.node = node;
+        this.process = process;
+        this.random = random;
+        this.reportedLeader = process.status().replica().leader();
+    }
+
+    SimulatedNode node() {
+        return node;
+    }
+
+    boolean isBroken() {
+        return process.isDead();
+    }
+
+    void attach(SessionId id) {
+        toNode(() -> {
+            attachment = new Attachment(id);
+            process.attach(id, attachment);
+        });
+    }
+
+    void detach() {
+        toNode(() -> {
+            if (attachment != null) {
+                process.detach(attachment.id, attachment);
+                attachment = null;
+            }
+        });
+    }
+
+    void send(Command command) {
+        if (frame == null || frameMicros != world.nowMicros()) {
+            List<Command> commands = new ArrayList<>();
+            toNode(() -> Objects.requireNonNull(attachment).submit(commands));
+            frame = commands;
+            frameMicros = world.nowMicros();
+        }
+        frame.add(command);
+    }
+
+    /** Closes the client's end. In half of the cases, the node never notices. */
+    void close() {
+        closed = true;
+        if (random.nextBoolean()) {
+            detach();
+        }
+    }
+
+    /** Notifies the client if the node follows another leader than at the previous call. */
+    void reportLeaderChange() {
+        Ballot leader = process.status().replica().leader();
+        if (!leader.isNone() && !leader.equals(reportedLeader)) {
+            toClient(session::onLeaderChanged);
+        }
+        reportedLeader = leader;
+    }
+
+    private void toNode(World.Action request) {
+        frame = null;
+        lastRequestMicros = Math.max(lastRequestMicros, world.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));
+        world.at(lastRequestMicros, request);
+    }
+
+    /** Delivers an answer, which receives the time of its arrival in milliseconds. */
+    private void toClient(LongConsumer answer) {
+        lastAnswerMicros = Math.max(lastAnswerMicros, world.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));
+        world.at(lastAnswerMicros, () -> {
+            if (!closed && !process.isDead()) {
+                long nowMillis = world.nowMicros() / 1_000;
+                answer.accept(nowMillis);
+                session.flush(nowMillis);
+            }
+        });
+    }
+
+    /** The node's end of one attachment. */
+    private final class Attachment implements SessionReceiver {
+        private final SessionId id;
+        private final RejectionFence fence = new RejectionFence();
+
+        Attachment(SessionId id) {
+            this.id = id;
+        }
+
+        void submit(List<Command> commands) {
+            List<Command> accepted = new ArrayList<>();
+            for (Command command : commands) {
+                long sequence = command.sequence();
+                if (fence.isBlocked(sequence)) {
+                    continue;
+                }
+                if (client.isRejectedBy(node, command)) {
+                    boolean neverForwarded = fence.block(sequence);
+                    answer(now -> session.onRejected(id, sequence, neverForwarded, "a simulated rejection", now));
+                } else {
+                    fence.onForwarded(sequence);
+                    client.onForwarded(command);
+                    accepted.add(command);
+                }
+            }
+            if (!accepted.isEmpty()) {
+                process.submitForClients(accepted);
+            }
+        }
+
+        private void answer(LongConsumer answer) {
+            if (attachment == this) {
+                toClient(answer);
+            }
+        }
+
+        @Override
+        public void attached(long due, List<SessionResult> cached) {
+            results(cached);
+            long agreedTimeMillis = process.agreedTimeMillis();
+            answer(now -> session.onAttached(id, due, agreedTimeMillis, now));
+        }
+
+        @Override
+        public void results(List<SessionResult> results) {
+            if (!results.isEmpty()) {
+                results.forEach(this::trace);
+                answer(now -> session.onResults(id, results, now));
+            }
+        }
+
+        /** Leaves out the opening, because each of its copies is answered with another position. */
+        private void trace(SessionResult result) {
+            boolean applied = result.status() == SessionResult.Status.APPLIED;
+            if (result.sequence() > 1 && (applied || result.status() == SessionResult.Status.RESULT_GONE)) {
+                cluster.recorder()
+                        .record(new TraceEvent.SessionAnswered(
+                                world.nowMicros(),
+                                node.id(),
+                                id,
+                                result.sequence(),
+                                result.position(),
+                                applied ? Payload.checksumOf(result.result()) : null));
+            }
+        }
+
+        @Override
+        public void gap(long due) {
+            answer(now -> session.onGap(id, due, now));
+        }
+
+        @Override
+        public void refused(long firstSequence, Refusal reason) {
+            Refusal reported = reportedLeader.isNone() ? Refusal.NO_LEADER : reason;
+            answer(now -> session.onRefused(id, firstSequence, reported, now));
+        }
+
+        @Override
+        public void ended(String reason) {
+            answer(now -> session.onEnded(id, reason));
+        }
+    }
+}
