@@ -11,6 +11,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks for operations at random nodes, and writes down what was answered. In a closed loop each client waits for an answer
@@ -36,6 +37,7 @@ final class SimulatedClients<I, O> {
     private final RunConfig config;
     private final Tally tally = new Tally();
     private final Map<Integer, SimulatedSession> remote = new TreeMap<>();
+    private final Map<Integer, @Nullable O> lastAnswers = new TreeMap<>();
     private LongConsumer answeredSlots = slot -> {};
     private long thinkMostMicros;
     private long lastOperation;
@@ -108,7 +110,7 @@ final class SimulatedClients<I, O> {
     private void ask(int client, SimulatedNode node) {
         long operation = ++lastOperation;
         boolean fresh = faultsEnded;
-        I input = workload.nextInput(random, operation);
+        I input = workload.nextInput(random, operation, lastAnswers.get(client));
         int recorded = history.invoke(client, input, world.nowMicros());
         long invokedMicros = world.nowMicros();
         cluster.recorder().record(new TraceEvent.ClientInvoked(invokedMicros, operation, client, node.id(), input));
@@ -171,6 +173,7 @@ final class SimulatedClients<I, O> {
         if (outcome instanceof CommandOutcome.Applied applied) {
             cluster.recorder().seal(Payload.checksumOf(applied.result()));
             O output = workload.decode(input, applied.result());
+            lastAnswers.put(client, output);
             answer = Answer.DONE;
             answeredSlots.accept(applied.position().slot());
             if (output == null) {

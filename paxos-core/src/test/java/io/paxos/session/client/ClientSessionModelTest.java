@@ -30,6 +30,7 @@ class ClientSessionModelTest {
     private static final int RUNS = 1_000;
     private static final int NODES = 3;
     private static final long FAULTS_MILLIS = 6_000;
+    private static final int COPY_DELAY_MILLIS_MAX = 3_000;
     private static final long END_MILLIS = 30_000;
 
     @Test
@@ -147,6 +148,9 @@ class ClientSessionModelTest {
                 Happening next = agenda.remove();
                 now = Math.max(now, next.atMillis());
                 next.what().run();
+                if (now > FAULTS_MILLIS + COPY_DELAY_MILLIS_MAX && !client.isBusy()) {
+                    break;
+                }
             }
             replicas.forEach(ModelLog.Replica::applyAll);
         }
@@ -247,7 +251,7 @@ class ClientSessionModelTest {
             }
             log.append(command);
             while (chance(copyPercent)) {
-                in(random.nextInt(3_000), () -> log.append(command));
+                in(random.nextInt(COPY_DELAY_MILLIS_MAX), () -> log.append(command));
             }
         }
 
