@@ -4,8 +4,11 @@ package io.paxos.transport.netty.client;
 import io.paxos.session.client.RetryBudget;
 import io.paxos.session.client.SessionSettings;
 import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.Tls;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.Backoff;
+import io.paxos.transport.netty.connect.SettingRange;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -50,18 +53,18 @@ record ClientSettings(
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("addresses: none, say where at least one node serves clients");
         }
-        EndpointLimits.require("inFlightCommandsMax", commandsMax, 1, 1_000_000);
-        EndpointLimits.require("inFlightBytesMax", commandBytesMax, 1, 1 << 30);
-        EndpointLimits.require("inFlightReadsMax", readsMax, 1, 1_000_000);
-        EndpointLimits.require("frameBytesMax", frameBytesMax, ClientCodec.HELLO_BYTES_MAX, 256 << 20);
-        EndpointLimits.require("timeout in ms", timeoutMillis, 1, 24L * HOUR_MILLIS);
-        EndpointLimits.require("sessionTimeout in ms", sessionTimeoutMillis, 1_000, 24L * HOUR_MILLIS);
-        EndpointLimits.require("connectTimeoutMillis", connectTimeoutMillis, 10, HOUR_MILLIS);
-        EndpointLimits.require("answerMillis", answerMillis, 10, HOUR_MILLIS);
-        EndpointLimits.require("silenceMillis", silenceMillis, 40, HOUR_MILLIS);
-        EndpointLimits.require("retryMillis min", retryMillisMin, 1, HOUR_MILLIS);
-        EndpointLimits.require("retryMillis max", retryMillisMax, retryMillisMin, HOUR_MILLIS);
-        EndpointLimits.require("retriesPerSecond", retriesPerSecond, 1, 1_000_000);
+        SettingRange.require("inFlightCommandsMax", commandsMax, 1, 1_000_000);
+        SettingRange.require("inFlightBytesMax", commandBytesMax, 1, 1 << 30);
+        SettingRange.require("inFlightReadsMax", readsMax, 1, 1_000_000);
+        SettingRange.require("frameBytesMax", frameBytesMax, ClientCodec.HELLO_BYTES_MAX, 256 << 20);
+        SettingRange.require("timeout in ms", timeoutMillis, 1, 24L * HOUR_MILLIS);
+        SettingRange.require("sessionTimeout in ms", sessionTimeoutMillis, 1_000, 24L * HOUR_MILLIS);
+        SettingRange.require("connectTimeoutMillis", connectTimeoutMillis, 10, HOUR_MILLIS);
+        SettingRange.require("answerMillis", answerMillis, 10, HOUR_MILLIS);
+        SettingRange.require("silenceMillis", silenceMillis, 40, HOUR_MILLIS);
+        SettingRange.require("retryMillis min", retryMillisMin, 1, HOUR_MILLIS);
+        SettingRange.require("retryMillis max", retryMillisMax, retryMillisMin, HOUR_MILLIS);
+        SettingRange.require("retriesPerSecond", retriesPerSecond, 1, 1_000_000);
     }
 
     /** The clock of everything in the client: monotonic. */

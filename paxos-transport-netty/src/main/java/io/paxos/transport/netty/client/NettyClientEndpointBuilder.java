@@ -5,6 +5,8 @@ import io.netty.channel.EventLoopGroup;
 import io.paxos.ClientGateway;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.client.endpoint.EndpointLimits;
+import io.paxos.transport.netty.client.wire.Tls;
 import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.client.wire.Tls;
 import io.paxos.transport.netty.connect.Address;
 import java.nio.file.Path;
 import java.time.Duration;

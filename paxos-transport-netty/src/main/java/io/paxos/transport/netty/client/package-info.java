@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The remote client of a replicated log, and the endpoint at which a node serves such clients; on a port of its own, in a
- * protocol of its own ({@code docs/client-protocol.md}).
+ * The remote client of a replicated log, and the endpoint at which a node serves such clients. Start at
+ * {@link io.paxos.transport.netty.client.PaxosClient} and {@link io.paxos.transport.netty.client.NettyClientEndpoint}.
+ * They use a port of their own, and the protocol in {@code docs/client-protocol.md}.
  *
  * <pre>
- * threads of the application              one I/O thread                          a node
- * PaxosClient.execute --queue--> ClientLoop --ClientSession: what to send--> NodeLink ===> ClientConnection --> ClientGateway
- *   future <--its executor-----    |   &lt;--results, gaps, refusals------------------- &lt;===  |   &lt;-- SessionReceiver
- *                                  +--HomeChoice: at which node                              one task for many answers
+ * application threads         the client's I/O thread                a node
+ * PaxosClient.execute ──▶ queue ──▶ session ──▶ connection ══▶ NettyClientEndpoint ──▶ ClientGateway
+ *    future ◀── callback thread ◀── session ◀── connection ◀══ results, gaps, refusals
  * </pre>
  *
- * <p>Start at {@link io.paxos.transport.netty.client.PaxosClient} and {@link
- * io.paxos.transport.netty.client.NettyClientEndpoint}. The decisions of the client are in classes without sockets, threads
- * and clock ({@code ClientSession}, {@code RetryBudget}, {@code HomeChoice}, {@code OpenReads}); the others carry. What must
- * never happen: two commands under one number; "refused" for a command that may still be applied; a future completed on an
- * I/O thread; memory taken because a stranger named a length.
+ * <p>What must never happen: a future is never completed, a command that can still take effect is reported as refused,
+ * or a callback runs on the I/O thread without {@code completeInline()}.
  */
 @NullMarked
 package io.paxos.transport.netty.client;

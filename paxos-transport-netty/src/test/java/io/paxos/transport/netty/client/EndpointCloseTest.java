@@ -9,6 +9,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
+import io.paxos.transport.netty.client.endpoint.SilentGateway;
 import io.paxos.transport.netty.connect.EventLoops;
 import java.net.Socket;
 import java.util.ArrayList;

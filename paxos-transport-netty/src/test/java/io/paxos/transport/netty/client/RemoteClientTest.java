@@ -13,6 +13,8 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionReceiver;
+import io.paxos.transport.netty.client.endpoint.EndpointLimits;
+import io.paxos.transport.netty.client.wire.FramePacking;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;

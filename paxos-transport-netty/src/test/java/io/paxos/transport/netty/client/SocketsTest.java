@@ -15,6 +15,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.Sockets;
+import io.paxos.transport.netty.client.endpoint.SilentGateway;
 import io.paxos.transport.netty.connect.EventLoops;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -12,29 +12,29 @@ import java.util.List;
  * The frames that go out of one end of a connection: collected during a turn of its event loop, encoded into as few buffers as
  * may be, written and flushed once. On the event loop.
  */
-final class Frames {
+public final class Frames {
     /** Frames of one turn share buffers of up to this size; a larger frame has its own. */
     private static final int BUFFER_BYTES = 256 << 10;
 
     private final List<ClientMessage> collected = new ArrayList<>();
     private long bytesOnTheirWay;
 
-    void add(ClientMessage message) {
+    public void add(ClientMessage message) {
         collected.add(message);
     }
 
     /** Forgets what was collected: the connection is gone. */
-    void clear() {
+    public void clear() {
         collected.clear();
     }
 
     /** Bytes that were written and that the operating system has not taken. */
-    long bytesOnTheirWay() {
+    public long bytesOnTheirWay() {
         return bytesOnTheirWay;
     }
 
     /** Writes and flushes what was collected. */
-    void flush(Channel channel) {
+    public void flush(Channel channel) {
         if (collected.isEmpty()) {
             return;
         }

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.ReadRefusal;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult;
-import io.paxos.transport.netty.client.ClientMessage.ReadAnswer;
-import io.paxos.transport.netty.client.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.client.wire.ClientFields;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.client.wire.FramePacking;
+import io.paxos.transport.netty.client.wire.Frames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

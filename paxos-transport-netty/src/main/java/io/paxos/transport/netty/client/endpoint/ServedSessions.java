@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.client.wire.ClientMessage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.wire;
 
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * What a remote client and a node's endpoint say to each other. The client speaks first, with a hello; after the welcome
  * both send what they like. {@link ClientCodec} has the bytes, {@code docs/client-protocol.md} the whole story.
  */
-sealed interface ClientMessage {
+public sealed interface ClientMessage {
 
     /**
      * The client's first words.
@@ -116,7 +116,7 @@ sealed interface ClientMessage {
      * @param port 0 with an empty host
      */
     record LeaderHint(NodeId node, String host, int port) {
-        static final LeaderHint NONE = new LeaderHint(NodeId.NONE, "", 0);
+        public static final LeaderHint NONE = new LeaderHint(NodeId.NONE, "", 0);
     }
 
     /**
@@ -194,11 +194,11 @@ sealed interface ClientMessage {
 
         /** Null if it was answered. */
         @Nullable
-        ReadRefusal refusal() {
+        public ReadRefusal refusal() {
             return refusal;
         }
 
-        static ReadStatus of(ReadRefusal refusal) {
+        public static ReadStatus of(ReadRefusal refusal) {
             for (ReadStatus status : values()) {
                 if (status.refusal == refusal) {
                     return status;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.wire;
 
 import io.paxos.ReadLevel;
 import io.paxos.message.MalformedFrameException;
@@ -10,12 +10,12 @@ import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
-import io.paxos.transport.netty.client.ClientMessage.Coded;
-import io.paxos.transport.netty.client.ClientMessage.LeaderHint;
-import io.paxos.transport.netty.client.ClientMessage.ReadAnswer;
-import io.paxos.transport.netty.client.ClientMessage.ReadRequest;
-import io.paxos.transport.netty.client.ClientMessage.ReadStatus;
-import io.paxos.transport.netty.client.ClientMessage.Reason;
+import io.paxos.transport.netty.client.wire.ClientMessage.Coded;
+import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,12 +24,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of each {@link ClientMessage}, in their order; {@code docs/client-protocol.md} is the table of them. */
-final class ClientFields {
+public final class ClientFields {
     /** Bytes of a result beside those of the state machine. */
-    static final int RESULT_BYTES = 8 + 1 + 12 + 4;
+    public static final int RESULT_BYTES = 8 + 1 + 12 + 4;
 
     /** Bytes of an answer to a read beside those of the state machine. */
-    static final int ANSWER_BYTES = 8 + 1 + 8 + 8 + 4;
+    public static final int ANSWER_BYTES = 8 + 1 + 8 + 8 + 4;
 
     /** Bytes of a read beside its query. */
     static final int READ_BYTES = 8 + 1 + 8 + 4 + 4;

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.ClientGateway;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.client.ClientMessage.LeaderHint;
-import io.paxos.transport.netty.client.ClientMessage.Welcome;
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.client.wire.ClientMessage.Welcome;
+import io.paxos.transport.netty.client.wire.FramePacking;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.guard.Complaints;
 import io.paxos.transport.netty.guard.UnidentifiedConnections;
@@ -15,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** What all connections of an endpoint share. Any thread. */
-final class Served {
+public final class Served {
     private final ClientGateway gateway;
     private final EndpointLimits limits;
     private final Map<NodeId, Address> addresses;
@@ -27,18 +30,18 @@ final class Served {
     /**
      * @param addresses where the other nodes serve clients, as far as the host application said
      */
-    Served(ClientGateway gateway, EndpointLimits limits, Map<NodeId, Address> addresses, Complaints complaints) {
+    public Served(ClientGateway gateway, EndpointLimits limits, Map<NodeId, Address> addresses, Complaints complaints) {
         this.gateway = gateway;
         this.limits = limits;
         this.addresses = addresses;
         this.complaints = complaints;
     }
 
-    ClientGateway gateway() {
+    public ClientGateway gateway() {
         return gateway;
     }
 
-    EndpointLimits limits() {
+    public EndpointLimits limits() {
         return limits;
     }
 
@@ -50,16 +53,16 @@ final class Served {
         return unidentified;
     }
 
-    String name() {
+    public String name() {
         return gateway.node() + " for clients";
     }
 
     /** False if it was closed before. */
-    boolean close() {
+    public boolean close() {
         return closed.compareAndSet(false, true);
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return closed.get();
     }
 
@@ -75,11 +78,11 @@ final class Served {
         welcomed.remove(connection);
     }
 
-    int connections() {
+    public int connections() {
         return welcomed.size();
     }
 
-    void tellLeader(@Nullable NodeId leader) {
+    public void tellLeader(@Nullable NodeId leader) {
         LeaderHint hint = hint(leader);
         for (ClientConnection connection : welcomed) {
             connection.tell(new ClientMessage.Leader(hint));

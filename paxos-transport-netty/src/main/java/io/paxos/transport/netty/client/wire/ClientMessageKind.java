@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.wire;
 
 import io.paxos.message.MalformedFrameException;
 
 /** The codes of the messages on the wire; frozen. */
-enum ClientMessageKind {
+public enum ClientMessageKind {
     HELLO(1, ClientMessage.Hello.class),
     WELCOME(2, ClientMessage.Welcome.class),
     REFUSAL(3, ClientMessage.Refusal.class),
@@ -40,7 +40,7 @@ enum ClientMessageKind {
         return type;
     }
 
-    static ClientMessageKind of(ClientMessage message) {
+    public static ClientMessageKind of(ClientMessage message) {
         for (ClientMessageKind kind : ALL) {
             if (kind.type == message.getClass()) {
                 return kind;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.ClientGateway;
 import io.paxos.ReadReceiver;
 import io.paxos.ReadRefusal;
-import io.paxos.transport.netty.client.ClientMessage.ReadAnswer;
-import io.paxos.transport.netty.client.ClientMessage.ReadRequest;
-import io.paxos.transport.netty.client.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

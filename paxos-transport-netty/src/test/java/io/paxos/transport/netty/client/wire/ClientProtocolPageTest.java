@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.wire;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
@@ -14,7 +14,7 @@ import javax.net.ssl.SSLParameters;
 
 /** Makes the TLS end of a connection; with the JDK's own TLS, so that no native library is needed. */
 @FunctionalInterface
-interface Tls {
+public interface Tls {
 
     /**
      * The handler of one connection.

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.ReadLevel;
 import io.paxos.model.Command;
-import io.paxos.transport.netty.client.ClientMessage.ReadRequest;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.wire;
 
 import io.paxos.ReadLevel;
 import io.paxos.model.Command;
@@ -9,19 +9,19 @@ import io.paxos.model.SessionId;
 import io.paxos.session.SessionOpening;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
-import io.paxos.transport.netty.client.ClientMessage.LeaderHint;
-import io.paxos.transport.netty.client.ClientMessage.ReadAnswer;
-import io.paxos.transport.netty.client.ClientMessage.ReadRequest;
-import io.paxos.transport.netty.client.ClientMessage.ReadStatus;
-import io.paxos.transport.netty.client.ClientMessage.Reason;
+import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** One message of each kind, as the golden files hold them. */
-final class ClientSamples {
-    static final SessionId SESSION = new SessionId(0, 0x1122_3344_5566_7788L);
+public final class ClientSamples {
+    public static final SessionId SESSION = new SessionId(0, 0x1122_3344_5566_7788L);
 
     private ClientSamples() {}
 
@@ -29,7 +29,7 @@ final class ClientSamples {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    static Map<String, ClientMessage> goldens() {
+    public static Map<String, ClientMessage> goldens() {
         Map<String, ClientMessage> all = new TreeMap<>();
         all.put("hello", new ClientMessage.Hello(1, 1, 4 << 20, "orders", "till-7"));
         LeaderHint leader = new LeaderHint(new NodeId(2), "b.example", 7400);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.wire;
 
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.CorruptValueException;
@@ -22,15 +22,15 @@ import java.util.zip.CRC32C;
  *
  * <p>There is exactly one encoding of each message. Without state; any thread.
  */
-final class ClientCodec {
+public final class ClientCodec {
     /** The first four bytes of every frame; no text protocol starts with f1. */
-    static final int MAGIC = 0xf150_5841;
+    public static final int MAGIC = 0xf150_5841;
 
-    static final int VERSION = 1;
-    static final int HEADER_BYTES = 20;
+    public static final int VERSION = 1;
+    public static final int HEADER_BYTES = 20;
 
     /** Longest frame before both sides have told what they take. */
-    static final int HELLO_BYTES_MAX = 4_096;
+    public static final int HELLO_BYTES_MAX = 4_096;
 
     private static final int VERSION_OFFSET = 4;
     private static final int KIND_OFFSET = 6;
@@ -41,7 +41,7 @@ final class ClientCodec {
     private ClientCodec() {}
 
     /** Bytes that the message takes as a frame; more than an int where it cannot be one. */
-    static long encodedLength(ClientMessage message) {
+    public static long encodedLength(ClientMessage message) {
         return HEADER_BYTES + ClientFields.length(message);
     }
 
@@ -50,7 +50,7 @@ final class ClientCodec {
      *
      * @param out with room for its {@link #encodedLength}
      */
-    static void encode(ClientMessage message, ByteBuffer out) {
+    public static void encode(ClientMessage message, ByteBuffer out) {
         int start = out.position();
         out.position(start + HEADER_BYTES);
         ClientFields.write(message, out);
@@ -64,7 +64,7 @@ final class ClientCodec {
     }
 
     /** The message as the bytes of a frame. */
-    static byte[] encode(ClientMessage message) {
+    public static byte[] encode(ClientMessage message) {
         ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(encodedLength(message)));
         encode(message, out);
         return out.array();
@@ -77,7 +77,7 @@ final class ClientCodec {
      * @param frameBytesMax longest frame that is taken
      * @throws MalformedFrameException if no frame of this version and of an allowed length starts here
      */
-    static int lengthOf(ByteBuffer in, int frameBytesMax) {
+    public static int lengthOf(ByteBuffer in, int frameBytesMax) {
         int start = in.position();
         int magic = in.getInt(start);
         if (magic != MAGIC) {
@@ -106,7 +106,7 @@ final class ClientCodec {
      * @param whole from position to limit exactly one frame, as {@link #lengthOf} measured it; read in place, and left as it was
      * @throws MalformedFrameException if it is none; nothing is allocated by an unverified length
      */
-    static ClientMessage decode(ByteBuffer whole) {
+    public static ClientMessage decode(ByteBuffer whole) {
         int start = whole.position();
         if (whole.remaining() < HEADER_BYTES || lengthOf(whole, whole.remaining()) != whole.remaining()) {
             throw new MalformedFrameException("client frame: " + whole.remaining() + " bytes are not one frame");

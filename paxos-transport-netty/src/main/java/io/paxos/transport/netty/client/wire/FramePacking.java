@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.wire;
 
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult;
-import io.paxos.transport.netty.client.ClientMessage.ReadRequest;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /** What one end sends in a turn, in as few frames as may be, none longer than the other one takes. */
-final class FramePacking {
+public final class FramePacking {
 
     private FramePacking() {}
 
-    static void commands(List<Command> all, int frameBytesMax, Consumer<ClientMessage> to) {
+    public static void commands(List<Command> all, int frameBytesMax, Consumer<ClientMessage> to) {
         pack(all, Command::encodedLength, frameBytesMax, part -> to.accept(new ClientMessage.Submit(part)));
     }
 
-    static void reads(List<ReadRequest> all, int frameBytesMax, Consumer<ClientMessage> to) {
+    public static void reads(List<ReadRequest> all, int frameBytesMax, Consumer<ClientMessage> to) {
         pack(
                 all,
                 read -> ClientFields.READ_BYTES + (long) read.query().length,
@@ -26,7 +26,8 @@ final class FramePacking {
                 part -> to.accept(new ClientMessage.Reads(part)));
     }
 
-    static void results(SessionId session, List<SessionResult> all, int frameBytesMax, Consumer<ClientMessage> to) {
+    public static void results(
+            SessionId session, List<SessionResult> all, int frameBytesMax, Consumer<ClientMessage> to) {
         pack(
                 all,
                 result -> ClientFields.RESULT_BYTES + (long) result.result().length,
@@ -35,17 +36,17 @@ final class FramePacking {
     }
 
     /** How much a frame of that length holds beside what comes before the first of a list. */
-    static int bodyBytesMax(int frameBytesMax) {
+    public static int bodyBytesMax(int frameBytesMax) {
         return frameBytesMax - ClientCodec.HEADER_BYTES - ClientFields.LIST_BYTES;
     }
 
     /** Longest payload of a command that such a frame holds. */
-    static int commandBytesMax(int frameBytesMax) {
+    public static int commandBytesMax(int frameBytesMax) {
         return bodyBytesMax(frameBytesMax) - Command.OVERHEAD_BYTES;
     }
 
     /** Longest query that such a frame holds. */
-    static int queryBytesMax(int frameBytesMax) {
+    public static int queryBytesMax(int frameBytesMax) {
         return bodyBytesMax(frameBytesMax) - ClientFields.READ_BYTES;
     }
 

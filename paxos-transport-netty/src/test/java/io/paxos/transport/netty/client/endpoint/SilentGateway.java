@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.ClientGateway;
 import io.paxos.ReadLevel;
@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A way into a node that takes everything and answers nothing. */
-class SilentGateway implements ClientGateway {
+public class SilentGateway implements ClientGateway {
 
     @Override
     public ClusterId cluster() {

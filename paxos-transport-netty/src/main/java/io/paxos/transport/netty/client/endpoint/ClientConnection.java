@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.endpoint;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -10,7 +10,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.transport.netty.client.ClientMessage.Reason;
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
+import io.paxos.transport.netty.client.wire.ClientMessageKind;
+import io.paxos.transport.netty.client.wire.Frames;
 import io.paxos.transport.netty.guard.Complaints;
 import io.paxos.transport.netty.guard.Stranger;
 import java.util.List;
@@ -39,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * queued by its threads, and one task of the event loop sends all that is there.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close ends in channelInactive, which is heard
-final class ClientConnection extends ByteToMessageDecoder {
+public final class ClientConnection extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
     /** With four bytes every magic number and every banner can be told apart. */
@@ -71,7 +75,7 @@ final class ClientConnection extends ByteToMessageDecoder {
     private boolean reading = true;
     private boolean willSayBusy;
 
-    ClientConnection(Served served) {
+    public ClientConnection(Served served) {
         this.served = served;
         this.intake = new CommandIntake(served.gateway());
         this.sessions = new ServedSessions(served, this, intake);
@@ -167,7 +171,7 @@ final class ClientConnection extends ByteToMessageDecoder {
     }
 
     /** The endpoint closes; any thread. */
-    void farewell() {
+    public void farewell() {
         onLoop(ctx -> {
             if (state == State.SERVING) {
                 refuse(ctx, Reason.CLOSING, "the endpoint closes");

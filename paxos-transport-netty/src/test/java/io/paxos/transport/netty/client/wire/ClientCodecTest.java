@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.wire;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.SessionId;
-import io.paxos.transport.netty.client.ClientMessage.Reason;
+import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-class ClientCodecTest {
+public class ClientCodecTest {
     private static final Path GOLDEN = Path.of("src", "test", "resources", "golden", "client");
 
     /** One file a kind; written by {@code write.py} beside them, which knows {@code docs/client-protocol.md} and no Java. */
@@ -125,7 +125,7 @@ class ClientCodecTest {
     }
 
     /** Makes both checksums right again. */
-    static void seal(byte[] frame) {
+    public static void seal(byte[] frame) {
         ByteBuffer out = ByteBuffer.wrap(frame);
         out.putInt(12, crc(frame, 20, frame.length)).putInt(16, crc(frame, 0, 16));
     }

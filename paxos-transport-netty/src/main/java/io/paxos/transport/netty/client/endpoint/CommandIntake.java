@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.client;
+package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.ClientGateway;
 import io.paxos.model.Command;

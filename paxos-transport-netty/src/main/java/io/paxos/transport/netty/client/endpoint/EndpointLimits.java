@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.connect.SettingRange;
+
+/** Every bound and every time of an endpoint, with its unit in the name; {@code NettyClientEndpointBuilder} says what for. */
+public record EndpointLimits(
+        int connectionsMax,
+        int sessionsMax,
+        int commandsMax,
+        int commandBytesMax,
+        int readsMax,
+        int frameBytesMax,
+        int answerBytesMax,
+        int helloTimeoutMillis,
+        int ioThreads) {
+
+    public static final EndpointLimits DEFAULT =
+            new EndpointLimits(1_024, 16, 4_096, 16 << 20, 1_024, 4 << 20, 64 << 20, 3_000, 1);
+
+    /** Connections that have not said hello, at most. */
+    static final int UNIDENTIFIED_MAX = 256;
+
+    /** How long commands rest for which the node has no room, at first and at most. */
+    static final int RETRY_MILLIS_MIN = 1;
+
+    static final int RETRY_MILLIS_MAX = 16;
+
+    /** How long a read may wait at the node; a client that waits longer asks again. One that is gone leaves nothing behind for longer. */
+    static final int READ_MILLIS_MAX = 10_000;
+
+    /** A client that is not read because the node has no room is told so often that somebody is there. */
+    public static final int BUSY_MILLIS = 250;
+
+    public EndpointLimits {
+        SettingRange.require("connectionsMax", connectionsMax, 1, 1_000_000);
+        SettingRange.require("sessionsMax", sessionsMax, 1, 65_536);
+        SettingRange.require("commandsMax", commandsMax, 1, 1_000_000);
+        SettingRange.require("commandBytesMax", commandBytesMax, 1, 1 << 30);
+        SettingRange.require("readsMax", readsMax, 1, 1_000_000);
+        SettingRange.require("frameBytesMax", frameBytesMax, ClientCodec.HELLO_BYTES_MAX, 256 << 20);
+        SettingRange.require("answerBytesMax", answerBytesMax, frameBytesMax, 1 << 30);
+        SettingRange.require("helloTimeoutMillis", helloTimeoutMillis, 10, 3_600_000);
+        SettingRange.require("ioThreads", ioThreads, 1, 64);
+    }
+}
