@@ -83,10 +83,10 @@ final class KvServer implements AutoCloseable {
     private @Nullable OnceSessions once;
     private @Nullable NettyClientEndpoint endpoint;
 
-    private KvServer(Settings settings) {
+    private KvServer(Settings settings, NettyTransport transport) {
         this.settings = settings;
         this.log = new NodeLog(stateMachine, settings.store());
-        this.transport = transportOf(settings);
+        this.transport = transport;
     }
 
     /**
@@ -94,11 +94,13 @@ final class KvServer implements AutoCloseable {
      *
      * @throws IOException if the clients' port cannot be had
      * @throws io.paxos.NodeStartException if the node cannot start
-     * @throws OperatorException if the directory cannot be read
+     * @throws OperatorException if the directory or a TLS file cannot be used
      */
-    static KvServer start(Settings settings) throws IOException, OperatorException {
+    static KvServer start(Settings settings, TlsOptions tls) throws IOException, OperatorException {
         boolean fresh = isFresh(settings.data());
-        KvServer server = new KvServer(settings);
+        NettyTransport transport =
+                tls.build(NettyTransport.builder().peers(settings.cluster().toString()));
+        KvServer server = new KvServer(settings, transport);
         try {
             server.listen();
             server.serve(server.startNode());
@@ -108,6 +110,7 @@ final class KvServer implements AutoCloseable {
             server.close();
             throw thrown;
         }
+        tls.adviseIfUnprotected(transport);
         if (fresh) {
             LOG.info("{}: formatted {} for cluster {}", settings.id(), settings.data(), settings.name());
         }
@@ -117,20 +120,6 @@ final class KvServer implements AutoCloseable {
                 settings.host(),
                 server.address().getPort());
         return server;
-    }
-
-    private static NettyTransport transportOf(Settings settings) {
-        ClusterOption.Address self = settings.cluster().addresses().get(settings.id());
-        if (self == null) {
-            throw new IllegalArgumentException("id: " + settings.id() + " is not in " + settings.cluster());
-        }
-        var builder = NettyTransport.builder().bind(self.host(), self.port());
-        settings.cluster().addresses().forEach((peer, address) -> {
-            if (!peer.equals(settings.id())) {
-                builder.peer(peer, address.host(), address.port());
-            }
-        });
-        return builder.build();
     }
 
     private void listen() throws IOException {

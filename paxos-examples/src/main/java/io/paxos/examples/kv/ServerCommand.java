@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -176,6 +177,9 @@ final class ServerCommand implements Callable<Integer> {
                     + " (default: ${DEFAULT-VALUE}).")
     private long snapshotRetained;
 
+    @Mixin
+    private TlsOptions tls = new TlsOptions();
+
     @Option(names = "--parent", hidden = true, description = "Stops when the process of this id is gone.")
     private long parent;
 
@@ -184,6 +188,7 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        tls.validate(spec.commandLine());
         require("--port", port, 1, 65_535);
         require("--client-port", clientPort, 0, 65_535);
         require(
@@ -232,7 +237,7 @@ final class ServerCommand implements Callable<Integer> {
                 store,
                 new KvServer.SnapshotSettings(snapshotEvery, snapshotRate, snapshotWritePercent, snapshotRetained),
                 Main.Version.text());
-        try (KvServer server = KvServer.start(settings)) {
+        try (KvServer server = KvServer.start(settings, tls)) {
             Runtime.getRuntime().addShutdownHook(new Thread(server::close, "kv-shutdown"));
             stopWithParent(server);
             String failure = server.awaitEnd();
@@ -271,7 +276,7 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /** Reads what the model's own parsers refuse with an {@link IllegalArgumentException}. */
-    private abstract static class Converter<T> implements ITypeConverter<T> {
+    abstract static class Converter<T> implements ITypeConverter<T> {
         @Override
         public T convert(String text) {
             try {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import io.netty.buffer.ByteBuf;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Incarnation;
@@ -10,6 +11,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The binary form of a {@link ControlFrame}, frozen (big-endian):
@@ -17,13 +19,13 @@ import java.util.zip.CRC32C;
  * <pre>
  * magic u32      f1 'P' 'X' 'C'
  * version u16    1
- * kind u16       1 hello, 2 welcome, 3 refusal, 4 receipt
+ * kind u16       1 hello, 2 welcome, 3 refusal, 4 receipt, 5 probe
  * length u32     of the whole frame, 16 to 4096
  * body
  *   hello, welcome   node u32 | incarnation u64 | boot u64 | run u64 | other node u32 | group u32
  *                    | wire version min u16 | max u16 | frame bytes max u32 | cluster length u8 | cluster
  *   refusal          reason u16 | text length u16 | text
- *   receipt          nothing
+ *   receipt, probe   nothing
  * checksum u32   CRC32C of everything before
  * </pre>
  *
@@ -47,6 +49,7 @@ final class ControlCodec {
     private static final int WELCOME = 2;
     private static final int REFUSAL = 3;
     private static final int RECEIPT = 4;
+    private static final int PROBE = 5;
 
     private ControlCodec() {}
 
@@ -79,6 +82,9 @@ final class ControlCodec {
         }
         if (frame instanceof ControlFrame.Welcome) {
             return WELCOME;
+        }
+        if (frame instanceof ControlFrame.Probe) {
+            return PROBE;
         }
         return frame instanceof ControlFrame.Refusal ? REFUSAL : RECEIPT;
     }
@@ -145,6 +151,24 @@ final class ControlCodec {
         }
     }
 
+    /**
+     * Reads the next control frame of a stream, or returns null if it is incomplete.
+     *
+     * @throws MalformedFrameException if the bytes are not a control frame
+     */
+    static @Nullable ControlFrame read(ByteBuf in) {
+        if (in.readableBytes() < HEADER_BYTES) {
+            return null;
+        }
+        int length = lengthOf(in.nioBuffer(in.readerIndex(), HEADER_BYTES));
+        if (in.readableBytes() < length) {
+            return null;
+        }
+        ControlFrame frame = decode(in.nioBuffer(in.readerIndex(), length));
+        in.skipBytes(length);
+        return frame;
+    }
+
     private static ControlFrame decodeBody(int kind, ByteBuffer body) {
         if (kind == HELLO) {
             return new ControlFrame.Hello(readGreeting(body));
@@ -158,6 +182,9 @@ final class ControlCodec {
         }
         if (kind == RECEIPT) {
             return new ControlFrame.Receipt();
+        }
+        if (kind == PROBE) {
+            return new ControlFrame.Probe();
         }
         throw new MalformedFrameException("hello kind: " + kind + " is unknown to this version");
     }

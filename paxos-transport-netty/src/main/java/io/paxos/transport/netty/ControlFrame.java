@@ -27,6 +27,12 @@ sealed interface ControlFrame {
     /** "I have read something since the last receipt." A dialer that sends and gets none takes its peer for dead. */
     record Receipt() implements ControlFrame {}
 
+    /** Requests a receipt on an idle connection. */
+    record Probe() implements ControlFrame {
+        /** Nodes that read this frame version also read probes. */
+        static final int FRAME_VERSION_MIN = 2;
+    }
+
     /** Why a hello was refused. The codes are part of the format. */
     enum Reason {
         /** A reason that this version does not know. */
@@ -46,7 +52,9 @@ sealed interface ControlFrame {
         /** No version of frames that both read. */
         WIRE_VERSION(7),
         /** The groups differ. */
-        OTHER_GROUP(8);
+        OTHER_GROUP(8),
+        /** The certificate is not valid for the claimed node. The text gives no details. */
+        NOT_AUTHENTICATED(9);
 
         private final int code;
 

@@ -58,6 +58,11 @@ record Greeting(
         return new Greeting(cluster, self, boot, run, node, group, wireVersionMin, wireVersionMax, frameBytesMax);
     }
 
+    /** Returns the highest frame version that both ends read. The two ranges must overlap. */
+    int commonVersion(Greeting peer) {
+        return Math.min(wireVersionMax, peer.wireVersionMax);
+    }
+
     @Override
     public String toString() {
         return self + " boot " + boot + " of cluster " + cluster;

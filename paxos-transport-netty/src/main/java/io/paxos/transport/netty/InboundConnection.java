@@ -5,14 +5,14 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.Complaints;
 import io.paxos.transport.netty.guard.Stranger;
 import java.util.ArrayList;
@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     /** With four bytes every magic number and every banner can be told apart. */
     private static final int MAGIC_BYTES = 4;
 
+    private static final ControlFrame.Refusal NOT_AUTHENTICATED =
+            new ControlFrame.Refusal(ControlFrame.Reason.NOT_AUTHENTICATED, "refused");
+
     private enum State {
         UNIDENTIFIED,
         IDENTIFIED,
@@ -68,6 +72,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     private volatile long lastReadNanos = System.nanoTime();
     private volatile boolean active;
+    private volatile ConnectionSecurity security = ConnectionSecurity.NOT_CONNECTED;
 
     /**
      * @param heardFrom told when a peer was welcomed: it is up, so that it can be dialled now
@@ -87,6 +92,11 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     @Override
     public String remote() {
         return remote;
+    }
+
+    @Override
+    public ConnectionSecurity security() {
+        return security;
     }
 
     @Override
@@ -124,12 +134,25 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
                     "more than " + local.limits().unidentifiedConnectionsMax()
                             + " connections have not said hello, and it was silent longest");
         }
+        if (event instanceof SslHandshakeCompletionEvent handshake
+                && handshake.cause() instanceof SSLException failed) {
+            onTlsFailure(failed); // the TLS handler sends its alert and closes the connection
+        }
         super.userEventTriggered(ctx, event);
+    }
+
+    private void onTlsFailure(SSLException failure) {
+        if (state == State.UNIDENTIFIED) {
+            state = State.CLOSED;
+            reportUnidentified("the TLS handshake failed: " + FailureText.of(failure));
+        }
     }
 
     private void helloMissing(ChannelHandlerContext ctx) {
         if (state == State.UNIDENTIFIED) {
             closeStranger(ctx, "no hello in " + local.limits().helloTimeoutMillis() + " ms");
+        } else {
+            ctx.close(); // a failed TLS handshake may still wait to send its alert
         }
     }
 
@@ -153,34 +176,31 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             closeStranger(ctx, Stranger.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shown)));
             return;
         }
-        if (in.readableBytes() < ControlCodec.HEADER_BYTES) {
+        security = ConnectionSecurity.of(ctx.channel());
+        if (security != ConnectionSecurity.TLS && local.requiresTls()) {
+            closeStranger(ctx, "it uses plain TCP, but this node requires TLS");
             return;
         }
-        int length = ControlCodec.lengthOf(in.nioBuffer(in.readerIndex(), ControlCodec.HEADER_BYTES));
-        if (in.readableBytes() < length) {
-            return;
-        }
-        ControlFrame first = ControlCodec.decode(in.nioBuffer(in.readerIndex(), length));
-        in.skipBytes(length);
+        ControlFrame first = ControlCodec.read(in);
         if (first instanceof ControlFrame.Hello hello) {
             answer(ctx, hello.greeting());
-        } else {
-            closeStranger(ctx, "its first words are no hello but " + first);
+        } else if (first != null) {
+            closeStranger(ctx, "expected a hello, but received " + first);
         }
     }
 
     private void answer(ChannelHandlerContext ctx, Greeting hello) {
         identified(ctx);
+        // Authenticate first, so that the register remembers only proven claims.
+        NodeId claimed = hello.self().node();
+        String failure = local.authenticate(ctx.channel(), claimed);
+        if (failure != null) {
+            refuse(ctx, NOT_AUTHENTICATED, "refused " + remote + ": it claims to be " + claimed + ", but " + failure);
+            return;
+        }
         ControlFrame.Refusal refusal = local.register().admit(hello, this);
         if (refusal != null) {
-            local.tally().hellosRefused.increment();
-            local.complaints()
-                    .warn(
-                            Complaints.Kind.REFUSED,
-                            local.name() + ": refused the hello from " + remote + ": " + refusal.text());
-            state = State.CLOSED;
-            ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(refusal)))
-                    .addListener(ChannelFutureListener.CLOSE);
+            refuse(ctx, refusal, "refused the hello from " + remote + ": " + refusal.text());
             return;
         }
         peer = hello;
@@ -192,8 +212,27 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         heardFrom.accept(hello.self().node());
     }
 
+    private void refuse(ChannelHandlerContext ctx, ControlFrame.Refusal refusal, String warning) {
+        local.tally().hellosRefused.increment();
+        local.warn(Complaints.Kind.REFUSED, warning);
+        ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(refusal)));
+        close(ctx); // does not wait for the write, because the other end may never read
+    }
+
+    /** A probe needs no handling, because every read leads to a receipt. */
+    private void decodeProbe(ChannelHandlerContext ctx, ByteBuf in) {
+        ControlFrame control = ControlCodec.read(in);
+        if (control != null && !(control instanceof ControlFrame.Probe)) {
+            misbehaved(ctx, "an unexpected " + control);
+        }
+    }
+
     private void decodeFrame(ChannelHandlerContext ctx, ByteBuf in) {
         if (arrivingLength == 0) {
+            if (in.readableBytes() >= MAGIC_BYTES && in.getInt(in.readerIndex()) == ControlCodec.MAGIC) {
+                decodeProbe(ctx, in);
+                return;
+            }
             if (in.readableBytes() < FrameCodec.HEADER_BYTES) {
                 return;
             }
@@ -265,7 +304,10 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        Throwable reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
+        Throwable reason = FailureText.unwrap(cause);
+        if (reason instanceof SSLException failed) {
+            onTlsFailure(failed);
+        }
         if (!(reason instanceof MalformedFrameException)) {
             // A reset, mostly. Anything else is a bug of ours, and worth a look in the debug log.
             LOG.debug("{}: the connection from {} failed", local.name(), remote, reason);
@@ -278,19 +320,21 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     }
 
     private void closeStranger(ChannelHandlerContext ctx, String why) {
-        local.tally().strangersClosed.increment();
-        local.complaints()
-                .warn(Complaints.Kind.STRANGER, local.name() + ": closed a connection from " + remote + ": " + why);
+        reportUnidentified(why);
         close(ctx);
+    }
+
+    private void reportUnidentified(String why) {
+        local.tally().strangersClosed.increment();
+        local.warn(Complaints.Kind.STRANGER, "closed a connection from " + remote + ": " + why);
     }
 
     private void misbehaved(ChannelHandlerContext ctx, String what) {
         deliver(ctx); // what came before it was right
         local.tally().strangersClosed.increment();
-        local.complaints()
-                .warn(
-                        Complaints.Kind.MISBEHAVING_PEER,
-                        local.name() + ": closed the connection of " + peer + " from " + remote + ": it sent " + what);
+        local.warn(
+                Complaints.Kind.MISBEHAVING_PEER,
+                "closed the connection of " + peer + " from " + remote + ": it sent " + what);
         close(ctx);
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import io.paxos.transport.netty.connect.KeepAlive;
+
 /**
  * Every bound and every time of the transport, with its unit in the name; {@link NettyTransportBuilder} says what each is for.
  */
@@ -30,7 +32,14 @@ record Limits(
      */
     static final int RECEIPT_DELAY_MILLIS = 250;
 
-    private static final int HOUR_MILLIS = 3_600_000;
+    static final int DEAD_PEER_MILLIS_MIN = 4 * RECEIPT_DELAY_MILLIS;
+    static final int TIMEOUT_MILLIS_MIN = 10;
+    static final int HOUR_MILLIS = 3_600_000;
+
+    private static final int KEEPALIVE_PROBES_MIN = 3;
+
+    /** Linux allows no higher value. */
+    private static final int KEEPALIVE_PROBES_MAX = 127;
 
     Limits {
         require("frameBytesMax", frameBytesMax, 4_096, 256 << 20);
@@ -38,11 +47,17 @@ record Limits(
         require("sendBufferBytes", sendBufferBytes, 16 << 10, 64 << 20);
         require("unidentifiedConnectionsMax", unidentifiedConnectionsMax, 1, 65_536);
         require("ioThreads", ioThreads, 1, 64);
-        require("connectTimeoutMillis", connectTimeoutMillis, 10, HOUR_MILLIS);
-        require("helloTimeoutMillis", helloTimeoutMillis, 10, HOUR_MILLIS);
-        require("deadPeerMillis", deadPeerMillis, 4 * RECEIPT_DELAY_MILLIS, HOUR_MILLIS);
+        require("connectTimeoutMillis", connectTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
+        require("helloTimeoutMillis", helloTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
+        require("deadPeerMillis", deadPeerMillis, DEAD_PEER_MILLIS_MIN, HOUR_MILLIS);
         require("reconnectMillisMin", reconnectMillisMin, 1, HOUR_MILLIS);
         require("reconnectMillisMax", reconnectMillisMax, reconnectMillisMin, HOUR_MILLIS);
+    }
+
+    /** Probes an idle connection each second, and closes it after about {@link #deadPeerMillis} without an answer. */
+    KeepAlive keepAlive() {
+        int probes = Math.max(KEEPALIVE_PROBES_MIN, Math.min(KEEPALIVE_PROBES_MAX, deadPeerMillis / 1_000));
+        return new KeepAlive(1, 1, probes);
     }
 
     private static void require(String field, long value, long min, long max) {

@@ -2,9 +2,12 @@
 package io.paxos.transport.netty;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.guard.Complaints;
 import io.paxos.transport.netty.guard.UnidentifiedConnections;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all connections of one started transport share.
@@ -28,9 +31,25 @@ record LocalNode(
         Tally tally,
         Complaints complaints,
         ByteBufAllocator allocator,
-        Sockets sockets) {
+        Sockets sockets,
+        @Nullable MemberTls tls) {
 
     String name() {
         return greeting.self().node().toString();
+    }
+
+    /** Logs a rate-limited warning that begins with this node's name. */
+    void warn(Complaints.Kind kind, String text) {
+        complaints.warn(kind, name() + ": " + text);
+    }
+
+    boolean requiresTls() {
+        return tls != null && tls.isRequired();
+    }
+
+    /** Returns null if the other end of the channel may act as the given node, or else the reason for the log. */
+    @Nullable
+    String authenticate(Channel channel, NodeId claimed) {
+        return tls == null ? null : tls.authenticate(channel, claimed);
     }
 }

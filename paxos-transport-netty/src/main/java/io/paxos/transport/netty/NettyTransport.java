@@ -10,6 +10,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
@@ -24,6 +25,7 @@ import io.paxos.transport.netty.guard.UnidentifiedConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +82,7 @@ public final class NettyTransport implements Transport {
 
     /** What exists from start to close. */
     private record Running(
+            LocalNode local,
             Map<NodeId, OutboundLink> links,
             Channel server,
             ChannelGroup accepted,
@@ -103,21 +106,7 @@ public final class NettyTransport implements Transport {
         NodeId node = self.self().node();
         Map<NodeId, Address> addresses = new TreeMap<>(settings.peers());
         addresses.remove(node);
-        Greeting greeting = Greeting.of(
-                self,
-                new SecureRandom().nextLong(),
-                NodeId.NONE,
-                settings.limits().frameBytesMax());
-        LocalNode local = new LocalNode(
-                greeting,
-                new UntilClosed(receiver),
-                settings.limits(),
-                new PeerRegister(greeting, new TreeSet<>(addresses.keySet())),
-                new UnidentifiedConnections(settings.limits().unidentifiedConnectionsMax()),
-                tally,
-                complaints,
-                settings.allocator(),
-                settings.sockets());
+        LocalNode local = newLocalNode(self, receiver, new TreeSet<>(addresses.keySet()));
         EventLoopGroup given = settings.eventLoopGroup();
         EventLoopGroup group = given != null
                 ? given
@@ -127,25 +116,45 @@ public final class NettyTransport implements Transport {
                         settings.sockets().ioHandlers());
         ThreadPoolExecutor resolver = resolver(node, addresses.size());
         Map<NodeId, OutboundLink> links = new TreeMap<>();
-        addresses.forEach((peer, address) ->
-                links.put(peer, new OutboundLink(local, peer, address.host(), address.port(), group.next(), resolver)));
+        addresses.forEach(
+                (peer, address) -> links.put(peer, new OutboundLink(local, peer, address, group.next(), resolver)));
         ChannelGroup accepted = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
         Channel server;
         try {
+            if (local.tls() != null) {
+                local.tls().start();
+            }
             server = bind(local, group, accepted, links);
-        } catch (IOException failed) {
+        } catch (Throwable failed) {
             closed = true;
-            shutDown(group, resolver);
+            shutDown(local, group, resolver);
             throw failed;
         }
-        Running now = new Running(links, server, accepted, group, resolver);
+        Running now = new Running(local, links, server, accepted, group, resolver);
         running = now;
         if (closed) {
             release(now);
             return;
         }
-        warnIfOpenToOthers(node, (InetSocketAddress) server.localAddress());
+        warnIfOpenToOthers((InetSocketAddress) server.localAddress());
         links.values().forEach(OutboundLink::wake);
+    }
+
+    private LocalNode newLocalNode(Introduction self, Receiver receiver, Set<NodeId> peers) {
+        Limits limits = settings.limits();
+        Greeting greeting = Greeting.of(self, new SecureRandom().nextLong(), NodeId.NONE, limits.frameBytesMax());
+        TlsSettings tls = settings.tls();
+        return new LocalNode(
+                greeting,
+                new UntilClosed(receiver),
+                limits,
+                new PeerRegister(greeting, peers),
+                new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
+                tally,
+                complaints,
+                settings.allocator(),
+                settings.sockets(),
+                tls == null ? null : new MemberTls(tls, self, settings.peers(), limits));
     }
 
     /** Tells the receiver nothing once this transport is closed. */
@@ -180,7 +189,7 @@ public final class NettyTransport implements Transport {
 
     private Channel bind(LocalNode local, EventLoopGroup group, ChannelGroup accepted, Map<NodeId, OutboundLink> links)
             throws IOException {
-        Address address = settings.bind();
+        Address address = settings.bindAddress(local.greeting().self().node());
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
                 .channelFactory(local.sockets().listening())
@@ -192,6 +201,10 @@ public final class NettyTransport implements Transport {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         accepted.add(channel);
+                        local.limits().keepAlive().applyTo(channel);
+                        if (local.tls() != null) {
+                            channel.pipeline().addLast(new TlsDetector(local.tls()));
+                        }
                         channel.pipeline().addLast(new InboundConnection(local, peer -> wake(links.get(peer))));
                     }
                 })
@@ -212,13 +225,20 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    static void warnIfOpenToOthers(NodeId node, InetSocketAddress address) {
-        if (!address.getAddress().isLoopbackAddress()) {
+    void warnIfOpenToOthers(InetSocketAddress address) {
+        if (address.getAddress().isLoopbackAddress()) {
+            return;
+        }
+        if (settings.plainByDefault()) {
             LOG.warn(
-                    "{}: listening on {} in plain TCP: who can reach it can read what members say, and can claim to be a"
-                            + " member; keep it on a trusted network",
-                    node,
-                    address);
+                    "bind: {} can be reached by others, and members are not authenticated; set tls, or tlsMode OFF on"
+                            + " a trusted network",
+                    NetUtil.toAddressString(address.getAddress()));
+        } else if (tlsMode() == TlsMode.OPTIONAL) {
+            LOG.warn(
+                    "bind: {} can be reached by others, and optional TLS also admits plain TCP; require TLS when all"
+                            + " members use it",
+                    NetUtil.toAddressString(address.getAddress()));
         }
     }
 
@@ -238,8 +258,7 @@ public final class NettyTransport implements Transport {
 
     @Override
     public void send(NodeId to, Frame frame) {
-        Running now = running;
-        OutboundLink link = now == null || closed ? null : now.links().get(to);
+        OutboundLink link = linkTo(to);
         if (link == null) {
             tally.framesDropped.increment();
         } else {
@@ -282,9 +301,41 @@ public final class NettyTransport implements Transport {
 
     @Override
     public boolean isReachable(NodeId node) {
-        Running now = running;
-        OutboundLink link = now == null || closed ? null : now.links().get(node);
+        OutboundLink link = linkTo(node);
         return link != null && link.isOpen();
+    }
+
+    /** Returns the frame version of the latest connection to the peer, or 1 before the first. */
+    @Override
+    public int frameVersion(NodeId peer) {
+        OutboundLink link = linkTo(peer);
+        return link == null ? 1 : link.frameVersion();
+    }
+
+    private @Nullable OutboundLink linkTo(NodeId peer) {
+        Running now = running;
+        return now == null || closed ? null : now.links().get(peer);
+    }
+
+    /** Returns the TLS mode in effect. */
+    public TlsMode tlsMode() {
+        TlsSettings tls = settings.tls();
+        return tls == null ? TlsMode.OFF : tls.mode();
+    }
+
+    /** Returns whether the open connections to and from a peer use TLS. */
+    public ConnectionSecurity security(NodeId peer) {
+        Running now = running;
+        OutboundLink link = linkTo(peer);
+        return now == null || link == null
+                ? ConnectionSecurity.NOT_CONNECTED
+                : link.security().and(now.local().register().security(peer));
+    }
+
+    /** Returns when the certificate for new connections expires. Empty without TLS and before the start. */
+    public Optional<Instant> certificateExpiry() {
+        Running now = running;
+        return Optional.ofNullable(now == null ? null : now.local().tls()).map(MemberTls::certificateExpiry);
     }
 
     @Override
@@ -316,7 +367,7 @@ public final class NettyTransport implements Transport {
         now.server().close();
         now.accepted().close();
         now.links().values().forEach(OutboundLink::close);
-        shutDown(now.group(), now.resolver());
+        shutDown(now.local(), now.group(), now.resolver());
         if (settings.eventLoopGroup() != null && !EventLoops.isOnLoopOf(now.group())) {
             // The group lives on; the sockets must not.
             EventLoops.awaitClosed(List.of(now.server()), CLOSE_SECONDS_MAX);
@@ -326,8 +377,11 @@ public final class NettyTransport implements Transport {
     }
 
     /** A receiver that closes its transport runs on a thread of it, which is not waited for. */
-    private void shutDown(EventLoopGroup group, ThreadPoolExecutor resolver) {
+    private void shutDown(LocalNode local, EventLoopGroup group, ThreadPoolExecutor resolver) {
         resolver.shutdownNow();
+        if (local.tls() != null) {
+            local.tls().close();
+        }
         if (settings.eventLoopGroup() == null) {
             EventLoops.shutDown(group, CLOSE_SECONDS_MAX);
         }

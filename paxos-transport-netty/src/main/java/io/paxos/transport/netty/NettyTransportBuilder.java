@@ -6,7 +6,12 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.Address;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain #build built}.
  */
 public final class NettyTransportBuilder {
+    private static final int TLS_RELOAD_MILLIS_DEFAULT = 60_000;
+
     private final Map<NodeId, Address> peers = new TreeMap<>();
     private @Nullable Address bind;
     private int frameBytesMax = Limits.DEFAULT.frameBytesMax();
@@ -31,6 +38,10 @@ public final class NettyTransportBuilder {
     private ByteBufAllocator allocator = PooledByteBufAllocator.DEFAULT;
     private Sockets sockets = Sockets.NIO;
     private @Nullable EventLoopGroup eventLoopGroup;
+    private @Nullable TlsFiles tlsFiles;
+    private @Nullable TlsMode tlsMode;
+    private int tlsReloadMillis = TLS_RELOAD_MILLIS_DEFAULT;
+    private InstantSource clock = InstantSource.system();
 
     NettyTransportBuilder() {}
 
@@ -46,6 +57,58 @@ public final class NettyTransportBuilder {
             throw new IllegalArgumentException("peer: none is no node");
         }
         peers.put(node, Address.checked("peer " + node, host, port, 1));
+        return this;
+    }
+
+    /**
+     * Adds the peers of a list such as {@code "n1=10.0.0.1:7101,n2=kv-2.example.com:7101,n3=[fd00::3]:7101"}. If the
+     * list contains this node, {@link #bind} is optional.
+     *
+     * @throws IllegalArgumentException if an entry is malformed, or a node or an address appears twice
+     */
+    public NettyTransportBuilder peers(String list) {
+        peers.putAll(Address.parseList("peers", list));
+        return this;
+    }
+
+    /**
+     * Enables mutual TLS between members. {@link #build} reads the PEM files, and the running transport reloads them.
+     *
+     * <p>The certificate must allow {@code serverAuth} and {@code clientAuth}. A subject alternative name must identify
+     * the node: the URI {@code paxos://CLUSTER/NODE}, or else the node's host in the peer list.
+     *
+     * @param certificate the node's certificate, followed by those of any intermediate CAs
+     * @param privateKey the node's private key, in unencrypted PKCS #8
+     * @param trustedCas the certificates of the CAs that may sign members
+     */
+    public NettyTransportBuilder tls(Path certificate, Path privateKey, Path trustedCas) {
+        return tls(new TlsFiles(certificate, privateKey, trustedCas));
+    }
+
+    /** Enables mutual TLS between members, as {@link #tls(Path, Path, Path)} does. */
+    public NettyTransportBuilder tls(TlsFiles files) {
+        tlsFiles = Objects.requireNonNull(files, "tls");
+        return this;
+    }
+
+    /**
+     * Sets the TLS mode. The default is {@code REQUIRED} with TLS files, and {@code OFF} without. An explicit {@code
+     * OFF} ignores the files and silences the warning about an unprotected port.
+     */
+    public NettyTransportBuilder tlsMode(TlsMode mode) {
+        tlsMode = Objects.requireNonNull(mode, "tlsMode");
+        return this;
+    }
+
+    /** Sets the time between two reads of the TLS files. Range: 10 ms to 1 hour. Default: 60 s. */
+    public NettyTransportBuilder tlsReloadInterval(Duration interval) {
+        tlsReloadMillis = millisOf("tlsReloadInterval", interval, Limits.TIMEOUT_MILLIS_MIN);
+        return this;
+    }
+
+    /** Sets the source of the date for certificate checks, for tests. */
+    NettyTransportBuilder clock(InstantSource source) {
+        clock = source;
         return this;
     }
 
@@ -88,31 +151,49 @@ public final class NettyTransportBuilder {
         return this;
     }
 
-    /** How long a TCP connection may take, in milliseconds; 10 to an hour, 2,000 by default. */
+    /** Sets the time limit for opening a TCP connection. Range: 10 ms to 1 hour. Default: 2 s. */
+    public NettyTransportBuilder connectTimeout(Duration timeout) {
+        return connectTimeoutMillis(millisOf("connectTimeout", timeout, Limits.TIMEOUT_MILLIS_MIN));
+    }
+
+    /** Sets {@link #connectTimeout} in milliseconds. */
     public NettyTransportBuilder connectTimeoutMillis(int millis) {
         connectTimeoutMillis = millis;
         return this;
     }
 
-    /** How long a hello or its answer may take, in milliseconds; 10 to an hour, 3,000 by default. */
+    /** Sets the time limit for TLS handshake, hello and answer together. Range: 10 ms to 1 hour. Default: 3 s. */
+    public NettyTransportBuilder helloTimeout(Duration timeout) {
+        return helloTimeoutMillis(millisOf("helloTimeout", timeout, Limits.TIMEOUT_MILLIS_MIN));
+    }
+
+    /** Sets {@link #helloTimeout} in milliseconds. */
     public NettyTransportBuilder helloTimeoutMillis(int millis) {
         helloTimeoutMillis = millis;
         return this;
     }
 
-    /**
-     * A peer that is sent frames and confirms none for this long is dialled anew, in milliseconds; 1,000 to an hour, 5,000 by
-     * default.
-     */
+    /** Sets how long a peer may confirm nothing before this node reconnects. Range: 1 s to 1 hour. Default: 5 s. */
+    public NettyTransportBuilder deadPeerTimeout(Duration timeout) {
+        return deadPeerMillis(millisOf("deadPeerTimeout", timeout, Limits.DEAD_PEER_MILLIS_MIN));
+    }
+
+    /** Sets {@link #deadPeerTimeout} in milliseconds. */
     public NettyTransportBuilder deadPeerMillis(int millis) {
         deadPeerMillis = millis;
         return this;
     }
 
     /**
-     * First and longest pause between two attempts to connect, in milliseconds; 1 to an hour, 50 and 2,000 by default. The
-     * pause doubles, and each is shortened by up to a half at random.
+     * Sets the first and the longest pause between connection attempts. Range: 1 ms to 1 hour. Defaults: 50 ms and 2 s.
+     * The pause doubles after each failure, and is shortened randomly by up to a half.
      */
+    public NettyTransportBuilder reconnect(Duration min, Duration max) {
+        int minMillis = millisOf("reconnect min", min, 1);
+        return reconnectMillis(minMillis, millisOf("reconnect max", max, minMillis));
+    }
+
+    /** Sets {@link #reconnect} in milliseconds. */
     public NettyTransportBuilder reconnectMillis(int min, int max) {
         reconnectMillisMin = min;
         reconnectMillisMax = max;
@@ -146,7 +227,7 @@ public final class NettyTransportBuilder {
      * @throws IllegalArgumentException if it was not said where to bind, or a number is out of range
      */
     public NettyTransport build() {
-        if (bind == null) {
+        if (bind == null && peers.isEmpty()) {
             throw new IllegalArgumentException("bind: missing, say where to listen");
         }
         Limits limits = new Limits(
@@ -160,6 +241,33 @@ public final class NettyTransportBuilder {
                 deadPeerMillis,
                 reconnectMillisMin,
                 reconnectMillisMax);
-        return new NettyTransport(new Settings(bind, peers, limits, allocator, sockets, eventLoopGroup));
+        boolean plainByDefault = tlsFiles == null && tlsMode == null;
+        return new NettyTransport(
+                new Settings(bind, peers, limits, allocator, sockets, eventLoopGroup, loadTls(), plainByDefault));
+    }
+
+    private @Nullable TlsSettings loadTls() {
+        TlsMode mode = Objects.requireNonNullElse(tlsMode, tlsFiles == null ? TlsMode.OFF : TlsMode.REQUIRED);
+        if (mode == TlsMode.OFF) {
+            return null;
+        }
+        if (tlsFiles == null) {
+            throw new IllegalArgumentException("tlsMode: " + mode + " needs a certificate, a key and CAs; set tls");
+        }
+        try {
+            return new TlsSettings(mode, tlsFiles, TlsCredentials.load(tlsFiles, clock), tlsReloadMillis, clock);
+        } catch (IOException unusable) {
+            throw new IllegalArgumentException("tls: " + unusable.getMessage(), unusable);
+        }
+    }
+
+    private static int millisOf(String setting, Duration value, int millisMin) {
+        Duration min = Duration.ofMillis(millisMin);
+        Duration max = Duration.ofMillis(Limits.HOUR_MILLIS);
+        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+            throw new IllegalArgumentException(
+                    setting + ": " + value + " is outside the allowed range " + min + ".." + max);
+        }
+        return (int) value.toMillis();
     }
 }

@@ -24,4 +24,30 @@ public record NettyTransportCounters(
         long connectionsOpened,
         long connectionsAccepted,
         long hellosRefused,
-        long strangersClosed) {}
+        long strangersClosed,
+        long framesSkipped) {
+
+    /** Creates counters without skipped frames. */
+    public NettyTransportCounters(
+            long framesSent,
+            long bytesSent,
+            long framesReceived,
+            long bytesReceived,
+            long framesDropped,
+            long connectionsOpened,
+            long connectionsAccepted,
+            long hellosRefused,
+            long strangersClosed) {
+        this(
+                framesSent,
+                bytesSent,
+                framesReceived,
+                bytesReceived,
+                framesDropped,
+                connectionsOpened,
+                connectionsAccepted,
+                hellosRefused,
+                strangersClosed,
+                0);
+    }
+}

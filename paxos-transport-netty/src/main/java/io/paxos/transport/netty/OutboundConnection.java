@@ -3,12 +3,14 @@ package io.paxos.transport.netty;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;
+import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.Complaints;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -16,37 +18,50 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dialling end of a connection: says hello, waits for the welcome, and from then on reads receipts alone. The frames are
- * written by the {@link OutboundLink}.
+ * The connecting end of a connection. It sends the hello, waits for the welcome, and then reads receipts. {@link
+ * OutboundLink} writes the frames.
+ *
+ * <pre>
+ * AUTHENTICATING --certificate names the peer, or plain TCP--> HELLO_SENT --welcome--> OPEN
+ * any state --refusal, failure or timeout--> CLOSED
+ * </pre>
+ *
+ * <p>With TLS, the hello follows the check of the peer's name. An impostor therefore learns nothing about this node,
+ * and cannot stop it with a refusal.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close ends in channelInactive, which is heard
+@SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class OutboundConnection extends ByteToMessageDecoder {
 
-    /** What a dialling end tells its link; on the event loop. */
+    /** Receives the events of a connection, on its event loop. */
     interface Owner {
-        /**
-         * The other end welcomed us.
-         *
-         * @param frameBytesMax longest frame that both ends take
-         */
-        void welcomed(ChannelHandlerContext ctx, Greeting answer, int frameBytesMax);
+        void onWelcome(Channel channel, Greeting answer);
 
-        /** Something came from the other end. */
-        void heard();
+        void onReceipt();
 
         /**
-         * The connection is closed; told once.
+         * Called once, when the connection is closed.
          *
-         * @param why for the log
+         * @param tlsRejected whether the attempt failed in a way that plain TCP might avoid
          */
-        void closed(String why);
+        void onClosed(String reason, boolean tlsRejected);
+    }
+
+    private enum State {
+        AUTHENTICATING,
+        HELLO_SENT,
+        OPEN,
+        CLOSED
     }
 
     private final LocalNode local;
     private final NodeId wanted;
     private final Owner owner;
-    private boolean welcomed;
-    private String why = "the other end closed the connection";
+    private State state = State.AUTHENTICATING;
+    private String closeReason = "the other end closed the connection";
+
+    /** Whether TLS is the likely cause if the connection closes at this point. */
+    private boolean tlsPending;
+
     private @Nullable Future<?> timeout;
 
     OutboundConnection(LocalNode local, NodeId wanted, Owner owner) {
@@ -57,80 +72,112 @@ final class OutboundConnection extends ByteToMessageDecoder {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) throws Exception {
+        int millis = local.limits().helloTimeoutMillis();
+        timeout = ctx.executor().schedule(() -> onTimeout(ctx, millis), millis, TimeUnit.MILLISECONDS);
+        tlsPending = ConnectionSecurity.of(ctx.channel()) == ConnectionSecurity.TLS;
+        if (tlsPending) {
+            ctx.flush(); // sends the first handshake message, which the engine has prepared
+        } else {
+            sendHello(ctx);
+        }
+        super.channelActive(ctx);
+    }
+
+    private void onTimeout(ChannelHandlerContext ctx, int millis) {
+        tlsPending = false; // a slow peer is no reason to give up TLS
+        String request = state == State.AUTHENTICATING ? "TLS handshake" : "hello";
+        close(ctx, "no answer to the " + request + " in " + millis + " ms");
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+        if (event instanceof SslHandshakeCompletionEvent handshake && state == State.AUTHENTICATING) {
+            if (handshake.isSuccess()) {
+                sendHello(ctx);
+            } else {
+                // The TLS handler sends its alert and closes the connection.
+                state = State.CLOSED;
+                closeReason = FailureText.of(handshake.cause());
+            }
+        }
+        super.userEventTriggered(ctx, event);
+    }
+
+    private void sendHello(ChannelHandlerContext ctx) {
+        String failure = local.authenticate(ctx.channel(), wanted);
+        if (failure != null) {
+            local.tally().hellosRefused.increment();
+            close(ctx, failure);
+            return;
+        }
+        state = State.HELLO_SENT;
         ControlFrame hello = new ControlFrame.Hello(local.greeting().to(wanted));
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(hello)));
-        int millis = local.limits().helloTimeoutMillis();
-        timeout = ctx.executor()
-                .schedule(
-                        () -> close(ctx, "no answer to the hello in " + millis + " ms"), millis, TimeUnit.MILLISECONDS);
-        super.channelActive(ctx);
     }
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        if (!ctx.channel().isActive()) {
+        if (state == State.CLOSED || !ctx.channel().isActive()) {
             in.skipBytes(in.readableBytes());
             return;
         }
-        if (in.readableBytes() < ControlCodec.HEADER_BYTES) {
-            return;
-        }
-        int length = ControlCodec.lengthOf(in.nioBuffer(in.readerIndex(), ControlCodec.HEADER_BYTES));
-        if (in.readableBytes() < length) {
-            return;
-        }
-        ControlFrame frame = ControlCodec.decode(in.nioBuffer(in.readerIndex(), length));
-        in.skipBytes(length);
-        owner.heard();
-        if (frame instanceof ControlFrame.Welcome welcome && !welcomed) {
-            recognise(ctx, welcome.greeting());
-        } else if (frame instanceof ControlFrame.Refusal refusal && !welcomed) {
-            refused(ctx, "was refused by " + wanted + " (" + refusal.reason() + "): " + refusal.text());
-            tellIfCopy(refusal);
-        } else if (!(frame instanceof ControlFrame.Receipt) || !welcomed) {
+        ControlFrame frame = ControlCodec.read(in);
+        if (frame instanceof ControlFrame.Welcome welcome && state == State.HELLO_SENT) {
+            onWelcome(ctx, welcome.greeting());
+        } else if (frame instanceof ControlFrame.Refusal refusal && state == State.HELLO_SENT) {
+            onRefusal(ctx, refusal);
+        } else if (frame instanceof ControlFrame.Receipt && state == State.OPEN) {
+            owner.onReceipt();
+        } else if (frame != null) {
             throw new MalformedFrameException("hello: " + frame + " was not expected here");
         }
     }
 
-    /** A back-off would not help: as long as the other process lives, nobody will listen to this one. */
-    private void tellIfCopy(ControlFrame.Refusal refusal) {
+    private void onWelcome(ChannelHandlerContext ctx, Greeting answer) {
+        tlsPending = false;
+        ControlFrame.Refusal refusal = local.register()
+                .recognise(answer, wanted, String.valueOf(ctx.channel().remoteAddress()));
+        if (refusal != null) {
+            closeRefused(ctx, refusal.text());
+            return;
+        }
+        state = State.OPEN;
+        cancelTimeout();
+        owner.onWelcome(ctx.channel(), answer);
+    }
+
+    private void onRefusal(ChannelHandlerContext ctx, ControlFrame.Refusal refusal) {
+        if (refusal.reason() == ControlFrame.Reason.NOT_AUTHENTICATED) {
+            closeRefused(ctx, wanted + " refused the certificate of this node; its log has the reason");
+            return;
+        }
+        tlsPending = false;
+        closeRefused(ctx, "refused by " + wanted + " (" + refusal.reason() + "): " + refusal.text());
         CopyRefusal.Why why = refusal.reason().whyCopy();
         if (why != null) {
             local.receiver().refusedAsCopy(new CopyRefusal(wanted, why, refusal.text()));
         }
     }
 
-    private void recognise(ChannelHandlerContext ctx, Greeting answer) {
-        ControlFrame.Refusal refusal = local.register()
-                .recognise(answer, wanted, String.valueOf(ctx.channel().remoteAddress()));
-        if (refusal != null) {
-            refused(ctx, "closed the connection: " + refusal.text());
-            return;
-        }
-        welcomed = true;
-        cancelTimeout();
-        owner.welcomed(ctx, answer, Math.min(local.limits().frameBytesMax(), answer.frameBytesMax()));
-    }
-
-    private void refused(ChannelHandlerContext ctx, String what) {
+    private void closeRefused(ChannelHandlerContext ctx, String reason) {
         local.tally().hellosRefused.increment();
-        local.complaints()
-                .warn(
-                        Complaints.Kind.REFUSED,
-                        local.name() + ": dialled " + wanted + " at "
-                                + ctx.channel().remoteAddress() + " and " + what);
-        close(ctx, what);
+        local.warn(
+                Complaints.Kind.REFUSED,
+                "cannot connect to " + wanted + " at " + ctx.channel().remoteAddress() + ": " + reason);
+        close(ctx, reason);
     }
 
     private void close(ChannelHandlerContext ctx, String reason) {
-        why = reason;
+        if (state != State.CLOSED) {
+            state = State.CLOSED;
+            closeReason = reason;
+        }
         ctx.close();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        Throwable reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
-        close(ctx, reason.toString());
+        close(ctx, FailureText.of(cause));
     }
 
     private void cancelTimeout() {
@@ -144,6 +191,6 @@ final class OutboundConnection extends ByteToMessageDecoder {
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
         cancelTimeout();
-        owner.closed(why);
+        owner.onClosed(closeReason, tlsPending);
     }
 }

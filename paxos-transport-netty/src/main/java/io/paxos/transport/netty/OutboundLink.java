@@ -1,28 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.connect.Backoff;
-import io.paxos.transport.netty.connect.Dialling;
+import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.guard.Complaints;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -30,20 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Everything this node sends to one peer: dials it, dials again when the connection is lost, and writes the frames.
+ * Queues and writes the frames for one peer. A {@link PeerConnector} provides the connection.
  *
- * <pre>
- * WAITING --back-off over, or the peer dialled us--> DIALLING --welcomed--> OPEN
- *    ^                                                  |                    |
- *    +-- no address, no connection, refused, no answer -+--- connection lost-+        any --close()--> CLOSED
- * </pre>
- *
- * <p>Two threads meet here. Whoever turns the core offers frames and flushes; all else happens on one event loop. Between them stand
- * the {@link Open} connection, and the number of bytes on their way, from the offer until the operating system has taken them,
- * which is bounded: that is the peer's budget.
+ * <p>The thread that runs the core calls {@link #offer} and {@link #flush}. One event loop does the writing. The peer's
+ * budget limits the bytes between {@code offer} and the operating system.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close ends in channelInactive, which is heard
-final class OutboundLink implements OutboundConnection.Owner {
+@SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
+final class OutboundLink implements PeerConnector.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundLink.class);
 
     /** Frames of one flush share buffers of up to this size; a larger frame has its own. */
@@ -57,27 +43,18 @@ final class OutboundLink implements OutboundConnection.Owner {
 
     private static final int BULK_IN_SOCKET_BYTES_MAX = 128 << 10;
 
-    private static final int CHECKS_PER_DEAD_PEER_TIME = 4;
-
-    private enum State {
-        WAITING,
-        DIALLING,
-        OPEN,
-        CLOSED
-    }
-
-    private record Open(Channel channel, int frameBytesMax) {}
+    private record Open(
+            Channel channel, int frameBytesMax, int frameVersion, ConnectionSecurity security, PeerWatchdog watchdog) {}
 
     record Outgoing(Frame frame, int bytes, Urgency urgency) {}
 
     private final LocalNode local;
     private final NodeId peer;
-    private final String host;
-    private final int port;
     private final EventLoop loop;
-    private final Executor resolver;
+    private final PeerConnector connector;
     private final AtomicLong bytesOnTheirWay = new AtomicLong();
     private volatile @Nullable Open open;
+    private volatile int frameVersion = 1;
 
     // Whoever turns the core.
     private List<Outgoing> turn = new ArrayList<>();
@@ -86,35 +63,19 @@ final class OutboundLink implements OutboundConnection.Owner {
     private final AtomicInteger tasks = new AtomicInteger();
 
     // The event loop's.
-    private final Backoff backoff;
+
     private Lane values = new Lane(VALUES_IN_SOCKET_BYTES_MAX);
 
     private Lane bulk = new Lane(BULK_IN_SOCKET_BYTES_MAX);
-    private State state = State.WAITING;
-    private @Nullable Channel dialled;
-    private @Nullable Future<?> redial;
-    private @Nullable Future<?> deadPeerCheck;
-    private int attempts;
-    private long openedNanos;
-    private boolean unanswered;
-    private long unansweredSinceNanos;
-    private boolean outageTold;
 
-    OutboundLink(LocalNode local, NodeId peer, String host, int port, EventLoop loop, Executor resolver) {
+    OutboundLink(LocalNode local, NodeId peer, Address address, EventLoop loop, Executor resolver) {
         this.local = local;
         this.peer = peer;
-        this.host = host;
-        this.port = port;
         this.loop = loop;
-        this.resolver = resolver;
-        Limits limits = local.limits();
-        this.backoff = new Backoff(
-                limits.reconnectMillisMin(), limits.reconnectMillisMax(), bound -> ThreadLocalRandom.current()
-                        .nextLong(bound));
+        this.connector = new PeerConnector(local, peer, address, loop, resolver, InetAddress::getAllByName, this);
     }
 
-    // ---- whoever turns the core
-    // ---------------------------------------------------------------------------------------
+    // ---- the thread that runs the core ----
 
     /** Takes the frame for the next flush, or drops and counts it. */
     void offer(Frame frame) {
@@ -182,42 +143,31 @@ final class OutboundLink implements OutboundConnection.Owner {
         }
     }
 
+    // ---- any thread ----
+
     boolean isOpen() {
         return open != null;
     }
 
-    // ---- any thread --------------------------------------------------------------------------------------------
+    /** Returns the frame version of the latest connection, or 1 before the first. */
+    int frameVersion() {
+        return frameVersion;
+    }
 
-    /**
-     * Dials, unless it does already: at start, and when the peer has shown that it is up. The back-off goes on from where it
-     * was, or two nodes whose connections break at once would keep each other dialling without a pause.
-     */
+    ConnectionSecurity security() {
+        Open connection = open;
+        return connection == null ? ConnectionSecurity.NOT_CONNECTED : connection.security();
+    }
+
     void wake() {
-        onLoop(this::dialAgain);
+        connector.wake();
     }
 
     void close() {
-        onLoop(() -> {
-            state = State.CLOSED;
-            open = null;
-            cancel(redial);
-            cancel(deadPeerCheck);
-            Channel last = dialled;
-            if (last != null) {
-                last.close();
-            }
-        });
+        connector.close();
     }
 
-    private void onLoop(Runnable task) {
-        try {
-            loop.execute(task);
-        } catch (RejectedExecutionException shutDown) {
-            LOG.debug("{}: the event loop of {} is shut down", local.name(), peer);
-        }
-    }
-
-    // ---- the event loop: writing -------------------------------------------------------------------------------
+    // ---- the event loop ----
 
     private void write(List<Outgoing> frames) {
         Open connection = open;
@@ -225,10 +175,7 @@ final class OutboundLink implements OutboundConnection.Owner {
             drop(frames);
             return;
         }
-        if (!unanswered) {
-            unanswered = true;
-            unansweredSinceNanos = System.nanoTime();
-        }
+        connection.watchdog().onWrite();
         Channel channel = connection.channel();
         List<Outgoing> passed = withoutThoseThatWait(frames);
         int from = 0;
@@ -291,7 +238,7 @@ final class OutboundLink implements OutboundConnection.Owner {
         lane.taken(bytes);
         if (!lane.isEmpty() && channel.isActive()) {
             // Later: a write that ends at once must not write the next one within itself.
-            onLoop(() -> {
+            EventLoops.executeUnlessShutDown(loop, () -> {
                 writeNext(channel, lane);
                 channel.flush();
             });
@@ -357,129 +304,30 @@ final class OutboundLink implements OutboundConnection.Owner {
         local.tally().framesDropped.add(count);
     }
 
-    // ---- the event loop: connecting ----------------------------------------------------------------------------
-
-    private void dial() {
-        cancel(redial);
-        state = State.DIALLING;
-        // Each time anew, since the address may have changed; elsewhere, since a name server that hangs must not hang
-        // every connection of this event loop.
-        try {
-            int attempt = attempts++;
-            resolver.execute(() -> resolve(attempt));
-        } catch (RejectedExecutionException shutDown) {
-            LOG.debug("{}: closed while dialling {}", local.name(), peer);
-        } catch (Throwable thrown) { // no thread to be had, say: left like this, it would dial for ever
-            closed("its address cannot be looked up: " + thrown);
-        }
-    }
-
-    /** On a thread of the resolver. A host of several addresses is tried at one after another. */
-    private void resolve(int attempt) {
-        InetAddress address;
-        try {
-            InetAddress[] addresses = InetAddress.getAllByName(host);
-            address = addresses[Math.floorMod(attempt, addresses.length)];
-        } catch (Throwable unknown) { // an error, too, must not leave it dialling
-            onLoop(() -> closed("no address is known for " + host + ": " + unknown));
-            return;
-        }
-        onLoop(() -> connect(address));
-    }
-
-    private void connect(InetAddress address) {
-        if (state != State.DIALLING) {
-            return;
-        }
-        Bootstrap connection = new Bootstrap()
-                .channelFactory(local.sockets().dialling())
-                .option(ChannelOption.ALLOCATOR, local.allocator())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_SNDBUF, local.limits().sendBufferBytes())
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, local.limits().connectTimeoutMillis())
-                .handler(new OutboundConnection(local, peer, this));
-        dialled = Dialling.dial(
-                connection,
-                loop,
-                new InetSocketAddress(address, port),
-                failure -> closed(String.valueOf(failure.getMessage())));
+    @Override
+    public void onConnected(Channel channel, Greeting answer) {
+        int version = local.greeting().commonVersion(answer);
+        int frameBytesMax = Math.min(local.limits().frameBytesMax(), answer.frameBytesMax());
+        PeerWatchdog watchdog = new PeerWatchdog(local, peer, channel, version);
+        watchdog.start();
+        frameVersion = version;
+        open = new Open(channel, frameBytesMax, version, ConnectionSecurity.of(channel), watchdog);
     }
 
     @Override
-    public void welcomed(ChannelHandlerContext ctx, Greeting answer, int frameBytesMax) {
-        if (state != State.DIALLING) {
-            ctx.close();
-            return;
-        }
-        state = State.OPEN;
-        openedNanos = System.nanoTime();
-        outageTold = false;
-        unanswered = false;
-        long checkMillis = local.limits().deadPeerMillis() / CHECKS_PER_DEAD_PEER_TIME;
-        deadPeerCheck =
-                loop.scheduleWithFixedDelay(() -> checkPeer(ctx), checkMillis, checkMillis, TimeUnit.MILLISECONDS);
-        open = new Open(ctx.channel(), frameBytesMax);
-        local.tally().connectionsOpened.increment();
-        LOG.info("{}: connected to {} at {}:{}", local.name(), answer, host, port);
-    }
-
-    @Override
-    public void heard() {
-        unanswered = false;
-    }
-
-    /**
-     * After a partition, TCP waits up to two minutes before it tries again; a new connection does not. And a peer whose
-     * process hangs must not look reachable.
-     */
-    private void checkPeer(ChannelHandlerContext ctx) {
-        long silentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - unansweredSinceNanos);
-        if (state == State.OPEN && unanswered && silentMillis >= local.limits().deadPeerMillis()) {
-            LOG.info("{}: {} confirmed nothing for {} ms; dialling it anew", local.name(), peer, silentMillis);
-            ctx.close();
+    public void onReceipt() {
+        Open connection = open;
+        if (connection != null) {
+            connection.watchdog().onReceipt();
         }
     }
 
     @Override
-    public void closed(String why) {
+    public void onDisconnected() {
         open = null;
         drop(values.clear());
         drop(bulk.clear());
         values = new Lane(VALUES_IN_SOCKET_BYTES_MAX);
         bulk = new Lane(BULK_IN_SOCKET_BYTES_MAX);
-        cancel(deadPeerCheck);
-        dialled = null;
-        if (state == State.CLOSED) {
-            return;
-        }
-        long lastedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNanos);
-        if (state == State.OPEN && lastedMillis > local.limits().reconnectMillisMax()) {
-            // A connection that lasted. One that breaks at once goes on backing off.
-            backoff.reset();
-        }
-        if (outageTold) {
-            LOG.debug("{}: {} at {}:{} is still unreachable: {}", local.name(), peer, host, port, why);
-        } else {
-            outageTold = true;
-            LOG.info("{}: {} at {}:{} is unreachable, trying again: {}", local.name(), peer, host, port, why);
-        }
-        state = State.WAITING;
-        try {
-            redial = loop.schedule(this::dialAgain, backoff.nextMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException shutDown) {
-            LOG.debug("{}: the event loop of {} is shut down", local.name(), peer);
-        }
-    }
-
-    private void dialAgain() {
-        if (state == State.WAITING) {
-            dial();
-        }
-    }
-
-    private static void cancel(@Nullable Future<?> scheduled) {
-        if (scheduled != null) {
-            scheduled.cancel(false);
-        }
     }
 }

@@ -37,6 +37,8 @@ final class PeerRegister {
         /** Where the other end is, for people. */
         String remote();
 
+        ConnectionSecurity security();
+
         void displace();
     }
 
@@ -52,7 +54,7 @@ final class PeerRegister {
         }
 
         boolean isAnotherProcess(Greeting greeting) {
-            return isAlive() && boot == greeting.boot() && run != greeting.run();
+            return boot == greeting.boot() && run != greeting.run();
         }
     }
 
@@ -122,6 +124,15 @@ final class PeerRegister {
         }
     }
 
+    /** Returns the protection of the peer's inbound connection. */
+    ConnectionSecurity security(NodeId node) {
+        synchronized (seats) {
+            Seat seat = seats.get(node);
+            Held connection = seat == null ? null : seat.connection();
+            return connection == null ? ConnectionSecurity.NOT_CONNECTED : connection.security();
+        }
+    }
+
     private @Nullable Refusal identify(Greeting theirs) {
         if (!theirs.cluster().equals(self.cluster())) {
             return new Refusal(
@@ -178,7 +189,8 @@ final class PeerRegister {
                 ? new Refusal(
                         Reason.SAME_BOOT_TWICE,
                         theirs.self() + " is at " + from + " with boot " + theirs.boot()
-                                + ", with which another process is connected from " + seat.remote())
+                                + ", with which another process " + (seat.isAlive() ? "is" : "was") + " connected from "
+                                + seat.remote())
                 : null;
     }
 }

@@ -14,6 +14,7 @@ final class Tally {
     final LongAdder connectionsAccepted = new LongAdder();
     final LongAdder hellosRefused = new LongAdder();
     final LongAdder strangersClosed = new LongAdder();
+    final LongAdder framesSkipped = new LongAdder();
 
     NettyTransportCounters counters() {
         return new NettyTransportCounters(
@@ -25,6 +26,7 @@ final class Tally {
                 connectionsOpened.sum(),
                 connectionsAccepted.sum(),
                 hellosRefused.sum(),
-                strangersClosed.sum());
+                strangersClosed.sum(),
+                framesSkipped.sum());
     }
 }

@@ -70,7 +70,8 @@ final class Fixtures {
                 new Tally(),
                 complaints,
                 UnpooledByteBufAllocator.DEFAULT,
-                Sockets.NIO);
+                Sockets.NIO,
+                null);
     }
 
     static Frame heartbeat(int from, long boot, long sequence) {
@@ -132,9 +133,11 @@ final class Fixtures {
     }
 
     static List<String> lines(ListAppender<ILoggingEvent> appender) {
-        return List.copyOf(appender.list).stream()
-                .map(ILoggingEvent::getFormattedMessage)
-                .toList();
+        synchronized (appender) {
+            return appender.list.stream()
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .toList();
+        }
     }
 
     static void until(String what, BooleanSupplier condition) {

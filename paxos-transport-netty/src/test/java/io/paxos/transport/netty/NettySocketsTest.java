@@ -153,8 +153,7 @@ class NettySocketsTest {
             until("two attempts", () -> other.hellos() >= 2);
             assertFalse(node.isReachable(N2));
             assertEquals(
-                    "n1: dialled n2 at /127.0.0.1:" + other.port()
-                            + " and closed the connection: wanted n2, but n3/3333 answered",
+                    "n1: cannot connect to n2 at /127.0.0.1:" + other.port() + ": wanted n2, but n3/3333 answered",
                     lines(log).get(0));
         }
     }
@@ -166,8 +165,8 @@ class NettySocketsTest {
             NettyTransport node = start(1, 1, builder().peer(N2, LOOPBACK, refusing.port()), frame -> {});
             until("refused twice", () -> node.counters().hellosRefused() > 1);
             assertEquals(
-                    "n1: dialled n2 at /127.0.0.1:" + refusing.port()
-                            + " and was refused by n2 (OLD_BOOT): n1 is an older copy",
+                    "n1: cannot connect to n2 at /127.0.0.1:" + refusing.port()
+                            + ": refused by n2 (OLD_BOOT): n1 is an older copy",
                     lines(log).get(0));
         }
     }
@@ -502,14 +501,16 @@ class NettySocketsTest {
 
     @Test
     void onlyAnAddressThatOthersCanReachIsWarnedAbout() {
-        NettyTransport.warnIfOpenToOthers(N1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 7001));
+        InetSocketAddress reachable = new InetSocketAddress("10.1.2.3", 7001);
+        builder().build().warnIfOpenToOthers(new InetSocketAddress(InetAddress.getLoopbackAddress(), 7001));
+        builder().tlsMode(TlsMode.OFF).build().warnIfOpenToOthers(reachable);
         assertEquals(List.of(), lines(log));
-        NettyTransport.warnIfOpenToOthers(N1, new InetSocketAddress("10.1.2.3", 7001));
-        assertEquals(1, log.list.size());
+        builder().build().warnIfOpenToOthers(reachable);
+        assertEquals(
+                List.of("bind: 10.1.2.3 can be reached by others, and members are not authenticated; set tls, or"
+                        + " tlsMode OFF on a trusted network"),
+                lines(log));
         assertEquals(Level.WARN, log.list.get(0).getLevel());
-        assertTrue(
-                lines(log).get(0).startsWith("n1: listening on /10.1.2.3:7001 in plain TCP: "),
-                lines(log).get(0));
     }
 
     @Test

@@ -15,6 +15,10 @@ class NettyTransportTest extends TransportContract {
     /** What Linux lets one connection hold on both ends, at its usual settings; and one read of Netty's. */
     private static final int SYSTEM_BYTES = 16 << 20;
 
+    NettyTransportBuilder configure(NettyTransportBuilder builder, NodeId node) {
+        return builder;
+    }
+
     @Override
     protected World newWorld() {
         Map<NodeId, Integer> ports = new TreeMap<>();
@@ -27,7 +31,7 @@ class NettyTransportTest extends TransportContract {
                 NettyTransportBuilder builder =
                         NettyTransport.builder().bind(LOOPBACK, ports.get(node)).peerBudgetBytesMax(BUDGET_BYTES);
                 ports.forEach((peer, port) -> builder.peer(peer, LOOPBACK, port));
-                return builder.build();
+                return configure(builder, node).build();
             }
 
             @Override

@@ -17,6 +17,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.paxos.message.Frame;
+import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.guard.Complaints;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -67,7 +68,7 @@ class OutboundLinkTest {
         try {
             Complaints complaints = new Complaints(LoggerFactory.getLogger(OutboundLinkTest.class), System::nanoTime);
             LocalNode local = Fixtures.local(frame -> {}, complaints);
-            OutboundLink link = new OutboundLink(local, N2, "127.0.0.1", 1, loops.next(), work -> {
+            OutboundLink link = new OutboundLink(local, N2, new Address("127.0.0.1", 1), loops.next(), work -> {
                 asked.countDown();
                 throw new OutOfMemoryError("planted: no thread can be made");
             });

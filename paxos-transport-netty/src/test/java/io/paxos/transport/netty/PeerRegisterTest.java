@@ -48,6 +48,11 @@ class PeerRegisterTest {
         }
 
         @Override
+        public ConnectionSecurity security() {
+            return ConnectionSecurity.PLAIN;
+        }
+
+        @Override
         public void displace() {
             displaced = true;
         }
@@ -121,17 +126,18 @@ class PeerRegisterTest {
     }
 
     @Test
-    void theSameBootOfAnotherProcessIsLetInOnceTheOlderConnectionIsDeadOrGone() {
+    void sameBootOfAnotherProcessIsRefusedWhetherTheFirstIsConnectedOrNot() {
         Connection first = new Connection();
         assertNull(register.admit(from(member(2), 4, RUN), first));
         assertRefused(Reason.SAME_BOOT_TWICE, null, from(member(2), 4, OTHER_RUN));
         first.alive = false;
-        Connection second = new Connection();
-        assertNull(register.admit(from(member(2), 4, OTHER_RUN), second));
-        assertTrue(first.displaced);
-
-        assertRefused(Reason.SAME_BOOT_TWICE, null, from(member(2), 4, RUN));
-        register.leave(N2, second);
+        assertRefused(Reason.SAME_BOOT_TWICE, null, from(member(2), 4, OTHER_RUN));
+        register.leave(N2, first);
+        assertRefused(
+                Reason.SAME_BOOT_TWICE,
+                "n2/2222 is at /10.0.0.2:4711 with boot 4, with which another process was connected from"
+                        + " /10.0.0.2:4711",
+                from(member(2), 4, OTHER_RUN));
         assertNull(register.admit(from(member(2), 4, RUN), new Connection()));
     }
 
@@ -183,7 +189,7 @@ class PeerRegisterTest {
 
     /** n2's directory was copied; the copy listens where n2 is dialled, the first one dialled here. */
     @Test
-    void aCopyThatAnswersADialIsNotTalkedToWhileTheOtherIsConnected() {
+    void welcomeOfACopyIsRefused() {
         Connection first = new Connection();
         assertNull(register.admit(from(member(2), 4, RUN), first));
         assertNull(register.recognise(from(member(2), 4, RUN), N2, "/10.0.0.9:7001"));
@@ -192,7 +198,8 @@ class PeerRegisterTest {
                 "n2/2222 is at /10.0.0.9:7001 with boot 4, with which another process is connected from /10.0.0.2:4711",
                 register.recognise(from(member(2), 4, OTHER_RUN), N2, "/10.0.0.9:7001"));
         first.alive = false;
-        assertNull(register.recognise(from(member(2), 4, OTHER_RUN), N2, "/10.0.0.9:7001"));
+        assertRecognised(
+                Reason.SAME_BOOT_TWICE, null, register.recognise(from(member(2), 4, OTHER_RUN), N2, "/10.0.0.9:7001"));
     }
 
     private static Greeting from(MemberId member, long boot, long run) {

@@ -37,6 +37,15 @@ public final class EventLoops {
         };
     }
 
+    /** Queues a task, or drops it if the event loop is shut down. */
+    public static void executeUnlessShutDown(EventLoop loop, Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException shutDown) {
+            LOG.debug("{} is shut down and dropped a task", loop);
+        }
+    }
+
     /** Whether the caller runs on one of them, and so must not wait for them. */
     public static boolean isOnLoopOf(EventLoopGroup group) {
         for (EventExecutor loop : group) {

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.NettyTransportBuilder;
+import io.paxos.transport.netty.TlsMode;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The options of {@code server} for TLS between members. */
+final class TlsOptions {
+
+    @Option(
+            names = "--tls-certificate",
+            paramLabel = "FILE",
+            description = "This node's certificate for TLS between members, in PEM format. It must name"
+                    + " paxos://CLUSTER-NAME/ID or the node's host. The node reloads the TLS files every minute.")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--tls-key",
+            paramLabel = "FILE",
+            description = "The certificate's private key, in PEM format (unencrypted PKCS #8).")
+    private @Nullable Path key;
+
+    @Option(
+            names = "--tls-ca",
+            paramLabel = "FILE",
+            description = "The certificates of the CAs that may sign members, in PEM format.")
+    private @Nullable Path ca;
+
+    @Option(
+            names = "--member-tls",
+            paramLabel = "MODE",
+            converter = ModeConverter.class,
+            description = "off, optional or required (default: required with TLS files, otherwise off). Use optional"
+                    + " only while a running cluster moves to or from TLS. It gives no protection.")
+    private @Nullable TlsMode mode;
+
+    /** Checks that the three files are given together, and that a mode with TLS has them. */
+    void validate(CommandLine command) {
+        boolean wanted = mode == null ? certificate != null || key != null || ca != null : mode != TlsMode.OFF;
+        String missing =
+                certificate == null ? "--tls-certificate" : key == null ? "--tls-key" : ca == null ? "--tls-ca" : null;
+        if (wanted && missing != null) {
+            throw new ParameterException(
+                    command,
+                    missing + ": missing; TLS between members needs --tls-certificate, --tls-key and --tls-ca");
+        }
+    }
+
+    /** Builds the transport with these options, which reads the files. */
+    NettyTransport build(NettyTransportBuilder builder) throws OperatorException {
+        if (certificate != null && key != null && ca != null) {
+            builder.tls(certificate, key, ca);
+        }
+        if (mode != null) {
+            builder.tlsMode(mode);
+        }
+        try {
+            return builder.build();
+        } catch (IllegalArgumentException unusable) {
+            throw new OperatorException(String.valueOf(unusable.getMessage()));
+        }
+    }
+
+    /** Names the options for an unprotected port, because the transport's warning names builder methods. */
+    void adviseIfUnprotected(NettyTransport started) {
+        InetSocketAddress address = started.localAddress();
+        if (mode == null
+                && certificate == null
+                && address != null
+                && !address.getAddress().isLoopbackAddress()) {
+            LoggerFactory.getLogger(TlsOptions.class)
+                    .warn("to authenticate members, set --tls-certificate, --tls-key and --tls-ca; on a trusted"
+                            + " network, set --member-tls off");
+        }
+    }
+
+    static final class ModeConverter extends ServerCommand.Converter<TlsMode> {
+        @Override
+        TlsMode parse(String text) {
+            return Arrays.stream(TlsMode.values())
+                    .filter(value -> value.name().equalsIgnoreCase(text))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not off, optional or required"));
+        }
+    }
+}

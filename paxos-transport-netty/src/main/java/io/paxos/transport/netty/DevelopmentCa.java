@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.connect.FailureText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.SecureRandom;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+
+/**
+ * A certificate authority for tests, demos and benchmarks. Its key exists only in memory, so it cannot renew
+ * certificates after the process ends. For production, follow {@code docs/security.md}. Thread-safe.
+ *
+ * <pre>{@code
+ * DevelopmentCa ca = DevelopmentCa.create();
+ * builder.tls(ca.issue(directory, new ClusterId("orders"), new NodeId(1)));
+ * }</pre>
+ */
+public final class DevelopmentCa {
+    private static final Duration VALIDITY = Duration.ofDays(365);
+    private static final Duration CLOCK_SKEW = Duration.ofHours(1);
+
+    private final CertificateEncoder encoder;
+    private final byte[] certificate;
+
+    private DevelopmentCa() throws GeneralSecurityException {
+        KeyPair keys = newKeys();
+        String name = "Development CA " + Long.toHexString(new SecureRandom().nextLong());
+        encoder = new CertificateEncoder(name, keys.getPrivate());
+        Instant now = Instant.now();
+        certificate = encoder.encodeCa(keys.getPublic(), now.minus(CLOCK_SKEW), now.plus(VALIDITY));
+    }
+
+    /**
+     * Creates a CA with a new key.
+     *
+     * @throws IOException if the Java runtime lacks elliptic curve cryptography
+     */
+    public static DevelopmentCa create() throws IOException {
+        try {
+            return new DevelopmentCa();
+        } catch (GeneralSecurityException failed) {
+            throw new IOException("cannot create a CA: " + FailureText.of(failed), failed);
+        }
+    }
+
+    /**
+     * Issues a certificate for a member, valid for one year. For node n1, writes {@code n1.crt}, {@code n1.key} and
+     * {@code ca.crt}, and replaces files of these names. On POSIX file systems, only the owner can read them.
+     *
+     * @param directory receives the files; created if it does not exist
+     */
+    public TlsFiles issue(Path directory, ClusterId cluster, NodeId node) throws IOException {
+        Instant now = Instant.now();
+        List<String> names = List.of(CertificateNames.uriOf(cluster, node));
+        return issue(directory, node.toString(), names, now.minus(CLOCK_SKEW), now.plus(VALIDITY));
+    }
+
+    /** @param names URIs, IP addresses and DNS names */
+    TlsFiles issue(Path directory, String subject, List<String> names, Instant from, Instant until) throws IOException {
+        Files.createDirectories(directory);
+        try {
+            KeyPair member = newKeys();
+            byte[] issued = encoder.encodeMember(subject, names, member.getPublic(), from, until);
+            return new TlsFiles(
+                    write(directory, subject + ".crt", "CERTIFICATE", issued),
+                    write(
+                            directory,
+                            subject + ".key",
+                            "PRIVATE KEY",
+                            member.getPrivate().getEncoded()),
+                    write(directory, "ca.crt", "CERTIFICATE", certificate));
+        } catch (GeneralSecurityException failed) {
+            throw new IOException("cannot issue a certificate: " + FailureText.of(failed), failed);
+        }
+    }
+
+    private static KeyPair newKeys() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"));
+        return generator.generateKeyPair();
+    }
+
+    /** Writes through a temporary file, which the JDK creates with permissions for the owner only. */
+    private static Path write(Path directory, String name, String label, byte[] der) throws IOException {
+        String base64 = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
+        Path temporary = Files.createTempFile(directory, name, ".new");
+        try {
+            Files.writeString(
+                    temporary, "-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n");
+            return Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+}

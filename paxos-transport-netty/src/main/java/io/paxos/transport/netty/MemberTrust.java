@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/** Checks that a certificate is currently valid and signed by a trusted CA. {@link CertificateNames} checks names. */
+final class MemberTrust implements X509TrustManager {
+    /** The authentication type that the JDK passes for TLS 1.3. */
+    static final String AUTH_TYPE = "UNKNOWN";
+
+    private final X509TrustManager pkix;
+    private final InstantSource clock;
+
+    MemberTrust(List<X509Certificate> cas, InstantSource clock) throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (int i = 0; i < cas.size(); i++) {
+            store.setCertificateEntry("ca" + i, cas.get(i));
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(store);
+        this.pkix = (X509TrustManager) factory.getTrustManagers()[0];
+        this.clock = clock;
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        checkDates(chain[0]);
+        pkix.checkClientTrusted(chain, authType);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        checkDates(chain[0]);
+        pkix.checkServerTrusted(chain, authType);
+    }
+
+    /** The JDK does not check the dates of a certificate that is itself in the CA file. */
+    void checkDates(X509Certificate certificate) throws CertificateException {
+        Instant now = clock.instant();
+        Instant first = certificate.getNotBefore().toInstant();
+        Instant last = certificate.getNotAfter().toInstant();
+        if (now.isAfter(last)) {
+            throw new CertificateException("certificate expired at " + last);
+        }
+        if (now.isBefore(first)) {
+            throw new CertificateException("certificate not valid before " + first);
+        }
+    }
+
+    /** Returns no names, because TLS sends them to connections that are not authenticated yet. */
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return new X509Certificate[0];
+    }
+}

@@ -1,0 +1,308 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslHandler;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.Backoff;
+import io.paxos.transport.netty.connect.Dialling;
+import io.paxos.transport.netty.connect.EventLoops;
+import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.guard.Complaints;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a connection to one peer open. All state belongs to one event loop.
+ *
+ * <pre>
+ * WAITING --backoff ends, or the peer connects to this node--> CONNECTING --welcome--> OPEN
+ *    ^                                                             |                    |
+ *    +------------------- all addresses failed --------------------+-- connection lost -+
+ *
+ * any state --close()--> CLOSED
+ * </pre>
+ *
+ * <p>Each round looks up the host again and tries all of its addresses. In mode {@link TlsMode#OPTIONAL}, a rejected
+ * TLS attempt is followed by a plain one to the same address.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
+final class PeerConnector implements OutboundConnection.Owner {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerConnector.class);
+
+    /** Receives the results, on the event loop. */
+    interface Listener {
+        void onConnected(Channel channel, Greeting answer);
+
+        void onReceipt();
+
+        void onDisconnected();
+    }
+
+    /** Looks up the addresses of a host. May block. */
+    interface NameLookup {
+        InetAddress[] addressesOf(String host) throws UnknownHostException;
+    }
+
+    private enum State {
+        WAITING,
+        CONNECTING,
+        OPEN,
+        CLOSED
+    }
+
+    private final LocalNode local;
+    private final NodeId peer;
+    private final Address address;
+    private final EventLoop loop;
+    private final Executor resolver;
+    private final NameLookup names;
+    private final Listener listener;
+    private final Backoff backoff;
+
+    /** Limits warnings per peer, so that one failing peer does not hide another. */
+    private final Complaints warnings = new Complaints(LOG, System::nanoTime);
+
+    /** Addresses that have not failed in this round. The first one is in use. */
+    private final Deque<InetAddress> candidates = new ArrayDeque<>();
+
+    private State state = State.WAITING;
+    private @Nullable InetAddress lastWorking;
+    private @Nullable Channel channel;
+    private @Nullable Future<?> retry;
+
+    /** Why TLS failed at the current address, or null. */
+    private @Nullable String tlsFailure;
+
+    private long openedNanos;
+    private boolean outageLogged;
+
+    /** @param resolver runs name lookups and key generation, which must not block the event loop */
+    PeerConnector(
+            LocalNode local,
+            NodeId peer,
+            Address address,
+            EventLoop loop,
+            Executor resolver,
+            NameLookup names,
+            Listener listener) {
+        this.local = local;
+        this.peer = peer;
+        this.address = address;
+        this.loop = loop;
+        this.resolver = resolver;
+        this.names = names;
+        this.listener = listener;
+        Limits limits = local.limits();
+        this.backoff = new Backoff(
+                limits.reconnectMillisMin(), limits.reconnectMillisMax(), bound -> ThreadLocalRandom.current()
+                        .nextLong(bound));
+    }
+
+    /**
+     * Ends the current wait. Any thread may call it. The backoff keeps its value, or else two nodes whose connections
+     * break immediately would reconnect without a pause.
+     */
+    void wake() {
+        EventLoops.executeUnlessShutDown(loop, this::beginRound);
+    }
+
+    /** Closes the connection permanently. Any thread may call it. */
+    void close() {
+        EventLoops.executeUnlessShutDown(loop, () -> {
+            state = State.CLOSED;
+            cancelRetry();
+            if (channel != null) {
+                channel.close();
+            }
+        });
+    }
+
+    private void beginRound() {
+        if (state == State.WAITING) {
+            cancelRetry();
+            state = State.CONNECTING;
+            runOffLoop(() -> List.of(names.addressesOf(address.host())), this::onResolved);
+        }
+    }
+
+    private void onResolved(List<InetAddress> addresses) {
+        for (InetAddress candidate : addresses) {
+            if (candidate.equals(lastWorking)) {
+                candidates.addFirst(candidate);
+            } else {
+                candidates.addLast(candidate);
+            }
+        }
+        tryNextAddress();
+    }
+
+    private void tryNextAddress() {
+        MemberTls tls = local.tls();
+        if (tls == null) {
+            connect(null);
+        } else {
+            runOffLoop(tls::newConnectingEngine, this::connect);
+        }
+    }
+
+    /** Errors also count as failed attempts. Otherwise the state would remain CONNECTING indefinitely. */
+    private <T> void runOffLoop(Callable<T> work, Consumer<T> next) {
+        try {
+            resolver.execute(() -> {
+                try {
+                    T result = work.call();
+                    continueOnLoop(() -> next.accept(result));
+                } catch (Throwable failed) {
+                    continueOnLoop(() -> onFailure(failed));
+                }
+            });
+        } catch (RejectedExecutionException shutDown) {
+            LOG.debug("{}: closed while connecting to {}", local.name(), peer);
+        } catch (Throwable noThread) {
+            onFailure(noThread);
+        }
+    }
+
+    private void continueOnLoop(Runnable step) {
+        EventLoops.executeUnlessShutDown(loop, () -> {
+            if (state == State.CONNECTING) {
+                step.run();
+            }
+        });
+    }
+
+    /** @param engine null for plain TCP */
+    private void connect(@Nullable SSLEngine engine) {
+        Bootstrap bootstrap = new Bootstrap()
+                .channelFactory(local.sockets().dialling())
+                .option(ChannelOption.ALLOCATOR, local.allocator())
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.SO_SNDBUF, local.limits().sendBufferBytes())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, local.limits().connectTimeoutMillis())
+                .handler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel created) {
+                        initialize(created, engine);
+                    }
+                });
+        InetSocketAddress target = new InetSocketAddress(candidates.getFirst(), address.port());
+        channel = Dialling.dial(bootstrap, loop, target, this::onFailure);
+    }
+
+    private void initialize(Channel created, @Nullable SSLEngine engine) {
+        local.limits().keepAlive().applyTo(created);
+        MemberTls tls = local.tls();
+        if (tls != null && engine != null) {
+            SslHandler handler = tls.newHandler(engine, created);
+            created.pipeline().addLast(new TlsHandshakeLimit(handler), handler);
+        }
+        created.pipeline().addLast(new OutboundConnection(local, peer, this));
+    }
+
+    @Override
+    public void onWelcome(Channel welcomed, Greeting answer) {
+        if (state != State.CONNECTING) {
+            welcomed.close();
+            return;
+        }
+        state = State.OPEN;
+        openedNanos = System.nanoTime();
+        outageLogged = false;
+        lastWorking = candidates.getFirst();
+        candidates.clear();
+        local.tally().connectionsOpened.increment();
+        if (tlsFailure != null) {
+            LOG.warn("{}: {} did not accept TLS ({}); connected in plain TCP", local.name(), peer, tlsFailure);
+        }
+        LOG.info(
+                "{}: connected to {} at {} ({}, frame version {})",
+                local.name(),
+                answer,
+                address,
+                ConnectionSecurity.of(welcomed) == ConnectionSecurity.TLS ? "TLS" : "plain TCP",
+                local.greeting().commonVersion(answer));
+        listener.onConnected(welcomed, answer);
+    }
+
+    @Override
+    public void onReceipt() {
+        listener.onReceipt();
+    }
+
+    private void onFailure(Throwable failure) {
+        onClosed(FailureText.of(failure), false);
+    }
+
+    @Override
+    public void onClosed(String reason, boolean tlsRejected) {
+        channel = null;
+        listener.onDisconnected();
+        if (state == State.CLOSED) {
+            return;
+        }
+        if (tlsRejected && !local.requiresTls()) {
+            tlsFailure = reason;
+            connect(null);
+            return;
+        }
+        String unresolvedTlsFailure = tlsRejected ? reason : tlsFailure;
+        if (unresolvedTlsFailure != null && state == State.CONNECTING) {
+            warnings.warn(
+                    Complaints.Kind.REFUSED,
+                    local.name() + ": TLS with " + peer + " at " + address + " failed: " + unresolvedTlsFailure);
+        }
+        tlsFailure = null;
+        candidates.pollFirst();
+        if (candidates.isEmpty()) {
+            waitForNextRound(reason);
+        } else {
+            tryNextAddress();
+        }
+    }
+
+    private void waitForNextRound(String reason) {
+        long openMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNanos);
+        if (state == State.OPEN && openMillis > local.limits().reconnectMillisMax()) {
+            backoff.reset(); // a connection that breaks immediately continues to back off
+        }
+        if (outageLogged) {
+            LOG.debug("{}: {} at {} is still unreachable: {}", local.name(), peer, address, reason);
+        } else {
+            outageLogged = true;
+            LOG.info("{}: {} at {} is unreachable, trying again: {}", local.name(), peer, address, reason);
+        }
+        state = State.WAITING;
+        try {
+            retry = loop.schedule(this::beginRound, backoff.nextMillis(), TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException shutDown) {
+            LOG.debug("{}: the event loop of {} is shut down", local.name(), peer);
+        }
+    }
+
+    private void cancelRetry() {
+        if (retry != null) {
+            retry.cancel(false);
+        }
+    }
+}

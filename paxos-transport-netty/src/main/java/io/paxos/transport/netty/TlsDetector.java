@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+
+/**
+ * Adds TLS to an accepted connection if its first byte begins a TLS handshake. A silent connection costs no TLS engine.
+ * {@link InboundConnection} decides whether plain TCP is allowed.
+ */
+final class TlsDetector extends ChannelInboundHandlerAdapter {
+    private static final byte HANDSHAKE_RECORD = 0x16;
+
+    private final MemberTls tls;
+
+    TlsDetector(MemberTls tls) {
+        this.tls = tls;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        try {
+            if (!bytes.isReadable()) {
+                return;
+            }
+            if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
+                SslHandler handler = tls.newHandler(tls.newAcceptingEngine(), ctx.channel());
+                ctx.pipeline().addAfter(ctx.name(), null, handler);
+                ctx.pipeline().addAfter(ctx.name(), null, new TlsHandshakeLimit(handler));
+            }
+            ctx.pipeline().remove(this);
+            ctx.fireChannelRead(bytes.retain());
+        } finally {
+            bytes.release();
+        }
+    }
+}

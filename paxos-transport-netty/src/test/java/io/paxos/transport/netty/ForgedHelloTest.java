@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import static io.paxos.transport.netty.Fixtures.CLUSTER;
+import static io.paxos.transport.netty.Fixtures.FRAME_BYTES_MAX;
+import static io.paxos.transport.netty.Fixtures.N1;
+import static io.paxos.transport.netty.Fixtures.N2;
+import static io.paxos.transport.netty.Fixtures.N3;
+import static io.paxos.transport.netty.Fixtures.concat;
+import static io.paxos.transport.netty.Fixtures.encoded;
+import static io.paxos.transport.netty.Fixtures.hello;
+import static io.paxos.transport.netty.Fixtures.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.message.Frame;
+import io.paxos.message.Message;
+import io.paxos.model.Ballot;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.transport.Introduction;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Arrays;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Forged hellos in the name of n2 harm a cluster without TLS, and have no effect with it. All nodes are on loopback. */
+class ForgedHelloTest {
+    private static final long HIGH_BOOT = 1_000_000;
+    private static final MemberId OTHER_INCARNATION = new MemberId(N2, new Incarnation(77));
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void withoutTlsAForgedHelloKeepsAMemberOutStopsItAndSpeaksForIt() throws Exception {
+        try (TlsCluster cluster = new TlsCluster(directory)) {
+            cluster.startAll(TlsMode.OFF);
+            MemberId n2 = new MemberId(N2, cluster.node(N2).status().incarnation());
+
+            stopN2(cluster);
+            try (RawConnection forged = RawConnection.to(cluster.port(N1), null)) {
+                assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloOf(OTHER_INCARNATION, 1)));
+                cluster.start(N2, TlsMode.OFF);
+                until(
+                        "n1 refuses the real n2",
+                        () -> cluster.transport(N2).counters().hellosRefused() >= 2);
+                assertFalse(cluster.transport(N2).isReachable(N1));
+            }
+            cluster.awaitConnected();
+
+            try (RawConnection forged = RawConnection.to(cluster.port(N1), null)) {
+                assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloOf(n2, HIGH_BOOT)));
+                until("the real n2 stops", () -> !cluster.node(N2).health().isLive());
+
+                forged.socket.getOutputStream().write(heartbeatOf(n2, cluster));
+                until("n1 believes the forged heartbeat", () -> followsForgedBallot(cluster, n2));
+            }
+        }
+    }
+
+    @Test
+    void withTlsTheSameHellosChangeNothing() throws Exception {
+        try (TlsCluster cluster = new TlsCluster(directory)) {
+            cluster.startAll(TlsMode.REQUIRED);
+            MemberId n2 = new MemberId(N2, cluster.node(N2).status().incarnation());
+
+            assertRefused(cluster, helloOf(n2, HIGH_BOOT));
+            assertRefused(cluster, concat(helloOf(n2, HIGH_BOOT), heartbeatOf(n2, cluster)));
+            assertTrue(cluster.node(N2).health().isLive());
+            stopN2(cluster);
+            assertRefused(cluster, helloOf(OTHER_INCARNATION, 1));
+
+            cluster.start(N2, TlsMode.REQUIRED);
+            cluster.awaitConnected();
+            cluster.node(N2).submitAndWait(new byte[Long.BYTES], TlsCluster.TIMEOUT);
+            assertEquals(0, cluster.transport(N2).counters().hellosRefused(), "n1 remembers no forged hello");
+            assertFalse(followsForgedBallot(cluster, n2));
+        }
+    }
+
+    private void assertRefused(TlsCluster cluster, byte[] bytes) throws Exception {
+        long accepted = cluster.transport(N1).counters().connectionsAccepted();
+        TlsFiles n3 = cluster.files.get(N3);
+        SSLContext anonymous = SSLContext.getInstance("TLSv1.3");
+        anonymous.init(
+                null,
+                new TrustManager[] {
+                    TlsCredentials.load(n3, InstantSource.system()).trust()
+                },
+                null);
+        TlsFiles foreign = DevelopmentCa.create().issue(directory.resolve("foreign"), CLUSTER, N2);
+        SSLContext otherCa =
+                RawConnection.contextOf(new TlsFiles(foreign.certificate(), foreign.privateKey(), n3.trustedCas()));
+        for (SSLContext context : Arrays.asList(null, anonymous, otherCa)) {
+            try (RawConnection forged = RawConnection.to(cluster.port(N1), context)) {
+                assertNull(forged.exchange(bytes));
+            }
+        }
+        try (RawConnection forged = RawConnection.to(cluster.port(N1), RawConnection.contextOf(n3))) {
+            assertEquals(new ControlFrame.Refusal(ControlFrame.Reason.ofCode(9), "refused"), forged.exchange(bytes));
+            assertNull(forged.exchange(bytes), "the connection is closed");
+        }
+        assertEquals(accepted, cluster.transport(N1).counters().connectionsAccepted());
+    }
+
+    private static void stopN2(TlsCluster cluster) {
+        cluster.node(N2).close();
+        until("n2 is disconnected", () -> cluster.transport(N1).security(N2) == ConnectionSecurity.NOT_CONNECTED);
+    }
+
+    private static byte[] helloOf(MemberId claimed, long boot) {
+        return hello(Greeting.of(new Introduction(CLUSTER, claimed, boot), 5, N1, FRAME_BYTES_MAX));
+    }
+
+    private static byte[] heartbeatOf(MemberId claimed, TlsCluster cluster) {
+        Message message = new Message.Heartbeat(forgedBallot(claimed), 1, true, 0);
+        return encoded(new Frame(cluster.node(N1).status().founding(), 0, claimed, HIGH_BOOT, message));
+    }
+
+    private static Ballot forgedBallot(MemberId claimed) {
+        return new Ballot(5_000, claimed);
+    }
+
+    private static boolean followsForgedBallot(TlsCluster cluster, MemberId claimed) {
+        return cluster.node(N1).status().leaderBallot().compareTo(forgedBallot(claimed)) >= 0;
+    }
+}

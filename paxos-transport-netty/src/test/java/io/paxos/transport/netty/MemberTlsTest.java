@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import static io.paxos.transport.netty.Fixtures.CLUSTER;
+import static io.paxos.transport.netty.Fixtures.N2;
+import static io.paxos.transport.netty.Fixtures.N3;
+import static io.paxos.transport.netty.Fixtures.greeting;
+import static io.paxos.transport.netty.Fixtures.hello;
+import static io.paxos.transport.netty.Fixtures.introduction;
+import static io.paxos.transport.netty.Fixtures.lines;
+import static io.paxos.transport.netty.Fixtures.listenTo;
+import static io.paxos.transport.netty.Fixtures.stopListening;
+import static io.paxos.transport.netty.Fixtures.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.paxos.transport.netty.connect.Address;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Node n1 checks the certificate of n2, on accepted connections and on its own. */
+class MemberTlsTest {
+    private static final String LOOPBACK = "127.0.0.1";
+    private static final String N2_URI = "paxos://fixtures/n2";
+
+    private final ListAppender<ILoggingEvent> log = listenTo(NettyTransport.class);
+    private final ListAppender<ILoggingEvent> connectorLog = listenTo(PeerConnector.class);
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private final DevelopmentCa ca = DevelopmentCa.create();
+    private final int n1Port = Ports.free();
+    private final int n2Port = Ports.free();
+    private volatile Instant now = Instant.now();
+
+    @TempDir
+    private Path directory;
+
+    MemberTlsTest() throws IOException {}
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable resource : opened) {
+            resource.close();
+        }
+        stopListening(NettyTransport.class, log);
+        stopListening(PeerConnector.class, connectorLog);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "paxos://fixtures/n2, 127.0.0.1, true",
+        "paxos://other/n2 paxos://fixtures/n2, 127.0.0.1, true",
+        "paxos://other/n2, 127.0.0.1, false",
+        "paxos://fixtures/n22 paxos://fixtures/n2/ paxos://Fixtures/n2, 127.0.0.1, false",
+        "paxos://fixtures/n3 127.0.0.1, 127.0.0.1, false",
+        "spiffe://fixtures/n3 127.0.0.1, 127.0.0.1, true",
+        "LocalHost, localhost, true",
+        "localhost 127.0.0.2, 127.0.0.1, false",
+        "127.0.0.1 other.example, localhost, false"
+    })
+    void bothDirectionsApplyTheSameNameRule(String names, String host, boolean valid) throws IOException {
+        assertVerdict(valid, issue(names, -1, 30), host);
+    }
+
+    @Test
+    void hostsAreComparedWithoutWildcardsAndAddressesByValue() throws Exception {
+        TlsFiles files = issue("*.example.com kv.example.org fd00::2", -1, 30);
+        CertificateNames names = CertificateNames.of(
+                PemFile.read(files.certificate()).certificates().get(0));
+        assertFalse(names.matches(CLUSTER, N2, new Address("kv.example.com", 1)));
+        assertTrue(names.matches(CLUSTER, N2, new Address("kv.example.org.", 1)));
+        assertTrue(names.matches(CLUSTER, N2, new Address("FD00:0::02", 1)));
+        assertFalse(names.matches(CLUSTER, N2, null));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-9, -1, certificate expired at", "1, 9, certificate not valid before"})
+    void certificateOutsideItsDatesIsRefused(int fromDay, int untilDay, String reason) throws IOException {
+        assertVerdict(false, issue(N2_URI, fromDay, untilDay), LOOPBACK);
+        awaitLine(log, "the TLS handshake failed: " + reason);
+        awaitLine(connectorLog, "n1: TLS with n2 at 127.0.0.1:" + n2Port + " failed: " + reason);
+    }
+
+    @Test
+    void certificateOfAnotherCaIsRefused() throws IOException {
+        TlsFiles foreign = DevelopmentCa.create().issue(directory.resolve("foreign"), CLUSTER, N2);
+        assertVerdict(
+                false,
+                new TlsFiles(foreign.certificate(), foreign.privateKey(), directory.resolve("ca.crt")),
+                LOOPBACK);
+        awaitLine(log, "the certificate is not signed by a trusted CA");
+    }
+
+    @Test
+    void logNamesTheClaimAndTheCertificate() throws IOException {
+        assertVerdict(false, ca.issue(directory, CLUSTER, N3), LOOPBACK);
+        awaitLine(log, ": it claims to be n2, but its certificate names n3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-2, 31})
+    void resumedSessionDoesNotBypassTheDates(int days) throws IOException {
+        start(1, n1());
+        SSLContext context = RawConnection.contextOf(issue(N2_URI, -1, 30));
+        assertInstanceOf(ControlFrame.Welcome.class, answerOfN1(context));
+        now = now.plus(Duration.ofDays(days));
+        // A full handshake would end with a TLS alert. Only a resumed session reaches the hello.
+        assertEquals(new ControlFrame.Refusal(ControlFrame.Reason.NOT_AUTHENTICATED, "refused"), answerOfN1(context));
+    }
+
+    @Test
+    void tls12IsRefused() throws IOException {
+        start(1, n1());
+        try (RawConnection connection = RawConnection.to(n1Port, RawConnection.contextOf(issue(N2_URI, -1, 30)))) {
+            ((SSLSocket) connection.socket).setEnabledProtocols(new String[] {"TLSv1.2"});
+            assertNull(connection.exchange(hello(greeting(2, 1))));
+        }
+    }
+
+    @Test
+    void silentConnectionsDoNotKeepAMemberOut() throws IOException {
+        NettyTransport n1 = start(1, n1());
+        for (int i = 0; i < Limits.DEFAULT.unidentifiedConnectionsMax(); i++) {
+            opened.add(RawConnection.to(n1Port, null));
+        }
+        NettyTransport n2 = start(2, builder().tls(issue(N2_URI, -1, 30)));
+        until("n2 is connected", () -> n2.isReachable(N1));
+        assertEquals(ConnectionSecurity.TLS, n1.security(N2));
+    }
+
+    @Test
+    void unfinishedHandshakeEndsAtTheHelloTimeout() throws IOException {
+        start(1, n1().helloTimeoutMillis(100));
+        try (RawConnection connection = RawConnection.to(n1Port, null)) {
+            connection.socket.getOutputStream().write(new byte[] {0x16, 3, 3});
+            assertTrue(connection.socket.getInputStream().readAllBytes().length < 32, "at most TLS alerts");
+        }
+        awaitLine(log, "no hello in 100 ms");
+    }
+
+    @Test
+    void inputBeforeTheEndOfTheHandshakeIsLimited() throws IOException {
+        SslHandler waiting =
+                new SslHandler(RawConnection.contextOf(issue(N2_URI, -1, 30)).createSSLEngine());
+        EmbeddedChannel channel = new EmbeddedChannel(new TlsHandshakeLimit(waiting));
+        assertTrue(channel.writeInbound(Unpooled.wrappedBuffer(new byte[TlsHandshakeLimit.BYTES_MAX])));
+        assertThrows(SSLException.class, () -> channel.writeInbound(Unpooled.wrappedBuffer(new byte[1])));
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void handshakesRunOnTheirOwnThreadWhichEndsWithTheTransport() throws IOException {
+        Set<Thread> checkers = ConcurrentHashMap.newKeySet();
+        NettyTransport n1 = start(1, n1().clock(() -> {
+            checkers.add(Thread.currentThread());
+            return now;
+        }));
+        checkers.clear();
+        assertNull(answerOfN1(RawConnection.contextOf(issue(N2_URI, -9, -1))));
+        assertEquals(
+                List.of("paxos-n1-tls"), checkers.stream().map(Thread::getName).toList());
+        n1.close();
+        until("the thread ends", () -> checkers.stream().noneMatch(Thread::isAlive));
+    }
+
+    @Test
+    void optionalModeFallsBackAndLogsTheReason() throws IOException {
+        NettyTransport n1 = start(1, n1().tlsMode(TlsMode.OPTIONAL));
+        NettyTransport n2 = start(2, builder().tls(issue(N2_URI, -9, -1)).tlsMode(TlsMode.OPTIONAL));
+        until("both directions", () -> n1.isReachable(N2) && n2.isReachable(N1));
+        assertEquals(ConnectionSecurity.PLAIN, n1.security(N2));
+        awaitLine(connectorLog, "n1: n2 did not accept TLS (certificate expired at ");
+    }
+
+    @Test
+    void requiredModeNeverFallsBack() throws IOException {
+        NettyTransport n1 = start(1, n1());
+        NettyTransport n2 = start(2, builder());
+        until(
+                "three attempts each",
+                () -> n1.counters().strangersClosed() >= 3 && n2.counters().strangersClosed() >= 3);
+        assertEquals(0, n1.counters().connectionsAccepted() + n2.counters().connectionsAccepted());
+        awaitLine(log, "it uses plain TCP, but this node requires TLS");
+    }
+
+    private void assertVerdict(boolean valid, TlsFiles files, String host) throws IOException {
+        NettyTransportBuilder n1 = n1().peer(N2, host, n2Port).reconnectMillis(60_000, 60_000);
+        SSLContext context = RawConnection.contextOf(files);
+        try (ServerSocket n2 =
+                context.getServerSocketFactory().createServerSocket(n2Port, 5, InetAddress.getLoopbackAddress())) {
+            n2.setSoTimeout(20_000);
+            start(1, n1);
+            try (RawConnection fromN1 = new RawConnection(n2.accept())) {
+                assertEquals(valid, fromN1.exchange(new byte[0]) != null, "n1 sends its hello");
+            }
+        }
+        assertEquals(valid, answerOfN1(context) instanceof ControlFrame.Welcome, "n1 sends its welcome");
+    }
+
+    private ControlFrame answerOfN1(SSLContext context) throws IOException {
+        try (RawConnection connection = RawConnection.to(n1Port, context)) {
+            return connection.exchange(hello(greeting(2, 1)));
+        }
+    }
+
+    /** The common name is a host name, which must not count. */
+    private TlsFiles issue(String names, int fromDay, int untilDay) throws IOException {
+        return ca.issue(
+                directory,
+                "localhost",
+                List.of(names.split(" ")),
+                now.plus(Duration.ofDays(fromDay)),
+                now.plus(Duration.ofDays(untilDay)));
+    }
+
+    private NettyTransportBuilder n1() throws IOException {
+        return builder().tls(ca.issue(directory, CLUSTER, N1)).clock(() -> now);
+    }
+
+    private NettyTransportBuilder builder() {
+        return NettyTransport.builder()
+                .peers("n1=127.0.0.1:" + n1Port + ",n2=127.0.0.1:" + n2Port)
+                .helloTimeout(Duration.ofMinutes(1));
+    }
+
+    private NettyTransport start(int number, NettyTransportBuilder builder) throws IOException {
+        NettyTransport transport = builder.build();
+        opened.add(transport);
+        transport.start(introduction(number, 1), frame -> {});
+        return transport;
+    }
+
+    private static void awaitLine(ListAppender<ILoggingEvent> appender, String part) {
+        until(part, () -> lines(appender).stream().anyMatch(line -> line.contains(part)));
+    }
+}

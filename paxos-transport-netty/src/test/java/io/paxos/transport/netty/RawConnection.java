@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import static io.paxos.transport.netty.Fixtures.concat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import javax.net.ssl.SSLContext;
+
+/** A blocking loopback connection on which a test writes the bytes of the member protocol itself. */
+final class RawConnection implements AutoCloseable {
+    private static final int READ_MILLIS_MAX = 20_000;
+
+    final Socket socket;
+
+    RawConnection(Socket socket) throws IOException {
+        this.socket = socket;
+        socket.setSoTimeout(READ_MILLIS_MAX);
+        socket.setTcpNoDelay(true);
+    }
+
+    /** @param context null for plain TCP */
+    static RawConnection to(int port, SSLContext context) throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        return new RawConnection(
+                context == null
+                        ? new Socket(loopback, port)
+                        : context.getSocketFactory().createSocket(loopback, port));
+    }
+
+    static SSLContext contextOf(TlsFiles files) throws IOException {
+        return TlsCredentials.load(files, InstantSource.system()).context();
+    }
+
+    /** Sends the bytes and returns the answer, or null if the other end closed the connection without one. */
+    ControlFrame exchange(byte[] bytes) throws SocketTimeoutException {
+        try {
+            socket.getOutputStream().write(bytes);
+            InputStream in = socket.getInputStream();
+            byte[] header = in.readNBytes(ControlCodec.HEADER_BYTES);
+            if (header.length == 0) {
+                return null;
+            }
+            byte[] body = in.readNBytes(ControlCodec.lengthOf(ByteBuffer.wrap(header)) - header.length);
+            return ControlCodec.decode(ByteBuffer.wrap(concat(header, body)));
+        } catch (SocketTimeoutException stillOpen) {
+            throw stillOpen;
+        } catch (IOException closed) {
+            return null;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

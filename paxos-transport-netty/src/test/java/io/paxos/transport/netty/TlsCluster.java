@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import static io.paxos.transport.netty.Fixtures.CLUSTER;
+import static io.paxos.transport.netty.Fixtures.N1;
+import static io.paxos.transport.netty.Fixtures.N2;
+import static io.paxos.transport.netty.Fixtures.N3;
+import static io.paxos.transport.netty.Fixtures.until;
+
+import io.paxos.PaxosNode;
+import io.paxos.model.Ballot;
+import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/** Three nodes on loopback with certificates of one CA. Their state machines record the applied commands. */
+final class TlsCluster implements AutoCloseable {
+    static final List<NodeId> NODES = List.of(N1, N2, N3);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    final DevelopmentCa ca = DevelopmentCa.create();
+    final Map<NodeId, TlsFiles> files = new TreeMap<>();
+
+    private final Path directory;
+    private final Map<NodeId, Integer> ports = new TreeMap<>();
+    private final Map<NodeId, Running> running = new ConcurrentHashMap<>();
+    private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
+    private final Thread load = new Thread(this::submitUntilStopped, "load");
+    private volatile boolean loadStopped;
+
+    private record Running(PaxosNode node, NettyTransport transport, Set<Long> applied) {}
+
+    TlsCluster(Path directory) throws IOException {
+        this.directory = directory;
+        for (NodeId id : NODES) {
+            ports.put(id, Ports.free());
+            files.put(id, ca.issue(directory.resolve("tls-" + id), CLUSTER, id));
+        }
+    }
+
+    void startAll(TlsMode mode) {
+        NODES.forEach(id -> start(id, mode));
+        awaitConnected();
+    }
+
+    void start(NodeId id, TlsMode mode) {
+        NettyTransportBuilder builder = NettyTransport.builder()
+                .tls(files.get(id))
+                .tlsMode(mode)
+                .tlsReloadInterval(Duration.ofMillis(100))
+                .helloTimeout(TIMEOUT)
+                .deadPeerTimeout(TIMEOUT)
+                .reconnectMillis(20, 200);
+        ports.forEach((peer, port) -> builder.peer(peer, "127.0.0.1", port));
+        NettyTransport transport = builder.build();
+        Set<Long> applied = ConcurrentHashMap.newKeySet();
+        PaxosNode node = PaxosNode.builder()
+                .cluster(CLUSTER)
+                .node(id)
+                .voters(NODES)
+                .directory(directory.resolve(id.toString()))
+                .formatIfEmpty(true)
+                .electionTimeout(Duration.ofMillis(1_000), Duration.ofMillis(1_500))
+                .transport(transport)
+                .stateMachine(entry -> {
+                    applied.add(ByteBuffer.wrap(entry.command()).getLong());
+                    return new byte[0];
+                })
+                .start();
+        running.put(id, new Running(node, transport, applied));
+    }
+
+    /** Waits until all nodes are ready, connected to each other, and follow one leader. */
+    void awaitConnected() {
+        for (NodeId id : NODES) {
+            node(id).awaitReady(TIMEOUT);
+            peersOf(id)
+                    .forEach(peer ->
+                            until(id + " reaches " + peer, () -> transport(id).isReachable(peer)));
+        }
+        until("one promised ballot", () -> promises().size() == 1);
+    }
+
+    static List<NodeId> peersOf(NodeId id) {
+        return NODES.stream().filter(peer -> !peer.equals(id)).toList();
+    }
+
+    PaxosNode node(NodeId id) {
+        return running.get(id).node();
+    }
+
+    NettyTransport transport(NodeId id) {
+        return running.get(id).transport();
+    }
+
+    int port(NodeId id) {
+        return ports.get(id);
+    }
+
+    /** Returns the promised ballots, which every election changes. */
+    Set<Ballot> promises() {
+        return NODES.stream().map(id -> node(id).status().promised()).collect(Collectors.toSet());
+    }
+
+    void startLoad() {
+        load.start();
+    }
+
+    private void submitUntilStopped() {
+        for (long next = 0; !loadStopped; next++) {
+            long number = next;
+            byte[] command = ByteBuffer.allocate(256).putLong(number).array();
+            // A restarting node refuses commands. Only acknowledged ones must survive.
+            var unused = node(NODES.get((int) (number % NODES.size())))
+                    .submit(command)
+                    .thenRun(() -> acknowledged.add(number));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+    }
+
+    /** Waits for further acknowledgements, and then until every node has applied every acknowledged command. */
+    void awaitProgressWithoutLoss() {
+        int before = acknowledged.size();
+        until("more commands are acknowledged", () -> acknowledged.size() >= before + NODES.size());
+        Set<Long> expected = Set.copyOf(acknowledged);
+        running.forEach((id, node) ->
+                until(id + " has all commands", () -> node.applied().containsAll(expected)));
+    }
+
+    @Override
+    public void close() {
+        loadStopped = true;
+        until("the load ends", () -> !load.isAlive());
+        running.values().forEach(node -> node.node().close());
+    }
+}
