@@ -4,7 +4,9 @@ package io.paxos.transport;
 import io.paxos.model.NodeId;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ public final class InProcessNetwork {
     private final long linkBytesMax;
     private final Map<NodeId, InProcessTransport> started = new ConcurrentHashMap<>();
     private final Set<Link> cut = ConcurrentHashMap.newKeySet();
+    private final AtomicLong runs = new AtomicLong();
 
     private record Link(NodeId from, NodeId to) {}
 
@@ -76,6 +79,14 @@ public final class InProcessNetwork {
     /** Takes the node's place in the network; false if a transport of that node is started already. */
     boolean join(NodeId node, InProcessTransport transport) {
         return started.putIfAbsent(node, transport) == null;
+    }
+
+    long nextRun() {
+        return runs.incrementAndGet();
+    }
+
+    Set<NodeId> startedNodes() {
+        return new TreeSet<>(started.keySet());
     }
 
     void leave(NodeId node, InProcessTransport transport) {

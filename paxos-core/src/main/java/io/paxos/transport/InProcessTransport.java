@@ -36,6 +36,7 @@ public final class InProcessTransport implements Transport {
     private final InProcessNetwork network;
     private final NodeId node;
     private final long linkBytesMax;
+    private final BootRegister boots;
     private final AtomicReference<@Nullable Member> member = new AtomicReference<>();
     private final LongAdder dropped = new LongAdder();
     private final LongAdder received = new LongAdder();
@@ -48,7 +49,11 @@ public final class InProcessTransport implements Transport {
 
     private volatile boolean closed;
 
-    private record Member(Introduction self, Receiver receiver) {}
+    private record Member(BootRegister.Registration registration, Receiver receiver) {
+        Introduction self() {
+            return registration.self();
+        }
+    }
 
     /** Frames for one node, between two flushes. */
     private static final class Turn {
@@ -60,6 +65,7 @@ public final class InProcessTransport implements Transport {
         this.network = network;
         this.node = node;
         this.linkBytesMax = linkBytesMax;
+        this.boots = new BootRegister(node);
     }
 
     @Override
@@ -68,7 +74,8 @@ public final class InProcessTransport implements Transport {
             throw new IllegalArgumentException(
                     "self: " + self.self() + " starts a transport that was made for " + node);
         }
-        if (closed || !member.compareAndSet(null, new Member(self, receiver))) {
+        Member started = new Member(new BootRegister.Registration(self, network.nextRun()), receiver);
+        if (closed || !member.compareAndSet(null, started)) {
             throw new IllegalStateException("the in-process transport of " + node + " was started or closed before");
         }
         if (!network.join(node, this)) {
@@ -76,6 +83,30 @@ public final class InProcessTransport implements Transport {
             throw new IOException("cannot start the in-process transport of " + node
                     + ": another one of that node is started in this network");
         }
+        // Followers rarely send to each other, so nodes exchange their boot numbers at the start.
+        for (NodeId other : network.startedNodes()) {
+            InProcessTransport peer = network.route(node, other);
+            if (peer != null) {
+                handshake(peer);
+            }
+        }
+    }
+
+    /** Returns whether both nodes belong to one cluster, and neither is a copy. Notifies this node if it is one. */
+    private boolean handshake(InProcessTransport peer) {
+        Member here = member.get();
+        Member there = peer.member.get();
+        if (here == null
+                || there == null
+                || !here.self().cluster().equals(there.self().cluster())) {
+            return false;
+        }
+        CopyRefusal refusal = peer.boots.admit(here.registration());
+        if (refusal != null) {
+            here.receiver().refusedAsCopy(refusal);
+            return false;
+        }
+        return boots.admit(there.registration()) == null;
     }
 
     @Override
@@ -112,7 +143,7 @@ public final class InProcessTransport implements Transport {
             Turn turn = entry.getValue();
             for (Frame frame : turn.frames) {
                 InProcessTransport target = closed ? null : network.route(node, entry.getKey());
-                if (target == null || !target.take(self.self(), frame)) {
+                if (target == null || !handshake(target) || !target.take(self.self(), frame)) {
                     dropped.increment();
                 }
             }
@@ -125,7 +156,6 @@ public final class InProcessTransport implements Transport {
     private boolean take(Introduction from, Frame frame) {
         Member self = member.get();
         if (self == null
-                || !self.self().cluster().equals(from.cluster())
                 || !frame.sender().equals(from.self())
                 || frame.boot() != from.boot()
                 || !receiving.readLock().tryLock()) {
@@ -163,7 +193,7 @@ public final class InProcessTransport implements Transport {
 
     @Override
     public int frameVersion(NodeId peer) {
-        return FrameCodec.VERSION;
+        return FrameCodec.VERSION_MAX;
     }
 
     /** Frames of this node that were dropped: budget spent, link cut, receiver absent, sender forged, or closed. */

@@ -12,6 +12,8 @@ import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +88,50 @@ class InProcessTransportTest extends TransportContract {
             assertEquals(1, a.framesReceived());
             assertEquals(2, b.framesReceived());
         }
+    }
+
+    @Test
+    void repeatedAndLowerBootsAreRefusedAfterTheOriginalHasEnded() throws IOException {
+        InProcessNetwork network = new InProcessNetwork();
+        List<CopyRefusal.Why> refusals = new ArrayList<>();
+        Transport.Receiver receiver = new Transport.Receiver() {
+            @Override
+            public void receive(Frame frame) {}
+
+            @Override
+            public void refusedAsCopy(CopyRefusal refusal) {
+                refusals.add(refusal.why());
+            }
+        };
+        List<String> outcomes = new ArrayList<>();
+        try (InProcessTransport a = network.transport(N1)) {
+            a.start(introduction(1, 1), frame -> {});
+            for (long boot : new long[] {2, 2, 1, 3}) {
+                try (InProcessTransport b = network.transport(N2)) {
+                    refusals.clear();
+                    b.start(introduction(2, boot), receiver);
+                    String atStart = refusals.toString();
+                    sendNow(a, N2, frame(1, 1));
+                    sendNow(
+                            b,
+                            N1,
+                            new Frame(
+                                    FoundingId.NONE,
+                                    0,
+                                    member(2),
+                                    boot,
+                                    frame(2, 1).message()));
+                    outcomes.add(atStart + " received " + b.framesReceived() + " dropped " + b.framesDropped());
+                }
+            }
+        }
+        assertEquals(
+                List.of(
+                        "[] received 1 dropped 0",
+                        "[SAME_BOOT] received 0 dropped 1",
+                        "[NEWER_BOOT] received 0 dropped 1",
+                        "[] received 1 dropped 0"),
+                outcomes);
     }
 
     @Test

@@ -50,7 +50,7 @@ record Greeting(
                 other,
                 0,
                 FrameCodec.VERSION,
-                FrameCodec.VERSION,
+                FrameCodec.VERSION_MAX,
                 frameBytesMax);
     }
 

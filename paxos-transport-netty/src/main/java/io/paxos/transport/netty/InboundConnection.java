@@ -15,6 +15,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.Complaints;
 import io.paxos.transport.netty.guard.Stranger;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -244,9 +245,15 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         if (in.readableBytes() < length) {
             return;
         }
-        Frame frame = FrameCodec.decode(in.internalNioBuffer(in.readerIndex(), length));
+        ByteBuffer bytes = in.internalNioBuffer(in.readerIndex(), length);
+        Frame frame = FrameCodec.hasKnownKind(bytes) ? FrameCodec.decode(bytes) : null;
         in.skipBytes(length);
         arrivingLength = 0;
+        if (frame == null) {
+            // The protocol tolerates lost messages. Closing would isolate this node from a later release.
+            local.tally().framesSkipped.increment();
+            return;
+        }
         Greeting introduced = peer;
         if (introduced == null
                 || !frame.sender().equals(introduced.self())

@@ -13,6 +13,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
 import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Introduction;
@@ -309,7 +310,7 @@ public final class NettyTransport implements Transport {
     @Override
     public int frameVersion(NodeId peer) {
         OutboundLink link = linkTo(peer);
-        return link == null ? 1 : link.frameVersion();
+        return link == null ? FrameCodec.VERSION : link.frameVersion();
     }
 
     private @Nullable OutboundLink linkTo(NodeId peer) {

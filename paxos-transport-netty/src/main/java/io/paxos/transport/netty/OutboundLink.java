@@ -44,7 +44,12 @@ final class OutboundLink implements PeerConnector.Listener {
     private static final int BULK_IN_SOCKET_BYTES_MAX = 128 << 10;
 
     private record Open(
-            Channel channel, int frameBytesMax, int frameVersion, ConnectionSecurity security, PeerWatchdog watchdog) {}
+            Channel channel, int frameBytesMax, int frameVersion, ConnectionSecurity security, PeerWatchdog watchdog) {
+
+        boolean carries(Frame frame) {
+            return frameVersion == FrameCodec.VERSION_MAX || FrameCodec.versionOf(frame.message()) <= frameVersion;
+        }
+    }
 
     record Outgoing(Frame frame, int bytes, Urgency urgency) {}
 
@@ -54,7 +59,7 @@ final class OutboundLink implements PeerConnector.Listener {
     private final PeerConnector connector;
     private final AtomicLong bytesOnTheirWay = new AtomicLong();
     private volatile @Nullable Open open;
-    private volatile int frameVersion = 1;
+    private volatile int frameVersion = FrameCodec.VERSION;
 
     // Whoever turns the core.
     private List<Outgoing> turn = new ArrayList<>();
@@ -82,7 +87,7 @@ final class OutboundLink implements PeerConnector.Listener {
         Open connection = open;
         int bytes = connection == null ? 0 : encodedLength(frame);
         Urgency urgency = Urgency.of(frame.message(), bytes);
-        if (connection == null || !fits(bytes, urgency, connection)) {
+        if (connection == null || !connection.carries(frame) || !fits(bytes, urgency, connection)) {
             local.tally().framesDropped.increment();
             return;
         }

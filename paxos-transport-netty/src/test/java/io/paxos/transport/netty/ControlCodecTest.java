@@ -43,6 +43,13 @@ class ControlCodecTest {
     }
 
     @Test
+    void probeIsFrozen() {
+        assertEquals(
+                "f1505843" + "0001" + "0005" + "00000010" + "2cb8102f",
+                HexFormat.of().formatHex(ControlCodec.encode(new ControlFrame.Probe())));
+    }
+
+    @Test
     void everyKindComesBackAsItWasSent() {
         List<ControlFrame> frames = List.of(
                 new ControlFrame.Hello(GREETING),

@@ -98,6 +98,12 @@ final class Fixtures {
         return ControlCodec.encode(new ControlFrame.Hello(greeting));
     }
 
+    /** The welcome for n1 of a member that reads frame versions 1 to {@code versionMax}. */
+    static byte[] welcomeOf(int number, long boot, int versionMax, int frameBytesMax) {
+        Greeting greeting = new Greeting(CLUSTER, member(number), boot, 9, N1, 0, 1, versionMax, frameBytesMax);
+        return ControlCodec.encode(new ControlFrame.Welcome(greeting));
+    }
+
     static byte[] encoded(Frame frame) {
         ByteBuffer out = ByteBuffer.allocate(FrameCodec.encodedLength(frame));
         FrameCodec.encode(frame, out);

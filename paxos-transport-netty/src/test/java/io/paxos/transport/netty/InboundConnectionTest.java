@@ -24,6 +24,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -106,6 +107,43 @@ class InboundConnectionTest {
     }
 
     @Test
+    void frameOfAnUnknownKindIsSkippedAndCounted() {
+        Wire wire = new Wire();
+        wire.feed(hello(greeting(2, 3)));
+        wire.feedByteByByte(concat(frameOf(1, 999), frameOf(2, 999), encoded(heartbeat(2, 3, 1))));
+        assertEquals(List.of(heartbeat(2, 3, 1)), wire.received);
+        assertEquals(2, wire.local.tally().counters().framesSkipped());
+        assertTrue(wire.channel.isActive());
+
+        wire.feed(frameOf(FrameCodec.VERSION_MAX + 1, 999));
+        assertFalse(wire.channel.isActive(), "an unknown version closes the connection");
+        wire.finish();
+    }
+
+    private static byte[] frameOf(int version, int kind) {
+        ByteBuffer frame = ByteBuffer.wrap(encoded(accept(2, 3, 40)));
+        frame.putShort(4, (short) version).putShort(6, (short) kind);
+        CRC32C crc = new CRC32C();
+        crc.update(frame.array(), 0, 60);
+        return frame.putInt(60, (int) crc.getValue()).array();
+    }
+
+    @Test
+    void probeIsConfirmedAndASecondHelloCloses() {
+        Wire wire = new Wire();
+        wire.feed(hello(greeting(2, 3)));
+        wire.pass(Limits.RECEIPT_DELAY_MILLIS);
+        wire.answers();
+        wire.feedByteByByte(ControlCodec.encode(new ControlFrame.Probe()));
+        wire.pass(Limits.RECEIPT_DELAY_MILLIS);
+        assertEquals(List.of(new ControlFrame.Receipt()), wire.answers());
+        wire.feed(concat(encoded(heartbeat(2, 3, 1)), hello(greeting(3, 3))));
+        assertEquals(List.of(heartbeat(2, 3, 1)), wire.received);
+        assertFalse(wire.channel.isActive());
+        wire.finish();
+    }
+
+    @Test
     void whatWasReadIsConfirmedOnceInAWhile() {
         Wire wire = new Wire();
         wire.feed(hello(greeting(2, 3)));
@@ -130,7 +168,7 @@ class InboundConnectionTest {
         table.put(greeting(4, 3), Reason.UNKNOWN_NODE);
         table.put(greeting(1, 3), Reason.UNKNOWN_NODE);
         table.put(new Greeting(Fixtures.CLUSTER, member(2), 3, 1, N1, 1, 1, 1, 1), Reason.OTHER_GROUP);
-        table.put(new Greeting(Fixtures.CLUSTER, member(2), 3, 1, N1, 0, 2, 3, 1), Reason.WIRE_VERSION);
+        table.put(new Greeting(Fixtures.CLUSTER, member(2), 3, 1, N1, 0, 3, 4, 1), Reason.WIRE_VERSION);
         table.forEach((greeting, reason) -> {
             Wire wire = new Wire();
             wire.feedByteByByte(hello(greeting));

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty;
 
 import static io.paxos.transport.netty.Fixtures.CLUSTER;
+import static io.paxos.transport.netty.Fixtures.N1;
 import static io.paxos.transport.netty.Fixtures.N2;
 import static io.paxos.transport.netty.Fixtures.N3;
 import static io.paxos.transport.netty.Fixtures.greeting;

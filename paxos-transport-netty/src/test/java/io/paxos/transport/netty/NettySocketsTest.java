@@ -30,7 +30,6 @@ import io.netty.channel.nio.NioIoHandler;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
-import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.ControlFrame.Reason;
@@ -124,7 +123,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void anIdleConnectionIsLeftAlone() throws Exception {
+    void idleConnectionOfFrameVersion1CarriesNoProbeAndStaysOpen() throws Exception {
         try (FakePeer silent = new FakePeer(hello -> welcome(2, 1, FRAME_BYTES_MAX)).listening()) {
             NettyTransport node =
                     start(1, 1, builder().deadPeerMillis(1_000).peer(N2, LOOPBACK, silent.port()), frame -> {});
@@ -132,6 +131,7 @@ class NettySocketsTest {
             assertFalse(new CountDownLatch(1).await(1_600, TimeUnit.MILLISECONDS));
             assertTrue(node.isReachable(N2));
             assertEquals(1, silent.hellos());
+            assertEquals(0, silent.connection().available());
         }
     }
 
@@ -541,10 +541,9 @@ class NettySocketsTest {
         return new Socket(InetAddress.getLoopbackAddress(), node.localAddress().getPort());
     }
 
-    /** What the fake n2 or n3 says to n1. */
+    /** The welcome of a fake peer of frame version 1, which receives no probes. */
     private static byte[] welcome(int number, long boot, int frameBytesMax) {
-        Greeting greeting = Greeting.of(introduction(number, boot), 9, new NodeId(1), frameBytesMax);
-        return ControlCodec.encode(new ControlFrame.Welcome(greeting));
+        return Fixtures.welcomeOf(number, boot, 1, frameBytesMax);
     }
 
     private static boolean isClosedByTheOtherEnd(Socket socket) throws IOException {

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import static io.paxos.transport.netty.Fixtures.N1;
+import static io.paxos.transport.netty.Fixtures.introduction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +41,18 @@ class NettyTransportBuilderTest {
         table.put("deadPeerMillis: 999 is outside the allowed range 1000..3600000", b -> b.deadPeerMillis(999));
         table.put("reconnectMillisMin: 0 is outside the allowed range 1..3600000", b -> b.reconnectMillis(0, 5));
         table.put("reconnectMillisMax: 5 is outside the allowed range 6..3600000", b -> b.reconnectMillis(6, 5));
+        table.put("peers: 'n1=a' is not of the form n1=host:port or n1=[IPv6 address]:port", b -> b.peers("n1=a"));
+        table.put("peers: '' is not of the form n1=host:port or n1=[IPv6 address]:port", b -> b.peers("n1=a:1,"));
+        table.put("peers: n1 appears twice", b -> b.peers("n1=a:1,n1=b:1"));
+        table.put("peers: two nodes have the address a:1", b -> b.peers("n1=a:1,n2=a:1"));
+        table.put("peers n1 port: 70000 is outside the allowed range 1..65535", b -> b.peers("n1=a:70000"));
+        table.put(
+                "helloTimeout: PT1200H is outside the allowed range PT0.01S..PT1H",
+                b -> b.helloTimeout(Duration.ofDays(50)));
+        table.put(
+                "reconnect max: PT0S is outside the allowed range PT1S..PT1H",
+                b -> b.reconnect(Duration.ofSeconds(1), Duration.ZERO));
+        table.put("tlsMode: REQUIRED needs a certificate, a key and CAs; set tls", b -> b.tlsMode(TlsMode.REQUIRED));
         table.forEach((message, wrong) -> {
             NettyTransportBuilder builder = NettyTransport.builder().bind("localhost", 0);
             IllegalArgumentException refused = assertThrows(
@@ -46,6 +64,45 @@ class NettyTransportBuilderTest {
                 assertThrows(IllegalArgumentException.class, () -> NettyTransport.builder()
                                 .build())
                         .getMessage());
+    }
+
+    @Test
+    void peerListAndDurationsEqualTheSingleSettings() {
+        NettyTransport single = NettyTransport.builder()
+                .peer(N1, "a", 1)
+                .peer(N2, "::1", 2)
+                .connectTimeoutMillis(1_000)
+                .helloTimeoutMillis(2_000)
+                .deadPeerMillis(3_000)
+                .reconnectMillis(4, 5)
+                .build();
+        NettyTransport listed = NettyTransport.builder()
+                .peers("n1=a:1, n2 = [::1]:2")
+                .connectTimeout(Duration.ofSeconds(1))
+                .helloTimeout(Duration.ofSeconds(2))
+                .deadPeerTimeout(Duration.ofSeconds(3))
+                .reconnect(Duration.ofMillis(4), Duration.ofMillis(5))
+                .build();
+        assertEquals(single.toString(), listed.toString());
+        assertEquals(Optional.of(Set.of(N1, N2)), listed.addressedNodes());
+    }
+
+    @Test
+    void failedBindNamesItsReason() {
+        // A malformed literal is an unknown host that needs no name server.
+        assertEquals(
+                "cannot bind [x]:1: unknown host",
+                startFailure(NettyTransport.builder().bind("[x]", 1)));
+        assertEquals(
+                "bind: missing, and the peers [n2] do not include n1; set bind, or add n1 to the peers",
+                startFailure(NettyTransport.builder().peers("n2=127.0.0.1:1")));
+    }
+
+    private static String startFailure(NettyTransportBuilder builder) {
+        try (NettyTransport transport = builder.build()) {
+            return assertThrows(IOException.class, () -> transport.start(introduction(1, 1), frame -> {}))
+                    .getMessage();
+        }
     }
 
     @Test

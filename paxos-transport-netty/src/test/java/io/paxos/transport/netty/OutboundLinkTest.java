@@ -32,8 +32,7 @@ import org.slf4j.LoggerFactory;
 /** What is sent by threads that take turns, one of which is the event loop itself. */
 @Timeout(60)
 class OutboundLinkTest {
-    private final FakePeer peer = new FakePeer(hello ->
-            ControlCodec.encode(new ControlFrame.Welcome(Greeting.of(introduction(2, 1), 9, N1, FRAME_BYTES_MAX))));
+    private final FakePeer peer = new FakePeer(hello -> Fixtures.welcomeOf(2, 1, 1, FRAME_BYTES_MAX));
     private NettyTransport node;
 
     OutboundLinkTest() throws IOException {}

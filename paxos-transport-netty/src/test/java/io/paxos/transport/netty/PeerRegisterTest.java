@@ -83,8 +83,8 @@ class PeerRegisterTest {
                 new Greeting(CLUSTER, member(2), 1, RUN, N1, 6, 1, 1, 1));
         assertRefused(
                 Reason.WIRE_VERSION,
-                "n2/2222 reads frames of versions 2..9, n1/1111 of 1..1",
-                new Greeting(CLUSTER, member(2), 1, RUN, N1, 0, 2, 9, 1));
+                "n2/2222 reads frames of versions 3..9, n1/1111 of 1..2",
+                new Greeting(CLUSTER, member(2), 1, RUN, N1, 0, 3, 9, 1));
         assertNull(register.admit(fits, new Connection()), "none of these left a trace");
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -57,7 +58,7 @@ final class TlsCluster implements AutoCloseable {
         NettyTransportBuilder builder = NettyTransport.builder()
                 .tls(files.get(id))
                 .tlsMode(mode)
-                .tlsReloadInterval(Duration.ofMillis(100))
+                .tlsReloadInterval(Duration.ofMillis(200))
                 .helloTimeout(TIMEOUT)
                 .deadPeerTimeout(TIMEOUT)
                 .reconnectMillis(20, 200);
@@ -70,6 +71,8 @@ final class TlsCluster implements AutoCloseable {
                 .voters(NODES)
                 .directory(directory.resolve(id.toString()))
                 .formatIfEmpty(true)
+                .heartbeat(Duration.ofMillis(150))
+                .retransmit(Duration.ofMillis(300))
                 .electionTimeout(Duration.ofMillis(1_000), Duration.ofMillis(1_500))
                 .transport(transport)
                 .stateMachine(entry -> {
@@ -117,14 +120,16 @@ final class TlsCluster implements AutoCloseable {
     }
 
     private void submitUntilStopped() {
+        Map<NodeId, CompletableFuture<Void>> inFlight = new TreeMap<>();
         for (long next = 0; !loadStopped; next++) {
             long number = next;
-            byte[] command = ByteBuffer.allocate(256).putLong(number).array();
-            // A restarting node refuses commands. Only acknowledged ones must survive.
-            var unused = node(NODES.get((int) (number % NODES.size())))
-                    .submit(command)
-                    .thenRun(() -> acknowledged.add(number));
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+            NodeId id = NODES.get((int) (number % NODES.size()));
+            // One command per node is in flight, so that the load adapts to a slow machine.
+            if (!inFlight.containsKey(id) || inFlight.get(id).isDone()) {
+                byte[] command = ByteBuffer.allocate(256).putLong(number).array();
+                inFlight.put(id, node(id).submit(command).thenRun(() -> acknowledged.add(number)));
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
     }
 

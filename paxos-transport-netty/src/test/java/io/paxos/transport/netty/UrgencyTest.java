@@ -10,8 +10,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
+import io.paxos.message.SampleMessages;
 import io.paxos.model.Command;
+import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** What may overtake what. Catches: what is of one order, however small, sent ahead of what it belongs behind. */
@@ -19,6 +25,60 @@ class UrgencyTest {
 
     private static Urgency of(Frame frame) {
         return Urgency.of(frame.message(), FrameCodec.encodedLength(frame));
+    }
+
+    @Test
+    void everyMessageTypeHasItsExpectedUrgency() {
+        Map<Urgency, Set<Class<?>>> expected = Map.of(
+                Urgency.BULK,
+                Set.of(Message.CatchUpPage.class, Message.SnapshotPiece.class),
+                Urgency.VALUES,
+                Set.of(
+                        Message.Accept.class,
+                        Message.ChosenNotice.class,
+                        Message.ChosenValues.class,
+                        Message.Forward.class),
+                Urgency.URGENT,
+                Set.of(
+                        Message.FoundingGreeting.class,
+                        Message.FoundingOffer.class,
+                        Message.FoundingAdopted.class,
+                        Message.FoundingActivation.class,
+                        Message.FoundingRefusal.class,
+                        Message.FollowRequest.class,
+                        Message.FollowAnswer.class,
+                        Message.Canvass.class,
+                        Message.CanvassReply.class,
+                        Message.Prepare.class,
+                        Message.Promise.class,
+                        Message.Accepted.class,
+                        Message.Rejected.class,
+                        Message.Heartbeat.class,
+                        Message.HeartbeatAck.class,
+                        Message.LeadershipOffer.class,
+                        Message.CatchUpRequest.class,
+                        Message.SnapshotRequest.class,
+                        Message.Learned.class,
+                        Message.ReadRound.class,
+                        Message.ReadRoundAnswer.class,
+                        Message.ReadPointRequest.class,
+                        Message.ReadPointAnswer.class,
+                        Message.LeaseSurrender.class,
+                        Message.ForwardRefused.class,
+                        Message.ClientRefused.class,
+                        Message.AppliedDigest.class,
+                        Message.StateHashes.class,
+                        Message.Remembered.class));
+        assertEquals(
+                Set.of(Message.class.getPermittedSubclasses()),
+                expected.values().stream().flatMap(Set::stream).collect(Collectors.toSet()),
+                "a new message needs an entry in this table");
+        Map<Urgency, Set<Class<?>>> actual = new EnumMap<>(Urgency.class);
+        for (Message message : SampleMessages.all()) {
+            actual.computeIfAbsent(Urgency.of(message, 100), unused -> new HashSet<>())
+                    .add(message.getClass());
+        }
+        assertEquals(expected, actual);
     }
 
     @Test

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import static io.paxos.transport.netty.Fixtures.FRAME_BYTES_MAX;
+import static io.paxos.transport.netty.Fixtures.N2;
+import static io.paxos.transport.netty.Fixtures.concat;
+import static io.paxos.transport.netty.Fixtures.encoded;
+import static io.paxos.transport.netty.Fixtures.introduction;
+import static io.paxos.transport.netty.Fixtures.member;
+import static io.paxos.transport.netty.Fixtures.until;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.channel.Channel;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
+import io.paxos.message.SampleMessages;
+import io.paxos.model.FoundingId;
+import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.EventLoops;
+import io.paxos.transport.netty.guard.Complaints;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import jdk.net.ExtendedSocketOptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
+/** Frame versions, probes, keepalive and hosts with several addresses, over loopback. */
+@Timeout(60)
+class PeerConnectionTest {
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 2", "9, 2"})
+    void peerReceivesExactlyTheMessagesOfTheCommonVersion(int peerVersionMax, int common) throws IOException {
+        try (FakePeer peer = peer(() -> peerVersionMax);
+                NettyTransport node = builder(peer).build()) {
+            assertEquals(1, node.frameVersion(N2));
+            connect(node);
+            assertEquals(common, node.frameVersion(N2));
+            int dropped = 0;
+            for (Message message : SampleMessages.all()) {
+                Frame frame = new Frame(FoundingId.NONE, 0, member(1), 1, message);
+                node.send(N2, frame);
+                node.flush();
+                if (FrameCodec.versionOf(message) <= common) {
+                    assertArrayEquals(encoded(frame), readAfterProbes(peer.connection(), encoded(frame).length));
+                } else {
+                    dropped++;
+                }
+            }
+            assertEquals(common == 1, dropped > 0);
+            assertEquals(dropped, node.counters().framesDropped());
+        }
+    }
+
+    @Test
+    void idleConnectionToASilentPeerIsReplacedAndNegotiatedAgain() throws IOException {
+        AtomicInteger version = new AtomicInteger(2);
+        try (FakePeer peer = peer(() -> version.getAndSet(1));
+                NettyTransport node =
+                        builder(peer).deadPeerTimeout(Duration.ofSeconds(1)).build()) {
+            connect(node);
+            assertArrayEquals(probe(), peer.connection().readNBytes(probe().length));
+            until("a second connection of version 1", () -> peer.hellos() == 2 && node.frameVersion(N2) == 1);
+        }
+    }
+
+    @Test
+    void connectionHasAKeepaliveProbeEachSecond() throws IOException {
+        NioSocketChannel channel = new NioSocketChannel();
+        Sockets sockets = new Sockets(Sockets.NIO.ioHandlers(), () -> channel, Sockets.NIO.listening());
+        try (FakePeer peer = peer(() -> 1);
+                NettyTransport node = builder(peer).sockets(sockets).build()) {
+            connect(node);
+            assertTrue(channel.config().isKeepAlive());
+            assertEquals(1, channel.config().getOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE)));
+            assertEquals(1, channel.config().getOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL)));
+        }
+    }
+
+    @Test
+    void oneRoundTriesEveryAddressOfTheHost() throws Exception {
+        CompletableFuture<Channel> connected = new CompletableFuture<>();
+        PeerConnector.Listener listener = new PeerConnector.Listener() {
+            @Override
+            public void onConnected(Channel channel, Greeting answer) {
+                connected.complete(channel);
+            }
+
+            @Override
+            public void onReceipt() {}
+
+            @Override
+            public void onDisconnected() {}
+        };
+        InetAddress[] addresses = {InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), InetAddress.getLoopbackAddress()
+        };
+        LocalNode local = Fixtures.local(frame -> {}, new Complaints(LoggerFactory.getLogger(getClass()), () -> 0));
+        var loops = EventLoops.of(1, "connector", Sockets.NIO.ioHandlers());
+        try (FakePeer peer = peer(() -> 1)) {
+            Address address = new Address("two-addresses", peer.port());
+            new PeerConnector(local, N2, address, loops.next(), Runnable::run, host -> addresses, listener).wake();
+            assertEquals(
+                    new InetSocketAddress(addresses[1], peer.port()),
+                    connected.get().remoteAddress());
+        } finally {
+            EventLoops.shutDown(loops, 5);
+        }
+    }
+
+    private static byte[] probe() {
+        return ControlCodec.encode(new ControlFrame.Probe());
+    }
+
+    private static byte[] readAfterProbes(InputStream in, int length) throws IOException {
+        byte[] start;
+        do {
+            start = in.readNBytes(probe().length);
+        } while (Arrays.equals(start, probe()));
+        return concat(start, in.readNBytes(length - start.length));
+    }
+
+    private static FakePeer peer(Supplier<Integer> versionMax) throws IOException {
+        return new FakePeer(unused -> Fixtures.welcomeOf(2, 1, versionMax.get(), FRAME_BYTES_MAX)).listening();
+    }
+
+    private static NettyTransportBuilder builder(FakePeer peer) {
+        return NettyTransport.builder()
+                .bind("127.0.0.1", 0)
+                .peer(N2, "127.0.0.1", peer.port())
+                .deadPeerTimeout(Duration.ofMinutes(1));
+    }
+
+    private static void connect(NettyTransport node) throws IOException {
+        node.start(introduction(1, 1), frame -> {});
+        until("connected", () -> node.isReachable(N2));
+    }
+}
