@@ -20,6 +20,9 @@ final class DiskWatch {
     private final long backlogBytesMax;
     private final long stopAfterMillis;
 
+    /** When the last shortage of space ended, in the core's time. */
+    private long resumedMillis = Long.MIN_VALUE / 2;
+
     /** What the core was last told of the disk. */
     private boolean toldFit = true;
 
@@ -40,18 +43,34 @@ final class DiskWatch {
 
     /** Every write up to that one is on the disk. */
     void forced(long writeSequence) {
-        health.observe(unforced.oldestMillis(clock.coreMillis()), clock.coreMillis());
+        observe();
         unforced.forced(writeSequence);
     }
 
     /** As {@link Driver#journalSpace}. */
     void space(boolean hasNextSegment, String detail) {
+        if (hasNextSegment && !health.mayVote()) {
+            resumedMillis = clock.coreMillis();
+        }
         health.space(hasNextSegment, detail);
+    }
+
+    /** Age of the oldest unforced write, without the time that it waited for space. That wait has no limit. */
+    private long diskDelayMillis() {
+        return health.mayVote() ? Math.min(oldestMillis(), clock.coreMillis() - resumedMillis) : 0;
+    }
+
+    /**
+     * Returns whether a write has waited for space longer than a slow disk may take. The driver then drops all frames,
+     * because their replies would queue up after that write without a bound.
+     */
+    boolean isBlocked() {
+        return !health.mayVote() && oldestMillis() > stopAfterMillis;
     }
 
     /** Looks at the age of what is not forced. */
     void observe() {
-        health.observe(oldestMillis(), clock.coreMillis());
+        health.observe(diskDelayMillis(), clock.coreMillis());
     }
 
     /** What the core has to be told now, or null if nothing has changed since it was. */
@@ -68,7 +87,7 @@ final class DiskWatch {
     /** Why the node has to stop, or null. */
     @Nullable
     String reasonToStop() {
-        long oldest = oldestMillis();
+        long oldest = diskDelayMillis();
         return oldest <= stopAfterMillis
                 ? null
                 : "the disk has not forced a write for " + oldest + " ms; allowed are " + stopAfterMillis;

@@ -5,27 +5,62 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** A file of a file system, through the page cache unless its channel was opened otherwise. */
-record ChannelFile(FileChannel channel) implements StorageFile {
+/**
+ * A file of a file system.
+ *
+ * <p>A {@link FileChannel} closes itself when an interrupted thread uses it, and application code may leave a thread
+ * interrupted. Each operation therefore clears the interrupt status and restores it afterwards.
+ */
+public record ChannelFile(FileChannel channel) implements StorageFile {
 
     @Override
     public int write(ByteBuffer source, long position) throws IOException {
-        return channel.write(source, position);
+        boolean interrupted = Thread.interrupted();
+        try {
+            return channel.write(source, position);
+        } finally {
+            restoreInterrupt(interrupted);
+        }
     }
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-        return channel.read(target, position);
+        boolean interrupted = Thread.interrupted();
+        try {
+            return channel.read(target, position);
+        } finally {
+            restoreInterrupt(interrupted);
+        }
     }
 
     @Override
     public long size() throws IOException {
-        return channel.size();
+        boolean interrupted = Thread.interrupted();
+        try {
+            return channel.size();
+        } finally {
+            restoreInterrupt(interrupted);
+        }
     }
 
     @Override
     public void force() throws IOException {
-        channel.force(false);
+        force(false);
+    }
+
+    void force(boolean allMetadata) throws IOException {
+        boolean interrupted = Thread.interrupted();
+        try {
+            channel.force(allMetadata);
+        } finally {
+            restoreInterrupt(interrupted);
+        }
+    }
+
+    private static void restoreInterrupt(boolean interrupted) {
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override

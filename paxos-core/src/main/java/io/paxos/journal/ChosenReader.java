@@ -182,9 +182,9 @@ final class ChosenReader {
                     }
                 }
             } catch (IOException failed) {
-                requireNotInterrupted(failed);
-                places.unreadable.add(
-                        new Unreadable(block, offset, "it cannot be read: " + failed.getMessage(), isDamage(failed)));
+                rethrowIfFileIsIntact(failed);
+                places.unreadable.add(new Unreadable(
+                        block, offset, "it cannot be read: " + IoFailures.describe(failed), isDamage(failed)));
             }
         }
         return places;
@@ -195,8 +195,10 @@ final class ChosenReader {
     }
 
     /** A reader that was interrupted has lost its channel; that says nothing about the disk. */
-    private static void requireNotInterrupted(IOException failed) throws IOException {
-        if (failed instanceof ClosedChannelException || failed.getCause() instanceof ClosedChannelException) {
+    private static void rethrowIfFileIsIntact(IOException failed) throws IOException {
+        if (failed instanceof ResourceShortageException
+                || failed instanceof ClosedChannelException
+                || failed.getCause() instanceof ClosedChannelException) {
             throw failed;
         }
     }
@@ -234,9 +236,9 @@ final class ChosenReader {
             try {
                 record = segments.get(place.segment).recordAt(place.offset, place.header);
             } catch (IOException bad) {
-                requireNotInterrupted(bad);
+                rethrowIfFileIsIntact(bad);
                 Ballot ballot = place.header.ballot();
-                String reason = String.valueOf(bad.getMessage());
+                String reason = IoFailures.describe(bad);
                 return orDamaged(place.segment, place.offset, slot, ballot, reason, isDamage(bad));
             }
             values.add(new Proposal(record.slot(), record.ballot(), record.payload()));

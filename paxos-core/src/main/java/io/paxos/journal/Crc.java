@@ -6,17 +6,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** CRC32C over pieces, as the formats of this package use it. */
-final class Crc {
+public final class Crc {
 
     private Crc() {}
 
     /** Of the buffer's bytes from one place up to another; the buffer's position stays. */
-    static int of(ByteBuffer buffer, int from, int to) {
+    public static int of(ByteBuffer buffer, int from, int to) {
         return of(null, buffer, from, to);
     }
 
     /** The same with a salt before them. */
-    static int of(byte @Nullable [] salt, ByteBuffer buffer, int from, int to) {
+    public static int of(byte @Nullable [] salt, ByteBuffer buffer, int from, int to) {
         CRC32C crc = new CRC32C();
         if (salt != null) {
             crc.update(salt, 0, salt.length);

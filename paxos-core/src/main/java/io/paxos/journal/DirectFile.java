@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>For file systems of Linux alone: elsewhere a synchronous write may stay in the disk's own cache, which {@link
  * FileChannel#force} empties.
  */
-final class DirectFile implements StorageFile {
+public final class DirectFile implements StorageFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectFile.class);
 
@@ -40,7 +41,7 @@ final class DirectFile implements StorageFile {
     /** Whether a write made it longer since the last force. */
     private boolean isLonger;
 
-    DirectFile(StorageFile reading, StorageFile writing) throws IOException {
+    public DirectFile(StorageFile reading, StorageFile writing) throws IOException {
         this.reading = reading;
         this.writing = writing;
         this.bytes = reading.size();
@@ -52,20 +53,24 @@ final class DirectFile implements StorageFile {
      * @return null if the file system is none of those, or refuses; or if nothing can be opened there at all, which whoever opens it
      *     in the ordinary way is told
      */
-    static @Nullable DirectFile openIfPossible(Path path) {
+    public static @Nullable DirectFile openIfPossible(Path path) {
         try {
             return FILE_SYSTEMS.contains(Files.getFileStore(path).type()) ? open(path) : null;
-        } catch (IOException | UnsupportedOperationException refused) {
-            LOG.warn("{} is written to the page cache, for it cannot be written past it: {}", path, refused.toString());
+        } catch (IOException | UnsupportedOperationException | LinkageError refused) {
+            LOG.warn(
+                    "{} is written through the page cache, because direct writes are unavailable: {}",
+                    path,
+                    refused.toString());
             return null;
         }
     }
 
     private static DirectFile open(Path path) throws IOException {
+        // Throws a LinkageError if the Java runtime lacks the module jdk.unsupported.
+        OpenOption direct = ExtendedOpenOption.DIRECT;
         FileChannel reading = FileChannel.open(path, StandardOpenOption.READ);
         try {
-            FileChannel writing = FileChannel.open(
-                    path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
+            FileChannel writing = FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, direct);
             try {
                 DirectFile file = new DirectFile(new ChannelFile(reading), new ChannelFile(writing));
                 file.writeFirstBlockAsItIs();

@@ -4,17 +4,16 @@ package io.paxos.journal;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileStore;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A directory of a file system, through {@link FileChannel}. No memory-mapping: an I/O error would arrive as a signal
@@ -22,14 +21,14 @@ import java.util.stream.Stream;
  */
 public final class FileStorage implements Storage {
 
-    /**
-     * Directories locked by this JVM. A second channel on a lock file must not even be opened: closing it would give
-     * back the first one's lock, on systems where locks belong to the process (POSIX {@code fcntl}).
-     */
-    private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
+    /** File systems that need free space even to overwrite existing bytes. */
+    private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs", "apfs", "nilfs2");
 
+    private final Path configuredPath;
     private final Path directory;
     private final boolean directWrites;
+    private volatile @Nullable DirectoryLock lock;
+    private volatile @Nullable FileStore fileStore;
 
     /**
      * Opens nothing yet.
@@ -47,6 +46,7 @@ public final class FileStorage implements Storage {
      * @param directWrites whether files in blocks are written past the page cache where that can be had (ext4 and xfs)
      */
     public FileStorage(Path directory, boolean directWrites) {
+        this.configuredPath = directory;
         this.directory = directory.toAbsolutePath().normalize();
         this.directWrites = directWrites;
     }
@@ -54,6 +54,7 @@ public final class FileStorage implements Storage {
     @Override
     public List<String> list() throws IOException {
         if (Files.notExists(directory)) {
+            WorkingDirectory.resolve(configuredPath);
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
@@ -74,7 +75,14 @@ public final class FileStorage implements Storage {
 
     @Override
     public StorageFile open(String name) throws IOException {
-        return new ChannelFile(FileChannel.open(directory.resolve(name), StandardOpenOption.READ));
+        Path file = directory.resolve(name);
+        try {
+            return new ChannelFile(FileChannel.open(file, StandardOpenOption.READ));
+        } catch (FileSystemException failed) {
+            // Java hides the error number. Missing and forbidden files have subclasses, and a bad inode fails stat too.
+            boolean isShortage = failed.getClass() == FileSystemException.class && Files.isRegularFile(file);
+            throw isShortage ? new ResourceShortageException(failed) : failed;
+        }
     }
 
     @Override
@@ -85,8 +93,43 @@ public final class FileStorage implements Storage {
 
     @Override
     public StorageFile openInBlocks(String name) throws IOException {
+        // A file that cannot be opened at all is an error, and no reason to give up direct writes.
+        StorageFile buffered = openToWrite(name);
         DirectFile direct = directWrites ? DirectFile.openIfPossible(directory.resolve(name)) : null;
-        return direct == null ? openToWrite(name) : direct;
+        if (direct == null) {
+            return buffered;
+        }
+        buffered.close();
+        return direct;
+    }
+
+    @Override
+    public @Nullable FileStatus status(String name) throws IOException {
+        return FileStatus.of(directory.resolve(name));
+    }
+
+    @Override
+    public boolean isCopyOnWrite() {
+        FileStore store = fileStore();
+        return store != null && COPY_ON_WRITE.contains(store.type());
+    }
+
+    @Override
+    public long usableBytes() throws IOException {
+        FileStore store = fileStore();
+        return store == null ? 0 : store.getUsableSpace();
+    }
+
+    /** Caches the result, because the lookup needs a descriptor. Returns null if the mount table cannot be read. */
+    private @Nullable FileStore fileStore() {
+        if (fileStore == null) {
+            try {
+                fileStore = Files.getFileStore(directory);
+            } catch (IOException unknown) {
+                return null;
+            }
+        }
+        return fileStore;
     }
 
     @Override
@@ -101,55 +144,37 @@ public final class FileStorage implements Storage {
 
     @Override
     public void force() throws IOException {
-        force(directory);
+        DirectoryLock held = lock;
+        if (held != null && held.isOpen()) {
+            held.forceDirectory();
+        } else {
+            force(directory);
+        }
     }
 
     /** On Linux a directory can be opened to read and forced; that is what makes a rename in it durable (hazard S16). */
     private static void force(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
+            new ChannelFile(channel).force(true);
         }
     }
 
     @Override
     public Closeable lock(String name) throws IOException {
+        WorkingDirectory.resolve(configuredPath);
         makeDirectories(directory);
-        Path key = directory.toRealPath();
-        if (!LOCKED_HERE.add(key)) {
-            throw locked("this process has it open already");
+        DirectoryLock acquired = DirectoryLock.acquire(directory, name);
+        lock = acquired;
+        return acquired;
+    }
+
+    @Override
+    public void renewLock() throws IOException {
+        DirectoryLock held = lock;
+        if (held == null || !held.isOpen()) {
+            throw new IOException("it is not locked");
         }
-        boolean taken = false;
-        try {
-            FileChannel channel =
-                    FileChannel.open(directory.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            try {
-                FileLock lock = channel.tryLock();
-                if (lock == null) {
-                    throw locked("another process has it open");
-                }
-                taken = true;
-                AtomicBoolean released = new AtomicBoolean();
-                return () -> {
-                    if (released.compareAndSet(false, true)) {
-                        try (channel) {
-                            lock.release();
-                        } finally {
-                            LOCKED_HERE.remove(key);
-                        }
-                    }
-                };
-            } catch (OverlappingFileLockException held) {
-                throw locked("this process has it open already");
-            } finally {
-                if (!taken) {
-                    channel.close();
-                }
-            }
-        } finally {
-            if (!taken) {
-                LOCKED_HERE.remove(key);
-            }
-        }
+        held.renew();
     }
 
     /**
@@ -160,26 +185,7 @@ public final class FileStorage implements Storage {
      */
     @Override
     public boolean isLocked(String name) throws IOException {
-        Path file = directory.resolve(name);
-        if (Files.notExists(file)) {
-            return false;
-        }
-        Path key = directory.toRealPath();
-        if (!LOCKED_HERE.add(key)) {
-            return true;
-        }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
-                FileLock shared = channel.tryLock(0, Long.MAX_VALUE, true)) {
-            return shared == null;
-        } catch (OverlappingFileLockException held) {
-            return true;
-        } finally {
-            LOCKED_HERE.remove(key);
-        }
-    }
-
-    private JournalException locked(String who) {
-        return new JournalException(JournalException.Kind.LOCKED, "journal directory " + directory + ": " + who);
+        return DirectoryLock.isHeld(directory, name);
     }
 
     /** Makes what is missing of the path, and each new directory's entry in its parent durable. */
@@ -191,7 +197,7 @@ public final class FileStorage implements Storage {
         if (parent != null) {
             makeDirectories(parent);
         }
-        Files.createDirectory(wanted);
+        Files.createDirectories(wanted); // tolerates another node that creates a shared parent at the same time
         if (parent != null) {
             force(parent);
         }

@@ -175,8 +175,8 @@ record Identity(
             throw JournalException.damaged(
                     file,
                     0,
-                    "the identity is cut short or does not match its checksum; restore the file from a"
-                            + " copy of this very directory, or treat the node as lost");
+                    "the identity is cut short or does not match its checksum. Do not restore it from a copy."
+                            + " Move the directory away and start with an empty one; a voter needs rejoin(true)");
         }
         in.getLong();
         int version = Short.toUnsignedInt(in.getShort());

@@ -120,7 +120,7 @@ final class Inspector implements RecoveryObserver {
                 refusal);
     }
 
-    private @Nullable JournalDirectory open() throws AccessDeniedException {
+    private @Nullable JournalDirectory open() throws IOException {
         try {
             JournalDirectory directory = JournalDirectory.look(storage);
             identity = directory.identity();
@@ -135,7 +135,7 @@ final class Inspector implements RecoveryObserver {
             refusing = RecoveryTable.rowFor(
                     new Situation(look, SegmentLook.MISSING, Place.LAST, RecordLook.END_OF_FILE, Proof.NONE));
             refuse(refused);
-        } catch (AccessDeniedException denied) {
+        } catch (AccessDeniedException | ResourceShortageException denied) {
             throw denied;
         } catch (IOException unreadable) {
             refuse(unreadable);
@@ -174,14 +174,14 @@ final class Inspector implements RecoveryObserver {
         }
     }
 
-    private void read(JournalDirectory directory) throws AccessDeniedException {
+    private void read(JournalDirectory directory) throws IOException {
         Recovery reading = new Recovery(directory, this);
         recovery = reading;
         long stamp = 0;
         try {
             reading.read();
             stamp = lastStamp(directory, reading.log());
-        } catch (AccessDeniedException denied) {
+        } catch (AccessDeniedException | ResourceShortageException denied) {
             throw denied; // the node may be another user's, who may read it
         } catch (IOException refused) {
             refuse(refused);

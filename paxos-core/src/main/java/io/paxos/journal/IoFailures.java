@@ -4,12 +4,12 @@ package io.paxos.journal;
 import java.nio.file.FileSystemException;
 
 /** Describes failed file operations for operators. */
-final class IoFailures {
+public final class IoFailures {
 
     private IoFailures() {}
 
     /** Returns the message, with the exception's type if the message is missing or only names a file. */
-    static String describe(Exception failure) {
+    public static String describe(Exception failure) {
         String message = failure.getMessage();
         boolean onlyNamesFile = failure instanceof FileSystemException ofFile && ofFile.getReason() == null;
         return message == null || onlyNamesFile ? failure.toString() : message;

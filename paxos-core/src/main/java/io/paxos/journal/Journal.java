@@ -23,6 +23,9 @@ public interface Journal extends AutoCloseable {
     /** While {@link #space} is short and nothing is appended, whoever appends calls {@link #prepare} so often; ms. */
     long SPACE_RETRY_MILLIS = 500;
 
+    /** Interval at which the writer calls {@link #checkOwnership}. */
+    long OWNERSHIP_CHECK_MILLIS = 1_000;
+
     /**
      * What the journal held when it was opened. Slots of which something was damaged are {@link DurableState#unknown()}:
      * above the known-chosen prefix their vote is, at or below it their value.
@@ -46,6 +49,25 @@ public interface Journal extends AutoCloseable {
      *     nothing is retried, and no reply may be given for anything in this batch (hazard S12)
      */
     void append(List<DurableRecord> records) throws IOException;
+
+    /**
+     * Like {@link #append}, but stops before the first record that lacks space, an inode or a file descriptor. {@link
+     * #space} is short then. The caller offers the remaining records again, before any newer ones, when {@link #prepare}
+     * has ended the shortage.
+     *
+     * @return the number of leading records that are forced
+     */
+    default int tryAppend(List<DurableRecord> records) throws IOException {
+        append(records);
+        return records.size();
+    }
+
+    /**
+     * Renews the directory's lock, and checks that no other process has used the directory.
+     *
+     * @throws IOException if the directory is lost or the journal has failed. All later writes fail too
+     */
+    default void checkOwnership() throws IOException {}
 
     /**
      * Says on the disk that the last batch was forced, if nothing that is there says so yet; forced on return. Call it when

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of one journal, locked: which files are in it, and how one is replaced so that a crash leaves the old
@@ -34,10 +36,28 @@ final class JournalDirectory implements Closeable {
     private final Closeable lock;
     private Identity identity;
 
-    private JournalDirectory(Storage storage, Closeable lock, Identity identity) {
+    /** The identity file as this process last read or wrote it; null before formatting. */
+    private @Nullable FileStatus identityStatus;
+
+    /** The open temporary file for the next identity. */
+    private @Nullable StorageFile nextIdentity;
+
+    private int nextIdentityBytes;
+
+    private JournalDirectory(Storage storage, Closeable lock, Identity identity) throws IOException {
+        this.identityStatus = storage.status(IDENTITY);
         this.storage = storage;
         this.lock = lock;
         this.identity = identity;
+    }
+
+    private static Closeable lock(Storage storage) throws IOException {
+        try {
+            return storage.lock(LOCK);
+        } catch (DirectoryLockedException held) {
+            throw new JournalException(
+                    JournalException.Kind.LOCKED, "journal directory " + storage + ": " + held.getMessage());
+        }
     }
 
     static boolean isFormatted(Storage storage) throws IOException {
@@ -46,7 +66,7 @@ final class JournalDirectory implements Closeable {
 
     /** Makes a directory a journal's: explicit, once, never over another one or its remains. */
     static void format(Storage storage, Identity fresh) throws IOException {
-        Closeable lock = storage.lock(LOCK);
+        Closeable lock = lock(storage);
         try (lock) {
             for (String file : storage.list()) {
                 if (file.equals(IDENTITY) || SegmentHeader.sequenceOf(file) > 0 || file.startsWith(SNAPSHOT)) {
@@ -68,7 +88,7 @@ final class JournalDirectory implements Closeable {
      */
     static JournalDirectory open(Storage storage, ClusterId cluster, NodeId node) throws IOException {
         requireFormatted(storage);
-        Closeable lock = storage.lock(LOCK);
+        Closeable lock = lock(storage);
         boolean opened = false;
         try {
             requireFormatted(storage);
@@ -162,14 +182,80 @@ final class JournalDirectory implements Closeable {
         return identity;
     }
 
-    /** Replaces the identity; returns when the new one is durable. */
+    /**
+     * Renews the lock, and checks that no other process has used the directory. Every start replaces the identity file.
+     *
+     * @throws JournalException if this process may no longer write here
+     */
+    void checkOwnership() throws JournalException {
+        try {
+            storage.renewLock();
+            requireOwnIdentity();
+        } catch (IOException lost) {
+            throw new JournalException(
+                    JournalException.Kind.LOCKED,
+                    "journal directory " + storage + " no longer belongs to this node: " + IoFailures.describe(lost)
+                            + ". Make sure that no other process or tool uses it, then restart the node",
+                    lost);
+        }
+    }
+
+    private void requireOwnIdentity() throws IOException {
+        FileStatus found = storage.status(IDENTITY);
+        if (Objects.equals(found, identityStatus)) {
+            return;
+        }
+        // File systems reuse inode numbers, so only the content distinguishes a new file from a touched one.
+        if (!FileStatus.isSameFile(found, identityStatus)
+                || !readIdentity(storage).equals(identity)) {
+            throw new IOException("its identity file was deleted or replaced");
+        }
+        identityStatus = found;
+    }
+
+    boolean isIdentityReserved() {
+        return nextIdentityBytes > 0;
+    }
+
+    /**
+     * Obtains the inode, descriptor and space for the next {@link #writeIdentity}. A failure is harmless, and the caller
+     * may retry.
+     */
+    void reserveIdentity() throws IOException {
+        if (nextIdentity != null && storage.status(aside(IDENTITY)) == null) {
+            takeNextIdentity().close(); // an operator has deleted it
+        }
+        if (nextIdentity == null) {
+            nextIdentity = storage.create(aside(IDENTITY));
+        }
+        if (!isIdentityReserved()) {
+            int bytes = identity.encode().remaining();
+            FileBytes.writeFully(nextIdentity, FileBytes.zeros(bytes), 0);
+            nextIdentityBytes = bytes;
+        }
+    }
+
+    private StorageFile takeNextIdentity() throws IOException {
+        StorageFile reserved = nextIdentity;
+        nextIdentity = null;
+        nextIdentityBytes = 0;
+        return reserved == null ? storage.create(aside(IDENTITY)) : reserved;
+    }
+
+    /** Replaces the identity, and returns when the new one is durable. */
     void writeIdentity(Identity replacement) throws IOException {
-        StorageFile written = publish(IDENTITY, aside -> {
-            FileBytes.writeFully(aside, replacement.encode(), 0);
+        ByteBuffer encoded = replacement.encode();
+        if (encoded.remaining() < nextIdentityBytes) {
+            throw new IllegalStateException("the new identity is shorter than the file that was reserved for it");
+        }
+        checkOwnership();
+        StorageFile written = publish(IDENTITY, takeNextIdentity(), aside -> {
+            FileBytes.writeFully(aside, encoded, 0);
             return aside;
         });
         written.close();
         identity = replacement;
+        identityStatus = storage.status(IDENTITY);
     }
 
     /** Sequences of the segments there are, ascending. */
@@ -200,12 +286,6 @@ final class JournalDirectory implements Closeable {
         T write(StorageFile aside) throws IOException;
     }
 
-    /** Makes a file with that content, durable under its final name. It is left open, for the
-     * content to go on or to close. */
-    <T> T publish(String name, Content<T> content) throws IOException {
-        return publish(name, storage.create(name + ASIDE), content);
-    }
-
     /** The name under which a file is written before it is published. */
     static String aside(String name) {
         return name + ASIDE;
@@ -230,6 +310,10 @@ final class JournalDirectory implements Closeable {
 
     @Override
     public void close() throws IOException {
-        lock.close();
+        try (lock) {
+            if (nextIdentity != null) {
+                takeNextIdentity().close();
+            }
+        }
     }
 }

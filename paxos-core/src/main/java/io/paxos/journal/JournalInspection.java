@@ -7,6 +7,7 @@ import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -228,6 +229,21 @@ public record JournalInspection(
 
         /** The next place of damage, between the records before and behind it; all of them. */
         default void damage(Damage damage) {}
+    }
+
+    /**
+     * Inspects a node's directory. Reads the whole log on the calling thread.
+     *
+     * @throws IOException if the directory cannot be listed or a file cannot be opened. A failed read is reported as a
+     *     {@link #refusal}
+     */
+    public static JournalInspection of(Path directory) throws IOException {
+        return of(directory, new Listener() {});
+    }
+
+    /** Like {@link #of(Path)}, and reports progress, records and damage to the listener. */
+    public static JournalInspection of(Path directory, Listener listener) throws IOException {
+        return of(new FileStorage(directory), System::nanoTime, listener);
     }
 
     /**

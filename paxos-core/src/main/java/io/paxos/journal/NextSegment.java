@@ -1,139 +1,121 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The space that is written to next, obtained before it is needed: the rest of the current segment's file, and the files of
- * the next segments. So a full disk is met while there is still something left to do about it, and a force seldom changes
- * metadata.
+ * Obtains space, inodes and file descriptors before the journal needs them. A failed write of records stops the node,
+ * but a failed reservation only pauses it. Used by the appending thread only, except for {@link #space}.
  *
  * <pre>
- * none ── the current segment is half full ──▶ growing ── whole ──▶ there ── taken for a segment ──▶ …
- *   └── a trimmed segment of the right size is offered ─────────────▲
- *       growing ── no space ──▶ short: what there was is given back; tried again when more was written, or nothing
+ * enough ── a reservation fails ──▶ short
+ * short ── the next segment and the next identity file are complete and open ──▶ enough
  * </pre>
  *
- * <p>A segment that was not written over such a file, the first one after most starts, is made longer as it fills.
+ * <p>{@link #prepare} works ahead, so the node usually pauses while its writes in flight still fit. The {@code try}
+ * methods check each write, and make it wait if it does not fit.
  *
- * <p>A file grows by a bounded step a call, so that no append waits for all of it. Its content is nobody's: what is not
- * salted for a segment is no record of it.
+ * <p>On a copy-on-write file system, zeros reserve nothing. This class checks the free space there instead.
  */
-final class NextSegment {
+final class NextSegment implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NextSegment.class);
 
-    /** Beyond the largest size of a segment: for promises and trims when no next segment is there. */
+    /** Space beyond a segment's maximum size, for promises and trims while no next segment is available. */
     static final int RESERVE_BYTES = 4096;
 
-    /** Trimmed segments that are kept to be used again, at most. */
-    private static final int SPARES_MAX = 16;
+    /** With this much free space, records may extend their file directly. Zeros would double the bytes written. */
+    private static final long AMPLE_BYTES = 1L << 30;
 
-    private static final int STEP_BYTES = 1 << 20;
-    private static final String PREFIX = "spare-";
-    private static final String SUFFIX = ".log";
+    private static final long UNMEASURED = Long.MIN_VALUE;
 
+    private final JournalDirectory directory;
     private final Storage storage;
     private final boolean obtainsAhead;
+    private final boolean isCopyOnWrite;
+    private final int segmentBytes;
     private final long fullBytes;
     private final long startsAtBytes;
+    private final SpareFiles spares;
     private final Setback ofLengthening;
     private final Setback ofGrowing;
-    private final ArrayDeque<String> spares = new ArrayDeque<>();
-    private long lastNumber;
-    private @Nullable StorageFile growing;
-    private String growingName = "";
-    private long bytes;
     private long lastBytes = Long.MIN_VALUE;
+
+    /** Free space of the file system, minus the records of the current batch. */
+    private long freeBytes = UNMEASURED;
+
     private volatile JournalSpace space = JournalSpace.ENOUGH;
 
-    NextSegment(Storage storage, JournalOptions options) throws IOException {
-        this.storage = storage;
+    NextSegment(JournalDirectory directory, JournalOptions options) throws IOException {
+        this.directory = directory;
+        this.storage = directory.storage();
         this.obtainsAhead = options.obtainsAhead();
-        // Whole blocks, so that all of it can be obtained whatever a file is written in.
-        this.fullBytes = FileBytes.wholeBlocks(options.segmentBytesMax() + RESERVE_BYTES, FileBytes.BLOCK_BYTES);
-        this.startsAtBytes = options.segmentBytesMax() / 2;
-        int retryAfterBytes = Math.max(1, options.segmentBytesMax() / 16);
-        this.ofLengthening = new Setback(retryAfterBytes);
-        this.ofGrowing = new Setback(retryAfterBytes);
-        for (String name : storage.list()) {
-            if (isSpare(name)) {
-                lastNumber = Math.max(lastNumber, numberOf(name));
-                if (obtainsAhead && isWhole(name)) {
-                    spares.add(name);
-                } else {
-                    storage.delete(name);
-                }
-            }
-        }
-    }
-
-    /** Whether a file of that name is one of these. */
-    static boolean isSpare(String name) {
-        return name.startsWith(PREFIX) && name.endsWith(SUFFIX) && numberOf(name) > 0;
-    }
-
-    private static String name(long number) {
-        return PREFIX + String.format("%016x", number) + SUFFIX;
-    }
-
-    private static long numberOf(String name) {
-        try {
-            return Long.parseLong(name.substring(PREFIX.length(), name.length() - SUFFIX.length()), 16);
-        } catch (NumberFormatException other) {
-            return -1;
-        }
-    }
-
-    private boolean isWhole(String name) throws IOException {
-        try (StorageFile file = storage.open(name)) {
-            return file.size() >= fullBytes && file.size() < fullBytes + STEP_BYTES;
-        }
+        this.isCopyOnWrite = storage.isCopyOnWrite();
+        this.segmentBytes = options.segmentBytesMax();
+        this.fullBytes = isCopyOnWrite
+                ? SegmentHeader.BYTES
+                : FileBytes.wholeBlocks(segmentBytes + RESERVE_BYTES, FileBytes.BLOCK_BYTES);
+        this.startsAtBytes = segmentBytes / 2;
+        this.ofLengthening = new Setback(segmentBytes / 16);
+        this.ofGrowing = new Setback(segmentBytes / 16);
+        this.spares = new SpareFiles(storage, obtainsAhead, fullBytes);
     }
 
     JournalSpace space() {
         return space;
     }
 
-    /** Goes a step on: with the space of the current segment's file, and with the next one's from half of it on. */
-    void prepare(SegmentWriter current) {
-        long currentBytes = current.size();
-        boolean idle = currentBytes == lastBytes; // then the caller takes its time
+    /**
+     * Extends the current segment by one step. If that fails or the segment is half full, also prepares the next one.
+     *
+     * @param current null before the founding is activated
+     */
+    void prepare(@Nullable SegmentWriter current) {
+        if (!obtainsAhead || (current == null && !space.isShort())) {
+            return;
+        }
+        long currentBytes = current == null ? 0 : current.size();
+        boolean idle = currentBytes == lastBytes; // an idle caller already spaces its retries
         lastBytes = currentBytes;
-        if (!obtainsAhead || (ofGrowing.isRecent(currentBytes) && !idle)) {
+        if (ofGrowing.isRecent(currentBytes) && !idle) {
             return;
         }
-        boolean hasRoom = lengthens(current);
-        // While it is short nothing is voted for, so a young segment would stay young: it is not waited for then.
+        boolean hasRoom = current != null && lengthens(current);
+        // A paused node writes nothing, so its segment would never become half full.
         boolean early = currentBytes < startsAtBytes && !space.isShort();
-        if (!spares.isEmpty() || (early && hasRoom)) {
-            return;
-        }
         try {
-            do {
-                grow();
-            } while (space.isShort() && spares.isEmpty()); // a first step says nothing; and no append waits meanwhile
-            haveEnough();
+            beginBatch();
+            // The higher threshold for resuming keeps the node from pausing again at once.
+            requireFreeIfCopyOnWrite(space.isShort() ? segmentBytes : segmentBytes / 2);
+            if (!directory.isIdentityReserved()) {
+                directory.reserveIdentity();
+            }
+            if (!early || !hasRoom) {
+                prepareSpare();
+            }
+            ofGrowing.isOver();
+            space = JournalSpace.ENOUGH;
         } catch (IOException failed) {
-            // Nobody relies on this file yet, so nothing is wrong but that it is not there.
             ofGrowing.happened(currentBytes);
-            space = new JournalSpace(
-                    true,
-                    "journal directory " + storage + ": the next segment of " + fullBytes
-                            + " bytes cannot be had, only " + bytes + ": " + failed.getMessage());
-            giveBack();
+            reportShortage(failed);
         }
     }
 
-    /**
-     * A segment that cannot be made longer grows with its records; what is lacking is met as soon as the next one is. It is tried
-     * again when more was written: zeros may be forced as they are written, which takes a disk that fails its time.
-     */
+    /** Only a complete file ends a shortage, because a first step also succeeds on a nearly full disk. */
+    private void prepareSpare() throws IOException {
+        while (!spares.isReady()) {
+            spares.prepareStep();
+            if (!space.isShort()) {
+                return;
+            }
+        }
+    }
+
     private boolean lengthens(SegmentWriter current) {
         if (ofLengthening.isRecent(current.size())) {
             return false;
@@ -145,95 +127,142 @@ final class NextSegment {
         } catch (IOException failed) {
             ofLengthening.happened(current.size());
             LOG.warn(
-                    "journal directory {}: the segment cannot be made longer ahead of its records: {}",
+                    "journal directory {}: cannot extend the current segment: {}",
                     storage,
-                    failed.toString());
+                    IoFailures.describe(failed));
             return false;
         }
     }
 
-    private void haveEnough() {
-        ofGrowing.isOver();
-        space = JournalSpace.ENOUGH;
+    /** Forgets the measured free space. A batch measures it at most once. */
+    void beginBatch() {
+        freeBytes = UNMEASURED;
     }
 
-    private void grow() throws IOException {
-        StorageFile file = growing;
-        if (file == null) {
-            lastNumber++;
-            growingName = name(lastNumber);
-            bytes = 0;
-            file = storage.create(growingName);
-            growing = file;
+    private long freeBytes() throws IOException {
+        if (freeBytes == UNMEASURED) {
+            freeBytes = storage.usableBytes();
         }
-        int step = (int) Math.min(STEP_BYTES, fullBytes - bytes);
-        FileBytes.writeFully(file, FileBytes.zeros(step), bytes);
-        bytes += step;
-        file.force(); // each step by itself: all of a large segment at once would hold up an append for long
-        if (bytes >= fullBytes) {
-            storage.force();
-            close();
-            spares.add(growingName);
+        return freeBytes;
+    }
+
+    private void requireFreeIfCopyOnWrite(long bytes) throws IOException {
+        if (isCopyOnWrite && freeBytes() < bytes) {
+            throw new IOException("the file system has " + freeBytes + " free bytes, and the log needs " + bytes);
         }
     }
 
-    /** A full disk needs its last bytes for other things. */
-    private void giveBack() {
+    /** Reserves space at the end of the current segment. On failure, reports a shortage and returns false. */
+    boolean tryReserve(SegmentWriter current, long bytes) {
+        long end = current.size() + bytes;
+        if (!obtainsAhead || (!isCopyOnWrite && current.isAllocated(end))) {
+            return true;
+        }
         try {
-            close();
-            if (storage.list().contains(growingName)) {
-                storage.delete(growingName);
+            requireFreeIfCopyOnWrite(bytes + metadataBytes());
+            // The free space does not reflect quotas, so it only counts while preallocation works.
+            boolean isAmple = freeBytes() - bytes >= AMPLE_BYTES && !ofLengthening.isPending() && !space.isShort();
+            if (!isCopyOnWrite && !isAmple) {
+                current.preallocate(end, fullBytes);
             }
-        } catch (IOException alsoFailed) {
-            LOG.warn("journal directory {}: {} cannot be deleted: {}", storage, growingName, alsoFailed.getMessage());
+            freeBytes -= bytes;
+            return true;
+        } catch (IOException failed) {
+            reportShortage(failed);
+            return false;
         }
     }
 
-    /** Takes the segments that are not needed any more, or deletes them. */
-    void offer(List<String> segments) throws IOException {
-        boolean renamed = false;
-        for (String segment : segments) {
-            if (obtainsAhead && spares.size() < SPARES_MAX && isWhole(segment)) {
-                lastNumber++;
-                storage.rename(segment, name(lastNumber));
-                spares.add(name(lastNumber));
-                renamed = true;
-            } else {
-                storage.delete(segment);
-            }
-        }
-        if (renamed) {
-            // Before their content changes: else a crash could show another segment's header under the old name.
-            storage.force();
-            haveEnough();
-        }
+    /** Free space that each write leaves for the metadata of a copy-on-write file system. */
+    private long metadataBytes() {
+        return segmentBytes / 16;
     }
 
-    /** Gives a file away under that name, to be written over; null if none is there. */
-    @Nullable
-    Taken take(String name) throws IOException {
-        String spare = spares.poll();
-        if (spare == null) {
-            return null;
+    /** Returns whether a spare file has allocated space for a record of this length. */
+    boolean hasSpareFor(long recordBytes) {
+        return !spares.isEmpty() && SegmentHeader.BYTES + recordBytes <= fullBytes;
+    }
+
+    /** Reserves the next identity file. On failure, reports a shortage and returns false. */
+    boolean tryReserveIdentity() {
+        if (!obtainsAhead) {
+            return true;
         }
-        storage.rename(spare, name);
-        StorageFile file = storage.openInBlocks(name);
         try {
-            return new Taken(file, SegmentHeader.generationIn(file) + 1);
-        } catch (Throwable thrown) {
-            file.close();
-            throw thrown;
+            requireFreeIfCopyOnWrite(metadataBytes());
+            directory.reserveIdentity();
+            return true;
+        } catch (IOException failed) {
+            reportShortage(failed);
+            return false;
         }
     }
 
     /**
-     * A file to write a segment to.
+     * Obtains everything that a new segment needs. On failure, reports a shortage and returns null.
      *
-     * @param generation one higher than that of the segment it held before
+     * @throws IOException instead, if the journal obtains nothing ahead
+     */
+    @Nullable
+    Taken tryTake(String name) throws IOException {
+        if (!obtainsAhead) {
+            return take(name);
+        }
+        try {
+            return tryReserveIdentity() ? take(name) : null;
+        } catch (IOException failed) {
+            reportShortage(failed);
+            return null;
+        }
+    }
+
+    /** Returns an open file of this name: a spare file if one exists, otherwise a new one. */
+    Taken take(String name) throws IOException {
+        Taken spare = spares.take(name);
+        if (spare != null) {
+            return spare;
+        }
+        if (storage.status(name) != null) {
+            storage.delete(name); // left by a failed attempt
+        }
+        StorageFile file = storage.createInBlocks(name);
+        try {
+            if (obtainsAhead && file.size() < SegmentHeader.BYTES) {
+                FileBytes.writeFully(file, FileBytes.zeros(SegmentHeader.BYTES), 0);
+            }
+            return new Taken(file, 1);
+        } catch (Throwable failed) {
+            file.close();
+            throw failed;
+        }
+    }
+
+    /** Keeps trimmed segments for reuse, or deletes them. The next {@link #prepare} may then end a shortage. */
+    void offer(List<String> segments) throws IOException {
+        spares.recycle(segments);
+        ofGrowing.isOver();
+    }
+
+    private void reportShortage(IOException failed) {
+        space = new JournalSpace(
+                true,
+                "journal directory " + storage + ": cannot reserve space or files for the log: "
+                        + IoFailures.describe(failed));
+    }
+
+    @Override
+    public void close() throws IOException {
+        spares.close();
+    }
+
+    /**
+     * The open file of a new segment.
+     *
+     * @param generation one above that of the segment that the file held before
      */
     record Taken(StorageFile file, int generation) {}
 
-    /** What failed is tried again once so many bytes were written since, or the next segment is begun. */
+    /** Delays the retry of a failed step until the segment has grown by some bytes, or a new one has begun. */
     private static final class Setback {
 
         private final long retryAfterBytes;
@@ -251,17 +280,12 @@ final class NextSegment {
             atBytes = Long.MAX_VALUE;
         }
 
+        boolean isPending() {
+            return atBytes != Long.MAX_VALUE;
+        }
+
         boolean isRecent(long currentBytes) {
             return currentBytes >= atBytes && currentBytes - atBytes < retryAfterBytes;
-        }
-    }
-
-    /** Lets go of the file that grows. */
-    void close() throws IOException {
-        StorageFile file = growing;
-        growing = null;
-        if (file != null) {
-            file.close();
         }
     }
 }

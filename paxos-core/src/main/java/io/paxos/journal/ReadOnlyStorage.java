@@ -7,9 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A storage through which nothing can be changed, whoever tries; it counts how far its files were read. */
-final class ReadOnlyStorage implements Storage {
+public final class ReadOnlyStorage implements Storage {
 
     private final Storage storage;
     private final LongConsumer reachedBytes;
@@ -19,7 +20,7 @@ final class ReadOnlyStorage implements Storage {
     /**
      * @param reachedBytes is told the sum, over all files, of the highest offset read in each
      */
-    ReadOnlyStorage(Storage storage, LongConsumer reachedBytes) {
+    public ReadOnlyStorage(Storage storage, LongConsumer reachedBytes) {
         this.storage = storage;
         this.reachedBytes = reachedBytes;
     }
@@ -32,6 +33,11 @@ final class ReadOnlyStorage implements Storage {
     @Override
     public StorageFile open(String name) throws IOException {
         return new ReadOnlyFile(storage.open(name), name);
+    }
+
+    @Override
+    public @Nullable FileStatus status(String name) throws IOException {
+        return storage.status(name);
     }
 
     @Override

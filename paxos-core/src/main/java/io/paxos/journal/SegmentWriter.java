@@ -125,10 +125,24 @@ final class SegmentWriter implements Closeable {
      *     with its records then
      */
     void lengthenTo(long most) throws IOException {
-        fileBytes = Math.max(fileBytes, FileBytes.wholeBlocks(size(), blockBytes));
-        // Up to a round number: the records that are there end anywhere.
-        long end = Math.min(most & -blockBytes, (fileBytes / LENGTHENED_BYTES + 1) * LENGTHENED_BYTES);
-        if (fileBytes < end && fileBytes - size() < LENGTHENED_BYTES / 2) {
+        preallocate(Math.min(most & -blockBytes, size() + LENGTHENED_BYTES / 2), most);
+    }
+
+    /** Returns whether the file already has space up to this offset. */
+    boolean isAllocated(long end) {
+        return end <= fileBytes;
+    }
+
+    /**
+     * Fills the file with zeros up to at least {@code needed}. A failure leaves all records intact.
+     *
+     * @param most offset beyond which the file grows only as far as needed
+     */
+    void preallocate(long needed, long most) throws IOException {
+        fileBytes = FileBytes.wholeBlocks(Math.max(fileBytes, size()), blockBytes);
+        long limit = Math.max(most & -blockBytes, FileBytes.wholeBlocks(needed, blockBytes));
+        while (fileBytes < needed) {
+            long end = Math.min(limit, (fileBytes / LENGTHENED_BYTES + 1) * LENGTHENED_BYTES);
             FileBytes.writeFully(file, FileBytes.zeros((int) (end - fileBytes)), fileBytes);
             fileBytes = end;
         }

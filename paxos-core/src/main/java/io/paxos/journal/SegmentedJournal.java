@@ -53,6 +53,7 @@ public final class SegmentedJournal implements Journal {
     private long lastRecord;
     private long forcedRecord;
     private long provenRecord;
+    private boolean isTrimDeferred;
     private volatile @Nullable Throwable failure;
     private volatile boolean isClosed;
 
@@ -64,7 +65,7 @@ public final class SegmentedJournal implements Journal {
         marks = log.fold().marks();
         doubt = log.fold().doubt();
         directory.writeIdentity(identity.withBoot(identity.boot() + 1, marks.forcedUpTo(log.provenRecord())));
-        next = new NextSegment(directory.storage(), options);
+        next = new NextSegment(directory, options);
         index = log.index();
         unforced = new Unforced(index, doubt, marks.knownChosen());
         segments = log.segments();
@@ -77,7 +78,11 @@ public final class SegmentedJournal implements Journal {
         boolean opened = false;
         try {
             if (identity.activated()) {
-                beginSegment(log.beforeTail(), log.tail().size() + 1, aside -> restart(aside, log));
+                beginSegment(
+                        next.take(nextSegmentName()),
+                        log.beforeTail(),
+                        log.tail().size() + 1,
+                        aside -> restart(aside, log));
             }
             directory.deleteSegments(log.superseded());
             log.superseded().forEach(segments::remove);
@@ -90,7 +95,9 @@ public final class SegmentedJournal implements Journal {
             opened = true;
         } finally {
             if (!opened) {
-                closeWriter();
+                try (next) {
+                    closeWriter();
+                }
             }
         }
     }
@@ -205,63 +212,98 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public void append(List<DurableRecord> records) throws IOException {
-        orLatchShut(() -> {
-            for (DurableRecord record : records) {
-                append(record);
-            }
-            commit();
-        });
+        if (tryAppend(records) < records.size()) {
+            throw fail(new IOException(space().detail()));
+        }
     }
 
     @Override
-    public void markIdle() throws IOException {
-        orLatchShut(() -> {
-            SegmentWriter current = writer;
-            if (current != null && provenRecord < forcedRecord) {
-                add(current, EncodedRecord.IDLE_MARK, marks.promised(), marks.highestSlot());
-                commit();
-                provenRecord = lastRecord; // the mark itself says nothing that could be missed
-            }
-        });
-    }
-
-    private interface Writing {
-        void run() throws IOException;
-    }
-
-    /** The first failed write or force is the last one (hazard S12). */
-    private void orLatchShut(Writing writing) throws IOException {
+    public int tryAppend(List<DurableRecord> records) throws IOException {
         requireUsable();
         try {
-            writing.run();
+            next.beginBatch();
+            int count = 0;
+            while (count < records.size() && tryAdd(records.get(count))) {
+                count++;
+            }
+            commit();
+            return count;
         } catch (IOException failed) {
-            failure = failed;
-            throw new JournalException(
-                    JournalException.Kind.FAILED,
-                    "journal directory " + directory.storage() + ": a write or force failed: " + failed,
-                    failed);
+            throw fail(failed);
         } catch (RuntimeException | Error failed) {
             failure = failed;
             throw failed;
         }
     }
 
-    private void append(DurableRecord record) throws IOException {
+    @Override
+    public void markIdle() throws IOException {
+        orLatchShut(() -> {
+            SegmentWriter current = writer;
+            next.beginBatch();
+            if (current != null && provenRecord < forcedRecord && next.tryReserve(current, RecordHeader.BYTES)) {
+                add(current, EncodedRecord.IDLE_MARK, marks.promised(), marks.highestSlot());
+                commit();
+                provenRecord = lastRecord; // the mark holds no state, so it needs no proof itself
+            }
+        });
+    }
+
+    @Override
+    public void checkOwnership() throws IOException {
+        orLatchShut(directory::checkOwnership);
+    }
+
+    private interface Writing {
+        void run() throws IOException;
+    }
+
+    private void orLatchShut(Writing writing) throws IOException {
+        requireUsable();
+        try {
+            writing.run();
+        } catch (IOException failed) {
+            throw fail(failed);
+        } catch (RuntimeException | Error failed) {
+            failure = failed;
+            throw failed;
+        }
+    }
+
+    /** Makes the journal reject all later calls. After a failed force, a retry can succeed although data is lost. */
+    private JournalException fail(IOException failed) {
+        failure = failed;
+        if (failed instanceof JournalException lost && lost.kind() == JournalException.Kind.LOCKED) {
+            return lost;
+        }
+        return new JournalException(
+                JournalException.Kind.FAILED,
+                "journal directory " + directory.storage() + ": a write or force failed: " + failed,
+                failed);
+    }
+
+    /** Returns false, and leaves the record out, if a resource is missing. */
+    private boolean tryAdd(DurableRecord record) throws IOException {
         if (record instanceof DurableRecord.FoundingAdopted adopted) {
             commit();
-            adopt(adopted.founding());
-        } else if (record instanceof DurableRecord.FoundingActivated activated) {
+            return adopt(adopted.founding());
+        }
+        if (record instanceof DurableRecord.FoundingActivated activated) {
             commit();
-            activate(activated.id());
-        } else if (writer != null) {
-            EncodedRecord encoded = EncodedRecord.of(record);
-            SegmentWriter segment = writerFor(encoded);
-            marks.apply(record);
-            add(segment, encoded, marks.promised(), marks.highestSlot());
-            unforced.says(record);
-        } else {
+            return activate(activated.id());
+        }
+        if (writer == null) {
             throw new IllegalStateException("journal: " + record + " before a founding was activated");
         }
+        EncodedRecord encoded = EncodedRecord.of(record);
+        SegmentWriter segment = writerFor(encoded);
+        if (segment == null) {
+            return false;
+        }
+        marks.apply(record);
+        add(segment, encoded, marks.promised(), marks.highestSlot());
+        unforced.says(record);
+        return true;
     }
 
     /**
@@ -269,6 +311,7 @@ public final class SegmentedJournal implements Journal {
      * above the floor is unknown none goes: what cannot be read in a segment is the only trace of the vote that was there.
      */
     private void trim() throws IOException {
+        isTrimDeferred = false;
         doubt.trimmed(marks.floor());
         if (!doubt.isEmpty()) {
             return;
@@ -282,7 +325,8 @@ public final class SegmentedJournal implements Journal {
             }
             gone.add(each.getKey());
         }
-        if (!gone.isEmpty()) {
+        isTrimDeferred = !gone.isEmpty() && !next.tryReserveIdentity();
+        if (!gone.isEmpty() && !isTrimDeferred) {
             directory.writeIdentity(directory.identity().withKeptFrom(keptFrom));
             for (long segment : gone) {
                 segments.remove(segment);
@@ -294,10 +338,18 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public void prepare() {
-        SegmentWriter current = writer;
-        if (current != null && failure == null && !isClosed) {
-            next.prepare(current);
+        if (failure != null || isClosed) {
+            return;
         }
+        if (isTrimDeferred) {
+            try {
+                next.beginBatch();
+                orLatchShut(this::trim);
+            } catch (IOException failed) {
+                return; // the next append or ownership check reports it
+            }
+        }
+        next.prepare(writer);
     }
 
     @Override
@@ -305,41 +357,63 @@ public final class SegmentedJournal implements Journal {
         return next.space();
     }
 
-    private void adopt(Founding founding) throws IOException {
+    private boolean adopt(Founding founding) throws IOException {
         Founding known = directory.identity().founding();
         if (known == null) {
+            if (!next.tryReserveIdentity()) {
+                return false;
+            }
             directory.writeIdentity(directory.identity().withFounding(founding));
         } else if (!known.equals(founding)) {
             throw new IllegalStateException(
                     "journal: founding " + founding.id() + " after founding " + known.id() + " was adopted");
         }
+        return true;
     }
 
     /** The segment comes first: an activated identity without one means that the segments were lost. */
-    private void activate(FoundingId id) throws IOException {
+    private boolean activate(FoundingId id) throws IOException {
         Founding known = directory.identity().founding();
         if (known == null || !known.id().equals(id)) {
             throw new IllegalStateException("journal: activation of founding " + id + ", which was not adopted");
         }
         if (!directory.identity().activated()) {
-            beginSegment(Checkpoint.EMPTY, 0, aside -> {});
+            if (tryBeginSegment(Checkpoint.EMPTY) == null) {
+                return false;
+            }
             directory.writeIdentity(directory.identity().withActivation(lastSegment));
         }
+        return true;
     }
 
-    /** The segment that takes the next record, which may be a new one. */
-    private SegmentWriter writerFor(EncodedRecord record) throws IOException {
+    /** Returns the segment with space for the record, which may be a new one. Returns null if a resource is missing. */
+    private @Nullable SegmentWriter writerFor(EncodedRecord record) throws IOException {
         SegmentWriter current = Objects.requireNonNull(writer);
-        // A promise or a trim fits into the reserve, if the next segment cannot be had: a full disk can still be left.
+        // Records without a value may use the reserve, because a trim can end the shortage.
         boolean isReserved = next.space().isShort() && !record.type().holdsValue();
         long most = options.segmentBytesMax() + (isReserved ? NextSegment.RESERVE_BYTES : 0L);
-        boolean fits = current.size() + record.length() <= most;
-        if (fits || current.size() == SegmentHeader.BYTES) {
-            return current;
+        long bytesWithIdleMark = record.length() + RecordHeader.BYTES;
+        if (current.size() + record.length() <= most || current.size() == SegmentHeader.BYTES) {
+            if (next.tryReserve(current, bytesWithIdleMark)) {
+                return current;
+            }
+            if (!next.hasSpareFor(bytesWithIdleMark)) {
+                return null;
+            }
         }
         commit();
-        closeWriter();
-        return beginSegment(marks.checkpoint(), 0, aside -> {});
+        SegmentWriter begun = tryBeginSegment(marks.checkpoint());
+        return begun != null && next.tryReserve(begun, bytesWithIdleMark) ? begun : null;
+    }
+
+    private @Nullable SegmentWriter tryBeginSegment(Checkpoint before) throws IOException {
+        directory.checkOwnership(); // another process may have written a segment of the same name
+        NextSegment.Taken taken = next.tryTake(nextSegmentName());
+        return taken == null ? null : beginSegment(taken, before, 0, aside -> {});
+    }
+
+    private String nextSegmentName() {
+        return JournalDirectory.aside(SegmentHeader.fileName(lastSegment + 1));
     }
 
     private void add(SegmentWriter segment, EncodedRecord record, Ballot promised, long highestSlot)
@@ -355,24 +429,23 @@ public final class SegmentedJournal implements Journal {
         void addTo(SegmentWriter aside) throws IOException;
     }
 
-    private SegmentWriter beginSegment(Checkpoint before, int count, FirstRecords records) throws IOException {
+    private SegmentWriter beginSegment(NextSegment.Taken taken, Checkpoint before, int count, FirstRecords records)
+            throws IOException {
         Identity identity = directory.identity();
         FoundingId founding = Objects.requireNonNull(identity.founding()).id();
         String name = SegmentHeader.fileName(lastSegment + 1);
-        String aside = JournalDirectory.aside(name);
-        NextSegment.Taken taken = next.take(aside);
         SegmentHeader header = new SegmentHeader(
                 founding,
                 identity.cluster(),
                 identity.self(),
                 lastSegment + 1,
-                taken == null ? 1 : taken.generation(),
+                taken.generation(),
                 lastRecord + 1,
                 marks.forcedUpTo(lastRecord + count),
                 before);
         segments.put(header.sequence(), header.firstRecord());
-        StorageFile empty = taken == null ? directory.storage().createInBlocks(aside) : taken.file();
-        SegmentWriter begun = directory.publish(name, empty, file -> {
+        SegmentWriter begun = directory.publish(name, taken.file(), file -> {
+            closeWriter();
             SegmentWriter first = new SegmentWriter(file, header, buffer);
             records.addTo(first);
             first.flush();
@@ -433,11 +506,9 @@ public final class SegmentedJournal implements Journal {
             return;
         }
         isClosed = true;
-        try {
+        try (directory;
+                next) {
             closeWriter();
-            next.close();
-        } finally {
-            directory.close();
         }
     }
 

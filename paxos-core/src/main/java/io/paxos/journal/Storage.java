@@ -4,6 +4,7 @@ package io.paxos.journal;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One directory of files, as the journal needs it: {@link FileStorage} on a disk, or one that loses what was not
@@ -84,12 +85,36 @@ public interface Storage {
         try {
             lock(name).close();
             return false;
-        } catch (JournalException refused) {
-            if (refused.kind() == JournalException.Kind.LOCKED) {
-                return true;
-            }
-            throw refused;
+        } catch (DirectoryLockedException held) {
+            return true;
         }
+    }
+
+    /**
+     * Confirms the lock that {@link #lock} took, and takes it again if the operating system has dropped it.
+     *
+     * @throws IOException if the lock is lost
+     */
+    default void renewLock() throws IOException {}
+
+    /** Returns the attributes of a file, or null if it does not exist. On a disk this needs no file descriptor. */
+    default @Nullable FileStatus status(String name) throws IOException {
+        if (!list().contains(name)) {
+            return null;
+        }
+        try (StorageFile file = open(name)) {
+            return new FileStatus(null, null, file.size());
+        }
+    }
+
+    /** Returns whether overwriting needs free space, as on btrfs and ZFS. Written zeros reserve nothing there. */
+    default boolean isCopyOnWrite() {
+        return false;
+    }
+
+    /** Returns the free space of the file system in bytes, or 0 if it is unknown. */
+    default long usableBytes() throws IOException {
+        return 0;
     }
 
     /** Where this is, for messages to people. */

@@ -39,6 +39,7 @@ final class JournalWriter {
 
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.IDLE_MARK_MILLIS);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.SPACE_RETRY_MILLIS);
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.OWNERSHIP_CHECK_MILLIS);
 
     /**
      * @param sequence the driver's number for it
@@ -58,6 +59,10 @@ final class JournalWriter {
     private final Quickness quickness = Quickness.unknown(QUICK_NANOS);
     private boolean marked = true;
     private long appendedNanos;
+    private long checkedNanos = System.nanoTime();
+
+    /** The records of a batch that wait for space, with the batch's last sequence. No other write may pass them. */
+    private @Nullable Write deferred;
 
     /** What the driver was last told; the journal's thread only. */
     private boolean saidShort;
@@ -80,7 +85,10 @@ final class JournalWriter {
             waiting.putAll(writes);
             return;
         }
-        if (quickness.isGiven() && reservedBytesInARow <= RESERVED_BYTES_IN_A_ROW_MAX && waiting.isEmpty()) {
+        if (deferred == null
+                && quickness.isGiven()
+                && reservedBytesInARow <= RESERVED_BYTES_IN_A_ROW_MAX
+                && waiting.isEmpty()) {
             reserved = writes; // the lock is kept
             return;
         }
@@ -106,8 +114,11 @@ final class JournalWriter {
             if (!inbox.isEmpty()) {
                 inbox.wakeCore(); // brought in while the core was turned: this thread looks again only after the force
             }
-            appendNow(writes);
-            inbox.putQuietly(forced(writes));
+            if (appendNow(writes)) {
+                inbox.putQuietly(forced(writes));
+            } else {
+                waiting.wakeTaker();
+            }
         } catch (Throwable thrown) {
             stop.fail("journal", thrown); // before the lock is free: a write behind a hole would vouch for it
             throw thrown;
@@ -135,7 +146,8 @@ final class JournalWriter {
         return driver -> driver.forced(last);
     }
 
-    private void appendNow(List<Write> writes) throws IOException {
+    /** Returns whether all writes are forced. Otherwise the remaining records are deferred. */
+    private boolean appendNow(List<Write> writes) throws IOException {
         List<DurableRecord> records = writes.get(0).records();
         if (writes.size() > 1) {
             records = new ArrayList<>();
@@ -144,10 +156,30 @@ final class JournalWriter {
             }
         }
         long began = System.nanoTime();
-        journal.append(records);
+        checkOwnershipIfDue(began);
+        int count = journal.tryAppend(records);
         appendedNanos = System.nanoTime();
         quickness.took(appendedNanos - began);
-        marked = false;
+        marked &= count == 0;
+        if (count < records.size()) {
+            defer(writes, records.subList(count, records.size()));
+        }
+        return deferred == null;
+    }
+
+    /** Adds records to the deferred write, which then completes all of these writes. */
+    private void defer(List<Write> writes, List<DurableRecord> records) {
+        List<DurableRecord> all = deferred == null ? new ArrayList<>() : deferred.records();
+        all.addAll(records);
+        deferred = new Write(writes.get(writes.size() - 1).sequence(), all);
+    }
+
+    /** Also runs before writes, because the process may have been suspended for a long time. */
+    private void checkOwnershipIfDue(long nowNanos) throws IOException {
+        if (nowNanos - checkedNanos >= CHECK_NANOS) {
+            journal.checkOwnership();
+            checkedNanos = nowNanos;
+        }
     }
 
     // ---- the journal's thread -----------------------------------------------------------------------------------
@@ -158,7 +190,7 @@ final class JournalWriter {
      */
     void run() throws IOException {
         try {
-            long waitNanos = Long.MAX_VALUE;
+            long waitNanos = CHECK_NANOS;
             while (!stop.isRequested()) {
                 waiting.await(waitNanos);
                 List<Write> appended = locked(this::appendWaiting);
@@ -195,11 +227,20 @@ final class JournalWriter {
     /** Group commit: one append, and so one force, for all that queued up while the last one ran. */
     private List<Write> appendWaiting() throws IOException {
         List<Write> writes = waiting.poll();
+        if (deferred != null) {
+            for (Write write : writes) {
+                defer(writes, write.records());
+            }
+            if (journal.space().isShort()) {
+                return List.of();
+            }
+            writes = List.of(deferred);
+            deferred = null;
+        }
         if (writes.isEmpty() || stop.isRequested()) {
             return List.of();
         }
-        appendNow(writes);
-        return writes;
+        return appendNow(writes) ? writes : List.of();
     }
 
     /**
@@ -212,15 +253,23 @@ final class JournalWriter {
         if (stop.isRequested()) {
             return 0;
         }
-        if (!marked && System.nanoTime() - appendedNanos >= IDLE_NANOS) {
+        long now = System.nanoTime();
+        checkOwnershipIfDue(now);
+        if (!marked && now - appendedNanos >= IDLE_NANOS) {
             journal.markIdle();
             marked = true;
         }
-        if (!marked || saidShort) {
-            journal.prepare();
-            tellSpace();
+        if (deferred != null && journal.space().isShort()) {
+            tellSpace(); // the node stays paused until the deferred records are written
         }
-        return !marked ? IDLE_NANOS : saidShort ? RETRY_NANOS : Long.MAX_VALUE;
+        if (!marked || saidShort || journal.space().isShort()) {
+            journal.prepare();
+            if (deferred == null) {
+                tellSpace();
+            }
+        }
+        long untilCheckNanos = checkedNanos + CHECK_NANOS - now;
+        return Math.min(untilCheckNanos, !marked ? IDLE_NANOS : saidShort ? RETRY_NANOS : CHECK_NANOS);
     }
 
     /**

@@ -33,7 +33,7 @@ final class Reading {
     }
 
     void read(JournalRead read) {
-        reads.put(() -> answer(read));
+        reads.put(() -> ShortageRetry.run(stop, () -> answer(read)));
     }
 
     void serve(SnapshotRead read) {

@@ -34,6 +34,9 @@ final class SimulatedJournaling {
     private boolean saidShort;
     private boolean looksForSpace;
 
+    /** Whether the first write lacked space at the last attempt. */
+    private boolean isDeferred;
+
     SimulatedJournaling(SimulatedProcess process, SimulatedNode node, Cluster cluster, Journal journal) {
         this.process = process;
         this.node = node;
@@ -47,7 +50,9 @@ final class SimulatedJournaling {
 
     /** Begins the next append, unless one runs or nothing waits. */
     void begin() {
-        if (appending == null && !writes.isEmpty()) {
+        if (appending == null
+                && !writes.isEmpty()
+                && !(isDeferred && journal.space().isShort())) {
             List<Write> batch = List.copyOf(writes);
             writes.clear();
             appending = batch;
@@ -63,8 +68,9 @@ final class SimulatedJournaling {
         if (records.stream().anyMatch(DurableRecord.Trimmed.class::isInstance)) {
             node.stepBegins(CrashPoint.Step.TRIM);
         }
+        int count;
         try {
-            journal.append(records);
+            count = journal.tryAppend(records);
         } catch (IOException | RuntimeException failed) {
             appending = null;
             if (!node.diedInStep()) {
@@ -78,11 +84,21 @@ final class SimulatedJournaling {
         if (node.diedInStep()) {
             return;
         }
-        noteVotes(records);
-        cluster.recorder().record(new TraceEvent.Forced(cluster.nowMicros(), node.member(), records));
+        isDeferred = count < records.size();
+        List<DurableRecord> forced = isDeferred ? List.copyOf(records.subList(0, count)) : records;
+        noteVotes(forced);
+        if (count > 0) {
+            cluster.recorder().record(new TraceEvent.Forced(cluster.nowMicros(), node.member(), forced));
+        }
         long sequence = batch.get(batch.size() - 1).sequence;
-        process.give(driver -> driver.forced(sequence));
-        prepare();
+        if (isDeferred) {
+            writes.add(0, new Write(sequence, List.copyOf(records.subList(count, records.size()))));
+            reportSpace();
+        } else {
+            process.give(driver -> driver.forced(sequence));
+            prepare();
+        }
+
         appends++;
         long last = appends;
         cluster.world().after(1_000 * Journal.IDLE_MARK_MILLIS, () -> markIdle(last));
@@ -91,6 +107,14 @@ final class SimulatedJournaling {
 
     private void prepare() {
         journal.prepare();
+        if (isDeferred && !journal.space().isShort()) {
+            begin();
+        } else {
+            reportSpace();
+        }
+    }
+
+    private void reportSpace() {
         JournalSpace space = journal.space();
         if (space.isShort() != saidShort) {
             saidShort = space.isShort();
@@ -104,8 +128,15 @@ final class SimulatedJournaling {
 
     private void lookForSpace() {
         looksForSpace = false;
-        if (!process.isDead()) {
+        if (process.isDead()) {
+            return;
+        }
+        try {
+            journal.checkOwnership(); // also reports a deferred trim that failed
             prepare();
+        } catch (IOException failed) {
+            process.fail(
+                    "the journal failed: " + failed.getMessage(), node.disk().hasFailed());
         }
     }
 

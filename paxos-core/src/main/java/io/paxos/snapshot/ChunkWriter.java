@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.journal.Crc;
 import io.paxos.model.SnapshotId;
 import java.nio.ByteBuffer;
 

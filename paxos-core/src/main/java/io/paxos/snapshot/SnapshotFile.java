@@ -16,13 +16,18 @@ import java.nio.ByteBuffer;
  */
 final class SnapshotFile implements Closeable {
 
+    /** Free space that snapshots leave on a copy-on-write file system, where the log cannot reserve any. */
+    private static final long FREE_BYTES_MIN = 16 << 20;
+
+    private final Storage storage;
     private final StorageFile file;
     private final String path;
     private final long forceEveryBytes;
     private final Pace pace;
     private long unforcedBytes;
 
-    private SnapshotFile(StorageFile file, String path, long forceEveryBytes, Pace pace) {
+    private SnapshotFile(Storage storage, StorageFile file, String path, long forceEveryBytes, Pace pace) {
+        this.storage = storage;
         this.file = file;
         this.path = path;
         this.forceEveryBytes = forceEveryBytes;
@@ -32,7 +37,7 @@ final class SnapshotFile implements Closeable {
     static SnapshotFile create(Storage storage, String name, long forceEveryBytes, Pace pace) throws SnapshotException {
         String path = storage + "/" + name;
         try {
-            return new SnapshotFile(storage.create(name), path, forceEveryBytes, pace);
+            return new SnapshotFile(storage, storage.create(name), path, forceEveryBytes, pace);
         } catch (IOException failed) {
             throw SnapshotException.failed(path, "cannot be created", failed);
         }
@@ -41,7 +46,7 @@ final class SnapshotFile implements Closeable {
     static SnapshotFile openToWrite(Storage storage, String name, long forceEveryBytes) throws SnapshotException {
         String path = storage + "/" + name;
         try {
-            return new SnapshotFile(storage.openToWrite(name), path, forceEveryBytes, Pace.NONE);
+            return new SnapshotFile(storage, storage.openToWrite(name), path, forceEveryBytes, Pace.NONE);
         } catch (IOException failed) {
             throw SnapshotException.failed(path, "cannot be opened to write", failed);
         }
@@ -50,7 +55,7 @@ final class SnapshotFile implements Closeable {
     static SnapshotFile open(Storage storage, String name) throws SnapshotException {
         String path = storage + "/" + name;
         try {
-            return new SnapshotFile(storage.open(name), path, Long.MAX_VALUE, Pace.NONE);
+            return new SnapshotFile(storage, storage.open(name), path, Long.MAX_VALUE, Pace.NONE);
         } catch (IOException failed) {
             throw SnapshotException.failed(path, "cannot be opened", failed);
         }
@@ -75,6 +80,7 @@ final class SnapshotFile implements Closeable {
         while (source.hasRemaining()) {
             int written;
             try {
+                requireSpaceForLog();
                 written = file.write(source, at);
             } catch (IOException failed) {
                 throw new SnapshotException(
@@ -94,6 +100,12 @@ final class SnapshotFile implements Closeable {
         if (unforcedBytes >= forceEveryBytes) {
             force();
             pace.stepDone();
+        }
+    }
+
+    private void requireSpaceForLog() throws IOException {
+        if (unforcedBytes == 0 && storage.isCopyOnWrite() && storage.usableBytes() < FREE_BYTES_MIN) {
+            throw new IOException("the last " + FREE_BYTES_MIN + " free bytes of the disk are kept for the log");
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.journal.Crc;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Membership;

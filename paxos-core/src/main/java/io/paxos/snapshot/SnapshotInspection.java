@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.journal.FileStorage;
 import io.paxos.journal.Storage;
 import io.paxos.model.SnapshotId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,6 +42,11 @@ public record SnapshotInspection(String file, long slot, long bytes, State state
      *
      * @throws IOException if the directory cannot be read
      */
+    public static List<SnapshotInspection> of(Path directory) throws IOException {
+        return of(new FileStorage(directory));
+    }
+
+    /** Inspects an internal storage. Applications use {@link #of(Path)}. */
     public static List<SnapshotInspection> of(Storage storage) throws IOException {
         List<SnapshotInspection> found = new ArrayList<>();
         for (String name : storage.list()) {

@@ -14,9 +14,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.SlotRange;
+import java.io.Closeable;
 import java.io.IOException;
+import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,20 +186,26 @@ final class ChannelFaultsTest {
         assertHoldsWhatWasAcknowledged();
     }
 
-    /** Nobody interrupts the thread that appends; if a host's code does it all the same, nothing is told that is not so. */
     @Test
-    void anInterruptWhileAppendingIsAFailedWriteThatLatchesTheJournalShut() throws IOException {
-        Channels storage = new Channels(directory.resolve("n1"), NO_LIMIT);
-        try (Journal journal = founded(storage)) {
-            journal.append(votesFrom(1, 2, 50));
-            Thread.currentThread().interrupt();
-            try {
-                assertLatchedShutBy(journal, ClosedByInterruptException.class, votesFrom(3, 1, 50));
-            } finally {
-                assertTrue(Thread.interrupted());
+    void interruptedThreadUsesTheJournalAndStaysInterrupted() throws IOException {
+        Thread.currentThread().interrupt();
+        try {
+            fill(directory.resolve("n1"), NO_LIMIT);
+        } finally {
+            assertTrue(Thread.interrupted());
+        }
+    }
+
+    @Test
+    void runtimeWithoutDirectWritesUsesThePageCache() throws Exception {
+        try (URLClassLoader loader = new SecondDeployment("com.sun.nio.")) {
+            Class<?> type = loader.loadClass(FileStorage.class.getName());
+            Object storage = type.getConstructor(Path.class).newInstance(directory);
+            try (Closeable file =
+                    (Closeable) type.getMethod("createInBlocks", String.class).invoke(storage, "f")) {
+                assertEquals(ChannelFile.class.getName(), file.getClass().getName());
             }
         }
-        assertHoldsWhatWasAcknowledged();
     }
 
     private static void assertLatchedShutBy(Journal journal, Class<?> cause, List<DurableRecord> batch) {

@@ -2,7 +2,6 @@
 package io.paxos.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Ballot;
@@ -34,16 +33,15 @@ final class FileJournalTest extends JournalContract {
         return SegmentedJournal.open(storage, Samples.CLUSTER, Samples.A.node(), JournalOptions.DEFAULT);
     }
 
-    /** Hazard S15: an interrupt closes the channel that the thread is using, so it must be nobody else's. */
     @Test
-    void anInterruptedReaderClosesNobodyElsesFile() throws IOException {
+    void interruptedReaderClosesNoFile() throws IOException {
         Ballot one = Samples.ballot(1, Samples.A);
         try (Journal journal = openJournal()) {
             journal.append(Samples.founding());
             journal.append(List.of(Samples.accepted(1, one, Samples.value(1, 10)), Samples.knownChosen(1)));
             SlotRange both = new SlotRange(1, 2);
             Thread.currentThread().interrupt();
-            assertThrows(IOException.class, () -> journal.readChosen(both, 1_000));
+            assertEquals(1, journal.readChosen(both, 1_000).size());
             assertTrue(Thread.interrupted());
             journal.append(List.of(Samples.accepted(2, one, Samples.value(2, 10)), Samples.knownChosen(2)));
             assertEquals(2, journal.readChosen(both, 1_000).size());

@@ -61,6 +61,26 @@ public abstract class ForwardingStorage implements Storage {
     }
 
     @Override
+    public void renewLock() throws IOException {
+        storage.renewLock();
+    }
+
+    @Override
+    public FileStatus status(String name) throws IOException {
+        return storage.status(name);
+    }
+
+    @Override
+    public boolean isCopyOnWrite() {
+        return storage.isCopyOnWrite();
+    }
+
+    @Override
+    public long usableBytes() throws IOException {
+        return storage.usableBytes();
+    }
+
+    @Override
     public String toString() {
         return storage.toString();
     }

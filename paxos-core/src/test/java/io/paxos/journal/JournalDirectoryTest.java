@@ -397,7 +397,7 @@ final class JournalDirectoryTest {
     @Test
     void anotherProcessIsRefusedAndADeadOneHoldsNothing() throws Exception {
         format(new FileStorage(directory));
-        Process holder = process("hold");
+        Process holder = JournalProcess.start("hold", directory);
         try (BufferedReader output =
                 new BufferedReader(new InputStreamReader(holder.getInputStream(), StandardCharsets.UTF_8))) {
             assertEquals("open", output.readLine());
@@ -417,7 +417,7 @@ final class JournalDirectoryTest {
         format(new FileStorage(directory));
         int acknowledged = 0;
         for (int round = 1; round <= 3; round++) {
-            Process writer = process("write");
+            Process writer = JournalProcess.start("write", directory);
             try (BufferedReader output =
                     new BufferedReader(new InputStreamReader(writer.getInputStream(), StandardCharsets.UTF_8))) {
                 for (int line = 0; line < 40; line++) {
@@ -440,19 +440,6 @@ final class JournalDirectoryTest {
                 }
             }
         }
-    }
-
-    private Process process(String what) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx64m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        JournalProcess.class.getName(),
-                        what,
-                        directory.toString())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
     }
 
     @Test

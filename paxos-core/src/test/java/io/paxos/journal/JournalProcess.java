@@ -3,6 +3,7 @@ package io.paxos.journal;
 
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Proposal;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -28,5 +29,19 @@ final class JournalProcess {
             journal.append(List.of(new DurableRecord.Accepted(vote(slot))));
             System.out.println(slot);
         }
+    }
+
+    static Process start(String what, Path directory) throws IOException {
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx64m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        JournalProcess.class.getName(),
+                        what,
+                        directory.toString())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
     }
 }

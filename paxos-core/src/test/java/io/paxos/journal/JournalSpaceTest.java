@@ -58,11 +58,11 @@ final class JournalSpaceTest {
     }
 
     private boolean hasSpare() {
-        return storage.list().stream().anyMatch(NextSegment::isSpare);
+        return storage.list().stream().anyMatch(SpareFiles::isSpare);
     }
 
     private String spare() {
-        return storage.list().stream().filter(NextSegment::isSpare).findFirst().orElseThrow();
+        return storage.list().stream().filter(SpareFiles::isSpare).findFirst().orElseThrow();
     }
 
     private static Proposal vote(long slot) {
@@ -143,7 +143,6 @@ final class JournalSpaceTest {
     @Test
     void aSegmentThatCannotBeMadeLongerIsTriedAgainWhenMoreWasWritten() throws IOException {
         SegmentedJournal journal = founded();
-        journal.append(List.of(accepted(1, ONE, value(1, 900))));
         storage.failCall(1);
         journal.prepare();
         storage.forgetCalls();
@@ -154,7 +153,7 @@ final class JournalSpaceTest {
                 storage.calls().stream()
                         .filter(call -> call.endsWith(SegmentHeader.fileName(1)))
                         .toList());
-        fill(journal, 2, 3);
+        fill(journal, 1, 3);
         assertEquals(FULL_BYTES, storage.bytes(SegmentHeader.fileName(1)).length);
         journal.close();
     }
@@ -162,16 +161,15 @@ final class JournalSpaceTest {
     @Test
     void aDiskThatIsFullWhileTheSegmentIsYoungIsMetAheadToo() throws IOException {
         SegmentedJournal journal = founded();
-        journal.append(List.of(accepted(1, ONE, value(1, 900))));
         storage.failCall(1);
         storage.failCreatesOf("spare-");
         journal.prepare();
         assertEquals(
-                "journal directory memory: the next segment of " + FULL_BYTES
-                        + " bytes cannot be had, only 0: injected failure of create spare-0000000000000001.log",
+                "journal directory memory: cannot reserve space or files for the log:"
+                        + " injected failure of create spare-0000000000000001.log",
                 journal.space().detail());
         storage.failCreatesOf("none of these");
-        fill(journal, 2, 4); // what was added lies where the file ended, and grows with it
+        fill(journal, 1, 4);
         assertTrue(!journal.space().isShort());
         assertEquals(FULL_BYTES, storage.bytes(SegmentHeader.fileName(1)).length);
         assertHolds(journal, 2, 4);
@@ -316,8 +314,8 @@ final class JournalSpaceTest {
             slot++;
         }
         assertEquals(
-                "journal directory memory: the next segment of " + FULL_BYTES
-                        + " bytes cannot be had, only 0: injected failure of create spare-0000000000000003.log",
+                "journal directory memory: cannot reserve space or files for the log:"
+                        + " injected failure of create spare-0000000000000003.log",
                 journal.space().detail());
         // No more votes; until the segment is full they would still be taken.
         Ballot two = ballot(2, Samples.B);
@@ -327,6 +325,7 @@ final class JournalSpaceTest {
         }
         journal.append(List.of(new DurableRecord.Trimmed(slot - 2)));
         assertTrue(storage.list().size() <= files, "nothing was created");
+        journal.prepare();
         assertTrue(!journal.space().isShort(), "a trimmed segment is the next one");
         fill(journal, slot, slot + 20);
         assertHolds(journal, slot - 1, slot + 20);

@@ -153,7 +153,8 @@ public final class MemoryStorage implements Storage {
     }
 
     private static void forceDirtySectors(Content content) {
-        for (int sector : content.dirtySectors) {
+        // The last sector comes first, so that the array grows only once.
+        for (int sector : content.dirtySectors.descendingSet()) {
             int from = sector * SECTOR_BYTES;
             int to = Math.min(content.bytes.length, from + SECTOR_BYTES);
             if (content.forced.length < to) {
@@ -274,7 +275,7 @@ public final class MemoryStorage implements Storage {
     @Override
     public synchronized Closeable lock(String name) throws IOException {
         if (locked) {
-            throw new JournalException(JournalException.Kind.LOCKED, "memory: it is open already");
+            throw new DirectoryLockedException("it is open already");
         }
         locked = true;
         return () -> {
@@ -282,6 +283,11 @@ public final class MemoryStorage implements Storage {
                 locked = false;
             }
         };
+    }
+
+    @Override
+    public long usableBytes() {
+        return Long.MAX_VALUE;
     }
 
     @Override

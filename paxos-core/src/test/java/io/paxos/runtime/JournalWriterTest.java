@@ -366,4 +366,27 @@ class JournalWriterTest {
         assertEquals(upTo(taken.get()), journal.appended());
         assertEquals(before + threads * each, taken.get());
     }
+
+    @Test
+    void writeThatLacksSpaceIsNeitherReportedNorPassed() throws Exception {
+        journal.limitTo(1);
+        writer.append(write(1, 1), false);
+        writer.append(write(2, 1), false);
+        thread.start();
+        try {
+            eventually("the writer retries", () -> journal.times("prepare") > 0);
+            writer.append(List.of(new JournalWriter.Write(3, List.of(new DurableRecord.KnownChosen(3)))), true);
+            writer.appendReserved();
+            long retries = journal.times("prepare");
+            eventually("the writer has seen the third write", () -> journal.times("prepare") > retries + 1);
+            assertEquals(upTo(1), journal.appended());
+            assertEquals(1, inbox.poll().size(), "the driver learns only of the shortage");
+
+            journal.limitTo(Long.MAX_VALUE);
+            eventually("the driver learns of the force", () -> !inbox.isEmpty());
+            assertEquals(upTo(3), journal.appended());
+        } finally {
+            end(); // the replay of planted bugs skips @AfterEach
+        }
+    }
 }

@@ -33,6 +33,8 @@ final class RecordingJournal implements Journal {
     private volatile Thread hangsFor;
     private volatile Thread throwsFor;
     private volatile Error thrown;
+    private volatile long fitsUpTo = Long.MAX_VALUE;
+    private volatile JournalSpace space = JournalSpace.ENOUGH;
 
     /** The next append by that thread hangs until {@link #goesOn}. */
     void hangFor(Thread thread) {
@@ -76,6 +78,26 @@ final class RecordingJournal implements Journal {
         }
     }
 
+    /** Values of higher slots find no space. Records without a value always fit. */
+    void limitTo(long slot) {
+        fitsUpTo = slot;
+    }
+
+    @Override
+    public int tryAppend(List<DurableRecord> records) {
+        int count = 0;
+        while (count < records.size()
+                && !(records.get(count) instanceof DurableRecord.Accepted vote
+                        && vote.proposal().slot() > fitsUpTo)) {
+            count++;
+        }
+        append(records.subList(0, count));
+        if (count < records.size()) {
+            space = new JournalSpace(true, "full");
+        }
+        return count;
+    }
+
     @Override
     public void markIdle() {
         use();
@@ -87,6 +109,9 @@ final class RecordingJournal implements Journal {
     public void prepare() {
         use();
         add("prepare", 0, 0);
+        if (fitsUpTo == Long.MAX_VALUE) {
+            space = JournalSpace.ENOUGH;
+        }
         leave();
     }
 
@@ -149,7 +174,7 @@ final class RecordingJournal implements Journal {
 
     @Override
     public JournalSpace space() {
-        return JournalSpace.ENOUGH;
+        return space;
     }
 
     @Override

@@ -23,13 +23,10 @@ final class JournalMutants {
                 Mutant.of("nothing-forced", "S24", "a batch is written and reported forced, without a force")
                         .in(JOURNAL, "current.force();", ""),
                 Mutant.of("failed-append-ignored", "S2", "a write or force that failed is reported as done")
-                        .in(JOURNAL, """
-                                failure = failed;
-                                throw new JournalException(
-                                        JournalException.Kind.FAILED,
-                                        "journal directory " + directory.storage() + ": a write or force failed: " + failed,
-                                        failed);
-                                """, "unforced.clear();"),
+                        .in(
+                                JOURNAL,
+                                "return count; } catch (IOException failed) { throw fail(failed);",
+                                "return count; } catch (IOException failed) { unforced.clear(); return records.size();"),
                 Mutant.of("force-retried", "S12", "a force that failed is tried again, and succeeds")
                         .in(
                                 JOURNAL,
@@ -125,6 +122,45 @@ final class JournalMutants {
                                 "journal/ChosenReader",
                                 "!other.header.ballot().isAbove(header.ballot())",
                                 "other.header.ballot().isAbove(header.ballot())"),
+                Mutant.of("lock-not-renewed", "S21", "a lock that other code in the process released stays released")
+                        .in("journal/DirectoryLock", "lockRegions(current);", "")
+                        .caughtBy(
+                                "io.paxos.journal.DirectoryLockTest#lockThatABackupReleasedIsTakenAgain",
+                                "the simulated disk has no POSIX locks"),
+                Mutant.of(
+                                "refusal-releases-lock",
+                                "S21",
+                                "a refused node closes the lock file and so releases the lock")
+                        .in("journal/DirectoryLock", "KEPT_OPEN.put(file, opened);", "opened.close();")
+                        .caughtBy(
+                                "io.paxos.journal.DirectoryLockTest#holderWithoutAGuardKeepsItsLock",
+                                "the simulated disk has no POSIX locks"),
+                Mutant.of(
+                                "foreign-identity-replaced",
+                                "S21",
+                                "a node overwrites the identity that another process wrote")
+                        .in("journal/JournalDirectory", "requireOwnIdentity();", "")
+                        .caughtBy(
+                                "io.paxos.journal.DirectoryLockTest#identityOfAnotherProcessIsNotOverwritten",
+                                "simulated processes never share a directory"),
+                Mutant.of("deferred-write-reported", "S2", "a write that waits for space is reported as forced")
+                        .in("runtime/JournalWriter", "return deferred == null;", "return true;")
+                        .caughtBy(
+                                "io.paxos.runtime.JournalWriterTest#writeThatLacksSpaceIsNeitherReportedNorPassed",
+                                "the simulator has its own journal writer"),
+                Mutant.of("space-not-reserved", "S13", "a record is written to a file that cannot grow")
+                        .in("journal/NextSegment", "current.preallocate(end, fullBytes);", "")
+                        .caughtBy(
+                                "io.paxos.journal.JournalShortageTest#firstSegmentThatCannotGrowContinuesInTheSpareFile",
+                                "the simulator lets a node stop after any disk error"),
+                Mutant.of(
+                                "garbled-directory-used",
+                                "S21",
+                                "a relative path leads into a new directory under a wrong locale")
+                        .in("journal/WorkingDirectory", "!Files.isDirectory(workingDirectory) ||", "")
+                        .caughtBy(
+                                "io.paxos.journal.WorkingDirectoryTest#missingWorkingDirectoryRefusesOnlyRelativePaths",
+                                "the simulated disk has no paths"),
                 Mutant.of("boot-not-raised", "S5", "two starts have the same number")
                         .in(
                                 JOURNAL,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.journal;
 
-import io.paxos.journal.FileStorage;
 import io.paxos.journal.JournalInspection;
 import io.paxos.snapshot.SnapshotInspection;
 import java.io.IOException;
@@ -57,7 +56,7 @@ record Look(Path directory, PrintWriter out, PrintWriter err, String command) {
             return fail(Files.exists(directory) ? "is not a directory" : "does not exist");
         }
         try {
-            return JournalInspection.of(new FileStorage(directory), System::nanoTime, listener);
+            return JournalInspection.of(directory, listener);
         } catch (AccessDeniedException denied) {
             return fail("cannot be read: permission denied for " + denied.getFile());
         } catch (IOException failed) {
@@ -68,7 +67,7 @@ record Look(Path directory, PrintWriter out, PrintWriter err, String command) {
     /** The snapshots beside a journal that was read; none if they cannot be listed, and why was told. */
     List<SnapshotInspection> readSnapshots() {
         try {
-            return SnapshotInspection.of(new FileStorage(directory));
+            return SnapshotInspection.of(directory);
         } catch (IOException failed) {
             fail("cannot be read: " + failed);
             return List.of();

@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.journal;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of future segments: new ones filled with zeros, and trimmed segments. Their content is irrelevant, because
+ * record checksums are salted per segment. Used by the appending thread only.
+ */
+final class SpareFiles implements Closeable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SpareFiles.class);
+
+    /** Maximum number of files that are kept for reuse. */
+    private static final int SPARES_MAX = 16;
+
+    private static final int STEP_BYTES = 1 << 20;
+    private static final String PREFIX = "spare-";
+    private static final String SUFFIX = ".log";
+
+    private final Storage storage;
+    private final boolean isEnabled;
+    private final long fileBytes;
+    private final ArrayDeque<String> complete = new ArrayDeque<>();
+    private long lastNumber;
+
+    /** The first complete file, if it is open. */
+    private @Nullable StorageFile first;
+
+    private @Nullable StorageFile growing;
+    private String growingName = "";
+    private long grownBytes;
+
+    /** Adopts the complete spare files of the directory, and deletes the others. */
+    SpareFiles(Storage storage, boolean isEnabled, long fileBytes) throws IOException {
+        this.storage = storage;
+        this.isEnabled = isEnabled;
+        this.fileBytes = fileBytes;
+        for (String name : storage.list()) {
+            if (isSpare(name)) {
+                lastNumber = Math.max(lastNumber, numberOf(name));
+                if (isReusable(name)) {
+                    complete.add(name);
+                } else {
+                    storage.delete(name);
+                }
+            }
+        }
+    }
+
+    static boolean isSpare(String name) {
+        return name.startsWith(PREFIX) && name.endsWith(SUFFIX) && numberOf(name) > 0;
+    }
+
+    private static long numberOf(String name) {
+        try {
+            return Long.parseLong(name.substring(PREFIX.length(), name.length() - SUFFIX.length()), 16);
+        } catch (NumberFormatException other) {
+            return -1;
+        }
+    }
+
+    private String nextName() {
+        lastNumber++;
+        return PREFIX + HexFormat.of().toHexDigits(lastNumber) + SUFFIX;
+    }
+
+    private boolean isReusable(String name) throws IOException {
+        FileStatus status = isEnabled ? storage.status(name) : null;
+        return status != null && status.bytes() >= fileBytes && status.bytes() < fileBytes + STEP_BYTES;
+    }
+
+    boolean isEmpty() {
+        return complete.isEmpty();
+    }
+
+    /** Returns whether {@link #take} needs no further space, inode or descriptor. */
+    boolean isReady() {
+        return first != null;
+    }
+
+    /** Does a bounded amount of work towards {@link #isReady}, so that appends wait only briefly. */
+    void prepareStep() throws IOException {
+        forgetDeleted();
+        if (complete.isEmpty()) {
+            try {
+                grow();
+            } catch (IOException failed) {
+                discardGrowing();
+                throw failed;
+            }
+        }
+        openFirst();
+    }
+
+    private void openFirst() throws IOException {
+        if (first == null && !complete.isEmpty()) {
+            first = storage.openInBlocks(complete.element());
+        }
+    }
+
+    /** An operator may delete spare files to free space. */
+    private void forgetDeleted() throws IOException {
+        while (!complete.isEmpty() && storage.status(complete.element()) == null) {
+            complete.remove();
+            closeFirst();
+        }
+    }
+
+    private void grow() throws IOException {
+        if (growing == null) {
+            growingName = nextName();
+            grownBytes = 0;
+            growing = storage.create(growingName);
+        }
+        int step = (int) Math.min(STEP_BYTES, fileBytes - grownBytes);
+        FileBytes.writeFully(growing, FileBytes.zeros(step), grownBytes);
+        grownBytes += step;
+        growing.force();
+        if (grownBytes >= fileBytes) {
+            storage.force();
+            closeGrowing();
+            complete.add(growingName);
+        }
+    }
+
+    /** Frees the space of an incomplete file, which a full disk needs for other writes. */
+    private void discardGrowing() {
+        if (growing == null) {
+            return;
+        }
+        try {
+            closeGrowing();
+            storage.delete(growingName);
+        } catch (IOException failed) {
+            LOG.warn("journal directory {}: cannot delete {}: {}", storage, growingName, IoFailures.describe(failed));
+        }
+    }
+
+    /** Keeps trimmed segments for reuse, or deletes them. Needs no descriptor and no free space. */
+    void recycle(List<String> segments) throws IOException {
+        int before = complete.size();
+        for (String segment : segments) {
+            if (complete.size() >= SPARES_MAX || !isReusable(segment) || !tryKeep(segment)) {
+                storage.delete(segment);
+            }
+        }
+        if (complete.size() > before) {
+            // Otherwise a crash could show the header of a later segment under the old name.
+            storage.force();
+        }
+    }
+
+    private boolean tryKeep(String segment) {
+        String name = nextName();
+        try {
+            storage.rename(segment, name);
+        } catch (IOException noSpaceForName) {
+            return false;
+        }
+        complete.add(name);
+        return true;
+    }
+
+    /** Renames a spare file and returns it, or returns null if none exists. After a failure the caller may retry. */
+    NextSegment.@Nullable Taken take(String name) throws IOException {
+        forgetDeleted();
+        openFirst();
+        StorageFile file = first;
+        if (file == null) {
+            return null;
+        }
+        int generation = SegmentHeader.generationIn(file) + 1;
+        storage.rename(complete.element(), name);
+        complete.remove();
+        first = null;
+        return new NextSegment.Taken(file, generation);
+    }
+
+    private void closeFirst() throws IOException {
+        StorageFile file = first;
+        first = null;
+        if (file != null) {
+            file.close();
+        }
+    }
+
+    private void closeGrowing() throws IOException {
+        StorageFile file = growing;
+        growing = null;
+        if (file != null) {
+            file.close();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            closeFirst();
+        } finally {
+            closeGrowing();
+        }
+    }
+}
