@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 
 /**
  * Which classes of fault a run may, must or must not have. Immutable.
@@ -179,6 +180,26 @@ public final class FaultPlan {
             }
         }
         return drawn;
+    }
+
+    /** Returns a Java expression that creates this plan. */
+    String toJava() {
+        if (equals(drawn())) {
+            return "FaultPlan.drawn()";
+        }
+        StringBuilder code = new StringBuilder("FaultPlan.none()");
+        if (lossPerMille > 0) {
+            code.append(".withLoss(").append(lossPerMille).append(')');
+        }
+        for (FaultClass each : possible()) {
+            code.append(choices.get(each) == Choice.ON ? ".with" : ".withDrawn");
+            code.append("(FaultClass.").append(each.name()).append(')');
+        }
+        if (!splits.isEmpty()) {
+            code.append(
+                    splits.stream().map(Split::toJava).collect(Collectors.joining(", ", ".withSplits(List.of(", "))")));
+        }
+        return code.toString();
     }
 
     @Override

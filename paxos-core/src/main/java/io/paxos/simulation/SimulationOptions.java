@@ -158,4 +158,20 @@ public record SimulationOptions(
                 steps,
                 traceEventsMax);
     }
+
+    /** Returns a Java expression that creates these options, for a line that replays a run. */
+    public String toJava() {
+        SimulationOptions derived = DEFAULT.withNodes(nodesMin, nodesMax)
+                .withLoad(operations, safetyMillis)
+                .withFaults(faults);
+        if (equals(derived)) {
+            return "SimulationOptions.DEFAULT.withNodes(" + nodesMin + ", " + nodesMax + ").withLoad(" + operations
+                    + ", " + safetyMillis + ").withFaults(" + faults.toJava() + ")";
+        }
+        return "new SimulationOptions(" + nodesMin + ", " + nodesMax + ", " + flexibleQuorums + ", " + operations + ", "
+                + safetyMillis + ", " + heartbeatMillis + ", " + electionTimeoutMinMillis + ", "
+                + electionTimeoutMaxMillis
+                + ", " + retransmitMillis + ", " + faults.toJava() + ", " + encodedFramesPercent + ", " + checkStepsMax
+                + "L, " + traceEventsMax + ")";
+    }
 }

@@ -52,6 +52,16 @@ public record Split(long fromMillis, long untilMillis, List<List<NodeId>> parts)
         return -1;
     }
 
+    /** Returns a Java expression that creates this split. */
+    String toJava() {
+        String lists = parts.stream()
+                .map(part -> part.stream()
+                        .map(node -> "new NodeId(" + node.number() + ")")
+                        .collect(Collectors.joining(", ", "List.of(", ")")))
+                .collect(Collectors.joining(", "));
+        return "new Split(" + fromMillis + "L, " + untilMillis + "L, List.of(" + lists + "))";
+    }
+
     /** As in {@code 2000ms-4000ms:n1,n2/n3}. */
     @Override
     public String toString() {

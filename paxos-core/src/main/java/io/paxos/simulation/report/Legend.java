@@ -43,7 +43,7 @@ final class Legend {
 
     static void others(Markup out) {
         out.raw("<span class=\"family\"><b>nodes</b>");
-        box(out, "leadership", "leads (wide) or follows (narrow), a colour a ballot", "#3d7edb");
+        box(out, "leadership", "leads (wide) or follows (narrow), one colour per ballot", "#3d7edb");
         box(out, "processes", "start, stop, crash (gap), pause, clock, disk", "#c01818");
         box(out, "cut links", "cut links", "#f6c6c6");
         box(out, "slots chosen", "slot chosen", "#0a7d32");
@@ -55,8 +55,35 @@ final class Legend {
         box(out, "operations unknown", "unknown", "#ffb347");
         box(out, "operations open", "open at the end", "#d8d8d8");
         out.raw("<span class=\"key\">● took effect</span>");
-        out.raw(
-                "</span><span class=\"family\"><b>messages</b>"
-                        + "<span class=\"key\">dashed with a red × = lost; thin = another copy; short = on its way at the edge</span></span>");
+        out.raw("</span>");
+        keys(
+                out,
+                "arrows",
+                "slope: delay",
+                "dashed, × halfway: lost in the network",
+                "dashed, × at the lane: receiver down or full",
+                "thin: duplicate",
+                "short: sent much earlier",
+                "dotted: in flight at the end");
+        keys(
+                out,
+                "lanes",
+                "solid: running",
+                "dotted: down",
+                "hatched: paused",
+                "● start",
+                "◆ snapshot restored",
+                "✖ crash",
+                "■ stop",
+                "⊘ start refused",
+                "† lost permanently",
+                "↷ clock jump",
+                "▲ disk fault");
+        keys(out, "horizontal lines", "red: the violation", "dashed: a phase of the run begins or ends");
+    }
+
+    private static void keys(Markup out, String family, String... meanings) {
+        out.open("span", "class", "family").element("b", family);
+        out.element("span", String.join(" · ", meanings), "class", "key").close();
     }
 }

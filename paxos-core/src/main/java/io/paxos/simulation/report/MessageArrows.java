@@ -5,7 +5,6 @@ import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The arrows between the lanes. */
@@ -14,20 +13,20 @@ final class MessageArrows {
     /** Half a lane's width: arrows begin and end beside it. */
     private static final double LANE = 6;
 
-    private static final double LABEL_HEIGHT = 9;
+    private static final double FONT_SIZE = 8.5;
     private static final double CROSS = 3.5;
     /** A copy that comes this much later is drawn at its arrival only: its line would cross everything. */
     private static final double LONG = 900;
 
     private final Page page;
     private final TimeScale scale;
+    private final LabelLayout labels;
     private final Markup out;
-    /** Per gap between two lanes, where its last label is. */
-    private final TreeMap<Integer, Double> labelled = new TreeMap<>();
 
-    MessageArrows(Page page, TimeScale scale, Markup out) {
+    MessageArrows(Page page, TimeScale scale, LabelLayout labels, Markup out) {
         this.page = page;
         this.scale = scale;
+        this.labels = labels;
         this.out = out;
     }
 
@@ -127,12 +126,10 @@ final class MessageArrows {
         double x = edge(from, to) + direction * 5;
         double share = 5 / Math.max(1, Math.abs(page.lane(to) - page.lane(from)) - 2 * LANE);
         double y = fromY + share * (toY - fromY) - 1.5;
-        int gap = (int) Math.round((x + direction * 30) / page.laneDistance());
-        Double last = labelled.get(gap);
-        if (last != null && Math.abs(y - last) < LABEL_HEIGHT) {
-            return;
+        double width = LabelLayout.widthOf(text, FONT_SIZE);
+        if (!labels.tryPlace(direction > 0 ? x : x - width, width, y)) {
+            return; // the tooltip has the same information
         }
-        labelled.put(gap, y);
         out.element("text", text, "x", n(x), "y", n(y), "text-anchor", direction > 0 ? "start" : "end");
     }
 

@@ -36,7 +36,7 @@ final class Page {
     }
 
     double lanesEnd() {
-        return FIRST_LANE + laneDistance * Math.max(0, nodes.size() - 1) + 40;
+        return FIRST_LANE + laneDistance * Math.max(0, nodes.size() - 1) + 100;
     }
 
     double column(int index) {

@@ -4,24 +4,29 @@ package io.paxos.simulation.report;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** Marks of events that happen at one moment: on a lane, beside it, or across the page. */
 final class PointMarks {
 
-    private static final double LABEL_HEIGHT = 10;
+    private static final double FONT_SIZE = 10;
 
     private final Page page;
     private final TimeScale scale;
+    private final LabelLayout labels;
     private final Markup out;
-    private final Map<NodeId, Double> lastSigns = new TreeMap<>();
-    private double lastChosenLabel = Double.NEGATIVE_INFINITY;
 
-    PointMarks(Page page, TimeScale scale, Markup out) {
+    PointMarks(Page page, TimeScale scale, LabelLayout labels, Markup out) {
         this.page = page;
         this.scale = scale;
+        this.labels = labels;
         this.out = out;
+    }
+
+    /** Returns whether the mark of this event always has a label. */
+    static boolean needsLabel(TraceEvent event) {
+        return !(event instanceof TraceEvent.Chosen
+                || event instanceof TraceEvent.Applied
+                || event instanceof TraceEvent.Forced);
     }
 
     void draw(TraceEvent event) {
@@ -36,7 +41,7 @@ final class PointMarks {
         } else if (event instanceof TraceEvent.RunBegan) {
             across(event, "run began");
         } else if (event instanceof TraceEvent.FaultsEnded) {
-            across(event, "faults end: from here on the cluster must answer, and become equal everywhere");
+            across(event, "faults ended");
         } else if (event instanceof TraceEvent.RunEnded) {
             across(event, "run ended");
         } else {
@@ -56,11 +61,11 @@ final class PointMarks {
         } else if (event instanceof TraceEvent.StartRefused refused) {
             sign(event, refused.node(), "⊘", "does not start", "ill");
         } else if (event instanceof TraceEvent.Stopped stopped) {
-            sign(event, stopped.node(), "■", stopped.hasCause() ? "stops itself" : "stops without a cause", "ill");
+            sign(event, stopped.node(), "■", stopped.hasCause() ? "stops itself" : "unexpected stop", "ill");
         } else if (event instanceof TraceEvent.Crashed crashed) {
             sign(event, crashed.node(), "✖", crashed.powerLost() ? "power lost" : "killed", "ill");
         } else if (event instanceof TraceEvent.LostForGood lost) {
-            sign(event, lost.node(), "†", "lost for good", "ill");
+            sign(event, lost.node(), "†", "lost permanently", "ill");
         } else if (event instanceof TraceEvent.Restored restored) {
             sign(event, restored.node(), "◆", "snapshot of " + restored.slot(), "well");
         } else if (event instanceof TraceEvent.ClockJumped jumped) {
@@ -78,7 +83,8 @@ final class PointMarks {
                 + chosen.proposal().ballot() + "\n  " + chosen.proposal().value();
         begin(chosen, "chosen", "slots chosen", hover);
         out.leaf("path", "d", "M" + n(page.chosen() - 10) + " " + n(y) + " h20");
-        if (y - lastChosenLabel >= LABEL_HEIGHT) {
+        double width = LabelLayout.widthOf(Long.toString(chosen.proposal().slot()), FONT_SIZE);
+        if (labels.tryPlace(page.chosen() - 13 - width, width, y + 3)) {
             out.element(
                     "text",
                     Long.toString(chosen.proposal().slot()),
@@ -88,7 +94,6 @@ final class PointMarks {
                     n(y + 3),
                     "text-anchor",
                     "end");
-            lastChosenLabel = y;
         }
         out.close();
     }
@@ -116,23 +121,20 @@ final class PointMarks {
                 "16",
                 "height",
                 n(Math.max(3, bottom - top)));
-        out.element("text", "paused", "x", n(page.lane(paused.node()) + 11), "y", n(top + 8));
+        double right = page.lane(paused.node()) - 11;
+        double width = LabelLayout.widthOf("paused", FONT_SIZE);
+        double baseline = labels.place(right - width, width, top + 8);
+        out.element("text", "paused", "x", n(right), "y", n(baseline), "text-anchor", "end");
         out.close();
     }
 
-    /** Its words stand left of the lane, or right of it where two signs come close. */
+    /** Draws a symbol on the lane, with its label to the right. */
     private void sign(TraceEvent event, NodeId node, String sign, String text, String mood) {
         double x = page.lane(node);
-        double y = scale.y(event.atMicros());
-        Double last = lastSigns.get(node);
-        boolean isLeft = last == null || y - last >= LABEL_HEIGHT;
-        if (isLeft) {
-            lastSigns.put(node, y);
-        }
+        double y = labels.place(x - 7, 16 + LabelLayout.widthOf(text, FONT_SIZE), scale.y(event.atMicros()) + 4);
         begin(event, "sign " + mood, "processes", Details.of(event));
-        out.element("text", sign, "class", "glyph", "x", n(x), "y", n(y + 4), "text-anchor", "middle");
-        String anchor = isLeft ? "end" : "start";
-        out.element("text", text, "x", n(isLeft ? x - 9 : x + 9), "y", n(y + 3), "text-anchor", anchor);
+        out.element("text", sign, "class", "glyph", "x", n(x), "y", n(y), "text-anchor", "middle");
+        out.element("text", text, "x", n(x + 9), "y", n(y));
         out.close();
     }
 
@@ -140,7 +142,8 @@ final class PointMarks {
         double y = scale.y(event.atMicros());
         begin(event, "across", "the run", Details.of(event));
         out.leaf("path", "d", "M" + n(Page.AXIS) + " " + n(y) + " H" + n(page.width()));
-        out.element("text", text, "x", n(page.lanesEnd() + 24), "y", n(y - 3), "text-anchor", "end");
+        double baseline = labels.place(Page.AXIS + 4, LabelLayout.widthOf(text, FONT_SIZE), y - 3);
+        out.element("text", text, "x", n(Page.AXIS + 4), "y", n(baseline));
         out.close();
     }
 

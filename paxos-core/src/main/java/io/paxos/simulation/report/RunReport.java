@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
+import io.paxos.journal.WorkingDirectory;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.SimulationResult;
 import io.paxos.simulation.property.Judges;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A run as a page to look at: one HTML file that needs no network, no other file and, except for hovering and hiding, no
@@ -38,6 +40,9 @@ public final class RunReport {
         END
     }
 
+    /** The failure from which the reported run was reduced. */
+    private record OriginalFailure(long seed, String replay) {}
+
     private static final double SHOWN_ABOVE_VIOLATION = 400;
 
     private final SimulationResult result;
@@ -45,14 +50,21 @@ public final class RunReport {
     private final SimulationOptions options;
     private final String replay;
     private final Part part;
+    private final @Nullable OriginalFailure original;
 
     private RunReport(
-            SimulationResult result, Recording recording, SimulationOptions options, String replay, Part part) {
+            SimulationResult result,
+            Recording recording,
+            SimulationOptions options,
+            String replay,
+            Part part,
+            @Nullable OriginalFailure original) {
         this.result = Objects.requireNonNull(result, "result");
         this.recording = Objects.requireNonNull(recording, "recording");
         this.options = Objects.requireNonNull(options, "options");
         this.replay = Objects.requireNonNull(replay, "replay");
         this.part = Objects.requireNonNull(part, "part");
+        this.original = original;
     }
 
     /**
@@ -62,18 +74,28 @@ public final class RunReport {
      * @param options of the run
      */
     public static RunReport of(SimulationResult result, Recording recording, SimulationOptions options) {
-        String replay = "Simulation.of(workload).with(options).run(" + result.seed() + "L)";
-        return new RunReport(result, recording, options, replay, result.isGood() ? Part.BEGINNING : Part.END);
+        String replay = "Simulation.of(workload).with(" + options.toJava() + ").run(" + result.seed() + "L)";
+        return new RunReport(result, recording, options, replay, result.isGood() ? Part.BEGINNING : Part.END, null);
     }
 
     /** The same with another line that replays the run; it is shown, not run. */
     public RunReport withReplay(String line) {
-        return new RunReport(result, recording, options, line, part);
+        return new RunReport(result, recording, options, line, part, original);
     }
 
     /** The same, showing that part. */
     public RunReport showing(Part other) {
-        return new RunReport(result, recording, options, replay, other);
+        return new RunReport(result, recording, options, replay, other, original);
+    }
+
+    /**
+     * Returns a copy that explains that this run is the reduced form of another failure.
+     *
+     * @param seed the seed that failed first
+     * @param line replays that failure
+     */
+    public RunReport reducedFrom(long seed, String line) {
+        return new RunReport(result, recording, options, replay, part, new OriginalFailure(seed, line));
     }
 
     /**
@@ -83,7 +105,7 @@ public final class RunReport {
      */
     public void writeTo(Path file) {
         try {
-            Path directory = file.toAbsolutePath().getParent();
+            Path directory = WorkingDirectory.resolve(file).getParent();
             if (directory != null) {
                 Files.createDirectories(directory);
             }
@@ -159,8 +181,21 @@ public final class RunReport {
                     .close();
             out.element("pre", violated().explanation(), "class", "explanation").newLine();
         }
+        if (original != null) {
+            out.element(
+                    "p",
+                    "Seed " + original.seed
+                            + " failed first. The simulator then looked for the same violation with fewer nodes,"
+                            + " operations and faults, and tried other seeds too. This page shows the smallest run that it found: seed "
+                            + result.seed() + ".",
+                    "class",
+                    "reduced");
+        }
         out.open("dl");
         entry(out, "replay", replay, true);
+        if (original != null) {
+            entry(out, "replay the first failure", original.replay, true);
+        }
         entry(out, "drawn by the seed", result.cluster(), false);
         entry(out, "options", options.toString(), false);
         entry(out, "run", result.metrics().toString(), false);
@@ -235,7 +270,7 @@ public final class RunReport {
         out.element(
                         "p",
                         "Time runs downwards and is not to scale: busy moments are stretched, idle ones compressed. "
-                                + "Rest the pointer on a mark to read it. Samples of queue lengths are not drawn.",
+                                + "Point at a mark for details. The shaded part of the curves is the part that is drawn here.",
                         "class",
                         "hint")
                 .newLine();

@@ -8,6 +8,7 @@ import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,6 @@ final class SpaceTimeDiagram {
     private static final String[] BALLOT_COLOURS = {
         "#3d7edb", "#e8893c", "#3aa655", "#b05cc6", "#d9b310", "#2aa5a5", "#d85a7f", "#7a6ad8", "#8b6d4b", "#6f8a1e"
     };
-    private static final double LABEL_HEIGHT = 9;
 
     private final Chronicle chronicle;
     private final Judges.@Nullable Violation violation;
@@ -30,6 +30,7 @@ final class SpaceTimeDiagram {
     private final ClientColumns clients;
     private final TreeMap<Ballot, String> colours = new TreeMap<>();
     private final Markup out = new Markup();
+    private final LabelLayout labels = new LabelLayout();
 
     SpaceTimeDiagram(Chronicle chronicle, Judges.@Nullable Violation violation) {
         this.chronicle = chronicle;
@@ -40,7 +41,9 @@ final class SpaceTimeDiagram {
         if (violation != null && violation.atMicros() >= chronicle.firstMicros()) {
             times.add(violation.atMicros());
         }
-        this.scale = new TimeScale(times, Page.TOP);
+        Set<Long> labeled = new TreeSet<>();
+        chronicle.points().stream().filter(PointMarks::needsLabel).forEach(event -> labeled.add(event.atMicros()));
+        this.scale = new TimeScale(times, labeled, Page.TOP);
         for (Ballot ballot : chronicle.ballots()) {
             colours.put(ballot, BALLOT_COLOURS[colours.size() % BALLOT_COLOURS.length]);
         }
@@ -70,7 +73,13 @@ final class SpaceTimeDiagram {
     }
 
     String svg() {
-        double height = scale.bottom() + 40;
+        // The foreground is laid out first and drawn last, so that its labels take precedence.
+        Markup foreground = new Markup();
+        PointMarks marks = new PointMarks(page, scale, labels, foreground);
+        chronicle.points().stream().filter(PointMarks::needsLabel).forEach(marks::draw);
+        chronicle.reigns().forEach(reign -> reignName(reign, foreground));
+        violation(foreground);
+        double height = Math.max(scale.bottom(), labels.lowestBaseline()) + 40;
         out.open(
                 "svg",
                 "xmlns",
@@ -89,18 +98,19 @@ final class SpaceTimeDiagram {
         lostLanes();
         chronicle.lives().forEach(this::life);
         chronicle.reigns().forEach(this::reign);
-        MessageArrows arrows = new MessageArrows(page, scale, out);
+        MessageArrows arrows = new MessageArrows(page, scale, labels, out);
         List<Chronicle.Flight> flights = new ArrayList<>(chronicle.flights());
         flights.sort(Comparator.comparingInt(SpaceTimeDiagram::layer));
         for (Chronicle.Flight flight : flights) {
             arrows.draw(flight);
             out.newLine();
         }
-        PointMarks marks = new PointMarks(page, scale, out);
-        chronicle.points().forEach(marks::draw);
-        chronicle.reigns().forEach(this::reignName);
+        PointMarks ticks = new PointMarks(page, scale, labels, out);
+        chronicle.points().stream()
+                .filter(event -> !PointMarks.needsLabel(event))
+                .forEach(ticks::draw);
         clients.draw(page, scale, out);
-        violation();
+        out.raw(foreground.toString());
         return out.close().toString();
     }
 
@@ -179,8 +189,9 @@ final class SpaceTimeDiagram {
                 n(Math.max(4, right - left - 16)),
                 "height",
                 n(Math.max(2, bottom - top)));
-        if (bottom - top > 12) {
-            String text = "✂ " + rift.began().shape();
+        String text = "✂ " + rift.began().shape();
+        double width = LabelLayout.widthOf(text, 9);
+        if (bottom - top > 12 && labels.tryPlace((left + right - width) / 2, width, top + 9)) {
             out.element("text", text, "x", n((left + right) / 2), "y", n(top + 9), "text-anchor", "middle");
         }
         out.close().newLine();
@@ -228,14 +239,16 @@ final class SpaceTimeDiagram {
     }
 
     /** Above the arrows: whoever looks for a leader must find it. */
-    private void reignName(Chronicle.Reign reign) {
+    private void reignName(Chronicle.Reign reign, Markup foreground) {
         if (reign.leadsHere()) {
             String x = n(page.lane(reign.node()));
             String text = "leads " + reign.ballot();
             String colour = colours.getOrDefault(reign.ballot(), "#999");
-            out.open("g", "class", "leads", "data-k", "leadership", "fill", colour);
-            out.element("text", text, "x", x, "y", n(scale.y(reign.fromMicros()) - 3), "text-anchor", "middle");
-            out.close();
+            double width = LabelLayout.widthOf(text, 10);
+            double baseline = labels.place(page.lane(reign.node()) - width / 2, width, scale.y(reign.fromMicros()) - 3);
+            foreground.open("g", "class", "leads", "data-k", "leadership", "fill", colour);
+            foreground.element("text", text, "x", x, "y", n(baseline), "text-anchor", "middle");
+            foreground.close();
         }
     }
 
@@ -244,15 +257,17 @@ final class SpaceTimeDiagram {
         return violation == null ? 0 : scale.y(violation.atMicros());
     }
 
-    private void violation() {
+    private void violation(Markup foreground) {
         if (violation == null) {
             return;
         }
         double y = scale.y(violation.atMicros());
-        out.open("g", "class", "violation", "data-h", violation.toString());
-        out.leaf("path", "d", "M0 " + n(y) + " H" + n(page.width()));
-        out.element("text", "✖ " + violation.property(), "x", "6", "y", n(y + LABEL_HEIGHT + 5));
-        out.close();
+        String text = "✖ " + violation.property();
+        double baseline = labels.place(Page.AXIS + 4, LabelLayout.widthOf(text, 12), y + LabelLayout.LINE_HEIGHT);
+        foreground.open("g", "class", "violation", "data-h", violation.toString());
+        foreground.leaf("path", "d", "M" + n(Page.AXIS) + " " + n(y) + " H" + n(page.width()));
+        foreground.element("text", text, "x", n(Page.AXIS + 4), "y", n(baseline));
+        foreground.close();
     }
 
     private static String n(double value) {

@@ -4,6 +4,7 @@ package io.paxos.simulation.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
@@ -21,14 +22,18 @@ final class TimeScale {
     private final NavigableMap<Long, Double> heights = new TreeMap<>();
     private final double height;
 
-    /** @param times of everything that is drawn, in microseconds */
-    TimeScale(SortedSet<Long> times, double top) {
+    /**
+     * @param times the times of all events to draw, in microseconds
+     * @param labeled those times after which a label needs space
+     */
+    TimeScale(SortedSet<Long> times, Set<Long> labeled, double top) {
         double y = top;
         Long previous = null;
         for (Long time : times) {
             if (previous != null) {
                 double millis = (time - previous) / 1_000.0;
-                y += Math.max(LEAST_STEP, Math.min(MOST_STEP, STEP_OF_A_MILLI * Math.sqrt(millis)));
+                double stepMin = labeled.contains(previous) ? LabelLayout.LINE_HEIGHT : LEAST_STEP;
+                y += Math.max(stepMin, Math.min(MOST_STEP, STEP_OF_A_MILLI * Math.sqrt(millis)));
             }
             heights.put(time, y);
             previous = time;

@@ -199,6 +199,32 @@ class RunReportTest {
         assertFalse(marks(page, "done").isEmpty());
     }
 
+    @Test
+    void labelsOfSimultaneousEventsGetSeparateLines() throws Exception {
+        ForgedRun run = new ForgedRun();
+        for (int i = 0; i < 4; i++) {
+            run.add(new TraceEvent.Crashed(5, ForgedRun.A.node(), true));
+        }
+
+        double[] baselines = marks(parsed(run.report(run.recorded(10), null).html()), "glyph").stream()
+                .mapToDouble(glyph -> Double.parseDouble(glyph.getAttribute("y")))
+                .sorted()
+                .toArray();
+
+        assertEquals(4, baselines.length);
+        for (int i = 1; i < baselines.length; i++) {
+            assertTrue(baselines[i] - baselines[i - 1] >= 12, Arrays.toString(baselines));
+        }
+    }
+
+    @Test
+    void causeIsWrappedInsteadOfCutOff() throws Exception {
+        String rule = text(parsed(everything().html()), "style").replaceFirst("(?s).*\\.explanation (.*?}).*", "$1");
+
+        assertTrue(rule.contains("white-space: pre-wrap"), rule);
+        assertFalse(rule.contains("max-height"), rule);
+    }
+
     private static RunReport simulated(long seed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withNodes(3, 3).withLoad(50, 500);
         Recording recording = new Recording(2_000);
