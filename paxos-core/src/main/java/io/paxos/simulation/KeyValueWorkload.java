@@ -50,6 +50,14 @@ public final class KeyValueWorkload
         private final TreeMap<Integer, Long> map = new TreeMap<>();
 
         @Override
+        public void validate(byte[] command) {
+            if (command.length != COMMAND_BYTES) {
+                throw new IllegalArgumentException(
+                        "a command needs " + COMMAND_BYTES + " bytes, not " + command.length);
+            }
+        }
+
+        @Override
         public byte[] apply(Entry entry) {
             ByteBuffer in = ByteBuffer.wrap(entry.command());
             byte kind = in.get();

@@ -21,6 +21,13 @@ final class NumberMachine implements StateMachine {
     }
 
     @Override
+    public void validate(byte[] command) {
+        if (command.length != Long.BYTES) {
+            throw new IllegalArgumentException("a command needs " + Long.BYTES + " bytes, not " + command.length);
+        }
+    }
+
+    @Override
     public byte[] apply(Entry entry) {
         number = next.applyAsLong(number, ByteBuffer.wrap(entry.command()).getLong());
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();

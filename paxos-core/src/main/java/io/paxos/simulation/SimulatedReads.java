@@ -80,7 +80,12 @@ final class SimulatedReads<I, O> {
 
         @Override
         public void read() {
-            saw = Objects.requireNonNull(machine).apply(query.clone());
+            UnaryOperator<byte[]> asked = Objects.requireNonNull(machine);
+            try {
+                saw = asked.apply(query.clone());
+            } catch (RuntimeException thrown) {
+                saw = null; // as on a real node, the read fails and the node continues
+            }
         }
 
         @Override
@@ -172,7 +177,11 @@ final class SimulatedReads<I, O> {
                 if (fresh) {
                     answeredSlot = Math.max(answeredSlot, slot);
                     O output = workload.decode(input, result);
-                    history.respond(recorded, Objects.requireNonNull(output), world.nowMicros());
+                    if (output == null) {
+                        history.acknowledge(recorded, world.nowMicros());
+                    } else {
+                        history.respond(recorded, output, world.nowMicros());
+                    }
                 }
             }
         });

@@ -39,13 +39,17 @@ public record SimulationResult(
         if (isGood()) {
             return "seed " + seed + ": good, " + metrics;
         }
-        String found = violation != null
+        return "seed " + seed + " " + finding() + " | replay: Simulation.of(workload).with(options).run(" + seed
+                + "L) | drawn: " + cluster;
+    }
+
+    /** Describes the violation, or the reason why the run is undecided. */
+    String finding() {
+        return violation != null
                 ? "violates " + violation
                 : "is undecided: " + undecided
-                        + " | to decide it: fewer operations a key (SimulationOptions.withLoad), more keys (in the"
+                        + " | to decide it: fewer operations per key (SimulationOptions.withLoad), more keys (in the"
                         + " workload), or a higher bound (SimulationOptions.withCheckStepsMax)";
-        return "seed " + seed + " " + found + " | replay: Simulation.run(" + seed
-                + "L) with the same workload and options | drawn: " + cluster;
     }
 
     /**

@@ -2,297 +2,252 @@
 package io.paxos.simulation;
 
 import io.paxos.StateMachine;
-import io.paxos.model.Entry;
-import io.paxos.model.Position;
-import io.paxos.model.SessionId;
-import io.paxos.simulation.check.Model;
-import io.paxos.simulation.report.Recording;
-import io.paxos.simulation.report.RunReport;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.HexFormat;
-import java.util.List;
 import java.util.Objects;
-import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attacks a host application's own state machine, the way the library attacks itself. For any test framework:
+ * Tests whether a state machine can be replicated. It works in any test framework, and in a plain {@code main}:
  *
  * <pre>{@code
- * @Test
- * void myStateMachineIsReplicable() {
- *     StateMachineCheck.of(MyStateMachine::new, new MyWorkload())
- *             .withDigest(MyStateMachine::digest)
- *             .withSeeds(1, 200)
- *             .assertGood();
- * }
+ * StateMachineCheck.of(MyStateMachine::new, new MyWorkload())
+ *         .withSeeds(1, 200)
+ *         .reportingTo(Path.of("target/simulation"))
+ *         .assertGood();
  * }</pre>
  *
- * <p>Three things are checked, the cheap ones first.
- * <ol>
- *   <li><b>Determinism.</b> The same commands go to two fresh instances; their results, and their digests if one is given, must
- *       be equal after every command. It finds clocks, randomness and hash order in {@code apply}.
- *   <li><b>Snapshots</b>, if the state machine takes any. Some commands are applied, a snapshot is captured, the rest of them
- *       is applied, and only then it is written: it must hold what was captured. It is restored into a fresh instance and into
- *       ones that hold another state, an older one and a newer one; each is given the rest, and must answer as the one that
- *       was never restored. It finds fields that the snapshot forgot, a {@code restore} that merges instead of replacing, and a
- *       capture that later commands reach. Snapshots of equal states must be equal bytes, too.
- *   <li><b>Whole clusters</b>, a run for each seed: crashes, partitions, lost messages, torn writes, drifting clocks. The replicas
- *       must agree, and what the clients saw must be linearizable by the workload's model.
- * </ol>
+ * <p>A bug causes an {@link AssertionError} that names the seed. Findings that prove no bug, and checks that could not
+ * run, cause warnings on {@code System.err}. {@link #strict} turns them into failures.
  *
- * <p>Why equal bytes are asked for, although nothing in the library compares them: without them a field that no later answer
- * shows for a long time, or a hash order that reaches the snapshot now and an answer later, goes unseen; and a transfer that lost
- * its source can only go on with another member's snapshot if that is the same bytes. If yours differ for a good reason, say so
- * with {@link #withSnapshotBytesUnequal}: then only results and digests count.
- *
- * <p>Immutable; runs on the caller's thread alone. Same seeds, options and workload: the same verdict, unless the state machine
- * itself is not deterministic.
+ * <p>Instances are immutable. The checks run on the caller's thread. For a deterministic state machine, the same seeds,
+ * options and workload give the same verdict.
  *
  * @param <M> the state machine
  */
 public final class StateMachineCheck<M extends StateMachine> {
 
-    private static final int COMMANDS = 500;
-    private static final SessionId SESSION = new SessionId(1, 1);
+    /** The optional settings. They change only before a check receives them. */
+    private static final class CheckSettings<M> {
+        Function<? super M, byte[]> digest = machine -> new byte[0];
+        SimulationOptions options = SimulationOptions.DEFAULT;
+        long firstSeed = 1;
+        int seeds = 100;
 
-    private final Supplier<M> stateMachines;
+        @Nullable
+        Path reports;
+
+        boolean equalSnapshots = true;
+        boolean usesOtherJvms = true;
+        // Not a logger: many tests have no logging backend, and the warning would be lost.
+        Consumer<String> warnings = warning -> System.err.println("StateMachineCheck warning: " + warning);
+
+        CheckSettings<M> copy() {
+            CheckSettings<M> copy = new CheckSettings<>();
+            copy.digest = digest;
+            copy.options = options;
+            copy.firstSeed = firstSeed;
+            copy.seeds = seeds;
+            copy.reports = reports;
+            copy.equalSnapshots = equalSnapshots;
+            copy.usesOtherJvms = usesOtherJvms;
+            copy.warnings = warnings;
+            return copy;
+        }
+    }
+
     private final Workload<?, ?, ?> workload;
-    private final @Nullable Function<? super M, byte[]> digest;
-    private final SimulationOptions options;
-    private final long firstSeed;
-    private final int seeds;
-    private final @Nullable Path reports;
-    private final boolean equalBytes;
+    private final CheckSettings<M> settings;
+    private final CheckSubject<M> subject;
 
-    private StateMachineCheck(
-            Supplier<M> stateMachines,
-            Workload<?, ?, ?> workload,
-            @Nullable Function<? super M, byte[]> digest,
-            SimulationOptions options,
-            long firstSeed,
-            int seeds,
-            @Nullable Path reports,
-            boolean equalBytes) {
-        this.stateMachines = stateMachines;
+    private StateMachineCheck(Supplier<M> stateMachines, Workload<?, ?, ?> workload, CheckSettings<M> settings) {
         this.workload = workload;
-        this.digest = digest;
-        this.options = options;
-        this.firstSeed = firstSeed;
-        this.seeds = seeds;
-        this.reports = reports;
-        this.equalBytes = equalBytes;
+        this.settings = settings;
+        this.subject = new CheckSubject<>(
+                stateMachines, settings.digest, settings.firstSeed, settings.equalSnapshots, settings.warnings);
     }
 
     /**
-     * A check with 100 seeds from 1, {@link SimulationOptions#DEFAULT}, no digest, and no report.
+     * Creates a check with the seeds 1 to 100 and {@link SimulationOptions#DEFAULT}.
      *
-     * @param stateMachines makes a fresh one, as at the start of a process
-     * @param workload what clients ask of it, and what a correct answer is; its own state machine is not used
+     * @param stateMachines creates a new instance in its initial state at each call
+     * @param workload supplies the commands and the model; the check does not use the workload's own state machine
      */
     public static <M extends StateMachine> StateMachineCheck<M> of(
             Supplier<M> stateMachines, Workload<?, ?, ?> workload) {
         return new StateMachineCheck<>(
                 Objects.requireNonNull(stateMachines, "stateMachines"),
                 Objects.requireNonNull(workload, "workload"),
-                null,
-                SimulationOptions.DEFAULT,
-                1,
-                100,
-                null,
-                true);
+                new CheckSettings<>());
     }
 
     /**
-     * The same, which also compares what this says of two instances that applied the same commands.
+     * Returns a copy that also compares the states of instances in this JVM. {@link StateMachine#digest()} is always
+     * compared, in other JVMs too.
      *
-     * @param bytes of the whole state, or a hash of it, without changing it
+     * @param bytes returns the whole state or a hash of it, without changing it
      */
     public StateMachineCheck<M> withDigest(Function<? super M, byte[]> bytes) {
-        return new StateMachineCheck<>(stateMachines, workload, bytes, options, firstSeed, seeds, reports, equalBytes);
+        return change(copy -> copy.digest = Objects.requireNonNull(bytes, "bytes"));
     }
 
-    /** The same with other clusters, loads and faults. */
+    /** Returns a copy with other cluster sizes, load and faults. */
     public StateMachineCheck<M> with(SimulationOptions other) {
-        return new StateMachineCheck<>(stateMachines, workload, digest, other, firstSeed, seeds, reports, equalBytes);
+        return change(copy -> copy.options = Objects.requireNonNull(other, "options"));
     }
 
     /**
-     * The same with other seeds.
+     * Returns a copy that simulates one cluster for each of {@code count} consecutive seeds. The other checks use the
+     * first seed.
      *
-     * @param first of them
-     * @param count how many, from 1
-     * @throws IllegalArgumentException if there are none
+     * @throws IllegalArgumentException if {@code count} is below 1
      */
     public StateMachineCheck<M> withSeeds(long first, int count) {
         if (count < 1) {
             throw new IllegalArgumentException(
                     "seeds: " + count + " is outside the allowed range 1.." + Integer.MAX_VALUE);
         }
-        return new StateMachineCheck<>(stateMachines, workload, digest, options, first, count, reports, equalBytes);
+        return change(copy -> {
+            copy.firstSeed = first;
+            copy.seeds = count;
+        });
     }
 
-    /** The same, which writes the report of a failing seed into that directory. */
+    /** Returns a copy that writes an HTML report of a failing cluster into the directory. By default it writes none. */
     public StateMachineCheck<M> reportingTo(Path directory) {
-        return new StateMachineCheck<>(
-                stateMachines, workload, digest, options, firstSeed, seeds, directory, equalBytes);
+        return change(copy -> copy.reports = directory);
     }
 
     /**
-     * The same for a state machine whose snapshots of equal states may be other bytes each time, in another order for example.
-     * What they restore to must be equal all the same.
+     * Returns a copy that allows snapshots of equal states to have different bytes, for example in another order.
+     *
+     * <p>By default the bytes must be equal. That reveals differences that no answer has shown yet. It also lets a node
+     * continue an interrupted transfer from another member.
      */
     public StateMachineCheck<M> withSnapshotBytesUnequal() {
-        return new StateMachineCheck<>(stateMachines, workload, digest, options, firstSeed, seeds, reports, false);
+        return change(copy -> copy.equalSnapshots = false);
+    }
+
+    /** Returns a copy that starts no processes. It cannot find hash order that differs only between JVMs. */
+    public StateMachineCheck<M> withoutOtherJvms() {
+        return change(copy -> copy.usesOtherJvms = false);
+    }
+
+    /** Returns a copy that passes each warning to the receiver instead of printing it. Replaces {@link #strict}. */
+    public StateMachineCheck<M> warningsTo(Consumer<String> receiver) {
+        return change(copy -> copy.warnings = Objects.requireNonNull(receiver, "receiver"));
+    }
+
+    /** Returns a copy that throws an {@link AssertionError} for the first warning. Replaces {@link #warningsTo}. */
+    public StateMachineCheck<M> strict() {
+        return warningsTo(warning -> {
+            throw new AssertionError(warning);
+        });
+    }
+
+    private StateMachineCheck<M> change(Consumer<CheckSettings<M>> change) {
+        CheckSettings<M> copy = settings.copy();
+        change.accept(copy);
+        return new StateMachineCheck<>(subject.machines(), workload, copy);
     }
 
     /**
-     * Checks everything; returns only if all is well.
+     * Runs all five checks. If the machine does not override {@link StateMachine#validate}, a malformed command that
+     * breaks {@code apply} causes only a warning. Such a machine is correct if only trusted code submits commands.
      *
-     * @throws AssertionError at the first thing that is not; the message names the seed, says how to see it again, and where
-     *     the report is
+     * @throws AssertionError at the first failure
      */
     public void assertGood() {
         assertDeterministic();
+        assertQueriesMatch();
         assertRestorable();
+        run(script -> new ValidationCheck(subject, script).run(false));
         assertGoodInClusters();
     }
 
     /**
-     * Only the first of the checks.
+     * Gives several instances the same 500 commands, and compares their results, digests, queries and snapshots. The
+     * instances run at different times, and in at least three new JVMs. This finds clocks, randomness, static state and
+     * hash order.
      *
-     * @throws AssertionError as {@link #assertGood}
+     * <p>A new JVM must repeat the supplier's call. The values that a lambda captures must be serializable, records, or
+     * objects that a constructor without parameters recreates. Otherwise the check warns and uses only this JVM. To
+     * identify the lambda, the check may call other lambdas of the same class that return a state machine. A supplier
+     * that is {@link java.io.Serializable} avoids those calls.
+     *
+     * @throws AssertionError if the instances differ, or if a method throws or returns null
      */
     public void assertDeterministic() {
-        new Twins<>(workload).compare();
+        run(script -> {
+            DeterminismCheck inThisJvm = new DeterminismCheck(subject, script);
+            inThisJvm.run();
+            if (settings.usesOtherJvms) {
+                new OtherJvmCheck(subject, script.commands()).run();
+                inThisJvm.compareResults(); // by now, even a clock that counts seconds has probably advanced
+            }
+        });
     }
 
     /**
-     * Only the check of snapshots and restore; nothing for a state machine that takes none.
+     * Checks that {@code query} and {@code apply} agree on the inputs for which {@link Workload#isRead} is true. A machine
+     * without queries passes. If only some queries throw, the check warns.
      *
-     * @throws AssertionError as {@link #assertGood}
+     * @throws AssertionError if the answers differ, if a query returns null, or if all queries throw
+     */
+    public void assertQueriesMatch() {
+        run(script -> new QueryCheck<>(subject, workload).run());
+    }
+
+    /**
+     * Restores snapshots into fresh and used instances, which must then behave like the original. This finds omitted
+     * fields, a {@code restore} that merges, and a capture that later commands change. A machine without snapshots passes.
+     *
+     * @throws AssertionError if a restored instance differs
      */
     public void assertRestorable() {
-        new RestoreCheck<>(stateMachines, workload, digest, firstSeed, equalBytes).run();
+        run(script -> RestoreCheck.run(subject, workload));
     }
 
     /**
-     * Only the last of the checks.
+     * Sends empty, shortened, altered and random commands. For each one, {@link StateMachine#validate} must refuse it or
+     * {@code apply} must return a result.
      *
-     * @throws AssertionError as {@link #assertGood}
+     * @throws AssertionError if a command would stop the nodes, or if {@code validate} reads or changes the state
+     */
+    public void assertSurvivesMalformedCommands() {
+        run(script -> new ValidationCheck(subject, script).run(true));
+    }
+
+    /**
+     * Simulates one cluster per seed, with crashes, partitions, lost messages, torn writes and drifting clocks. The
+     * replicas must agree. The answers to commands and queries must be linearizable according to the workload's model.
+     *
+     * @throws AssertionError for the first seed that fails or stays undecided; the message explains how to replay it
      */
     public void assertGoodInClusters() {
-        Simulation<?, ?, ?> simulation = simulation(workload);
-        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-            SimulationResult result = simulation.with(options).run(seed);
-            if (result.isUndecided()) {
-                throw new AssertionError(result.summary());
+        ClusterCheck check = new ClusterCheck(subject, workload, settings.options, settings.reports);
+        for (int i = 0; i < settings.seeds; i++) {
+            check.run(settings.firstSeed + i);
+        }
+    }
+
+    private void run(Consumer<CommandScript<?>> check) {
+        try {
+            CommandScript<?> script = CommandScript.draw(subject, workload);
+            try {
+                check.accept(script);
+            } catch (AssertionError failure) {
+                // A nondeterministic apply fails every check. Report the cause instead of the symptom.
+                new DeterminismCheck(subject, script).compareResults();
+                throw failure;
             }
-            if (!result.isGood()) {
-                throw new AssertionError(explained(simulation, result));
-            }
-        }
-    }
-
-    private <S, I, O> Simulation<S, I, O> simulation(Workload<S, I, O> asked) {
-        return Simulation.of(new Substituted<>(asked, stateMachines));
-    }
-
-    private String explained(Simulation<?, ?, ?> simulation, SimulationResult failure) {
-        Reduction.Reduced reduced = Reduction.of(simulation, options, failure, Reduction.RUNS_MAX_DEFAULT);
-        String text = "seed " + failure.seed() + " violates " + failure.violation() + " | replay: withSeeds("
-                + failure.seed() + "L, 1) | smaller: seed " + reduced.result().seed() + " with " + reduced.options();
-        Path directory = reports;
-        if (directory == null) {
-            return text + " | no report: name a directory with reportingTo";
-        }
-        Recording recording = new Recording(Recording.EVENTS_MAX_DEFAULT);
-        SimulationResult again = simulation
-                .with(reduced.options())
-                .alsoJudging(() -> List.of(recording))
-                .run(reduced.result().seed());
-        Path file = directory.resolve("seed-" + failure.seed() + ".html");
-        RunReport.of(again, recording, reduced.options()).writeTo(file);
-        return text + " | report: " + file.toAbsolutePath();
-    }
-
-    /** Two instances that are given the same. */
-    private final class Twins<I> {
-        private final Workload<?, I, ?> asked;
-        private final M one = stateMachines.get();
-        private final M other = stateMachines.get();
-
-        Twins(Workload<?, I, ?> asked) {
-            this.asked = asked;
-        }
-
-        void compare() {
-            SplittableRandom random = new SplittableRandom(firstSeed);
-            for (int number = 1; number <= COMMANDS; number++) {
-                I input = asked.nextInput(random, number);
-                // Each has bytes of its own: what a state machine does to them must not reach the other.
-                byte[] first = one.apply(entry(number, asked.encode(input)));
-                byte[] second = other.apply(entry(number, asked.encode(input)));
-                if (!Arrays.equals(first, second)) {
-                    throw differs(number, input, "result", first, second);
-                }
-                if (digest != null) {
-                    byte[] state = digest.apply(one);
-                    byte[] otherState = digest.apply(other);
-                    if (!Arrays.equals(state, otherState)) {
-                        throw differs(number, input, "digest", state, otherState);
-                    }
-                }
-            }
-        }
-
-        private Entry entry(int number, byte[] command) {
-            return new Entry(new Position(number, 0), 1_000L * number, SESSION, command);
-        }
-
-        private AssertionError differs(int number, I input, String what, byte[] first, byte[] second) {
-            return new AssertionError("not deterministic: two fresh instances were given the same " + number
-                    + " commands, and the " + what + " of the last one, " + input + ", differs: " + shown(first)
-                    + " and " + shown(second) + " | seed " + firstSeed
-                    + " | look for hash order, clocks, randomness and static state in apply");
-        }
-    }
-
-    static String shown(byte[] bytes) {
-        int shown = Math.min(bytes.length, 32);
-        return HexFormat.of().formatHex(bytes, 0, shown) + (shown < bytes.length ? "…" : "") + " (" + bytes.length
-                + " bytes)";
-    }
-
-    /** A workload with another state machine. */
-    private record Substituted<S, I, O>(Workload<S, I, O> workload, Supplier<? extends StateMachine> stateMachines)
-            implements Workload<S, I, O> {
-        @Override
-        public StateMachine newStateMachine() {
-            return stateMachines.get();
-        }
-
-        @Override
-        public I nextInput(SplittableRandom random, long operation) {
-            return workload.nextInput(random, operation);
-        }
-
-        @Override
-        public byte[] encode(I input) {
-            return workload.encode(input);
-        }
-
-        @Override
-        public @Nullable O decode(I input, byte[] result) {
-            return workload.decode(input, result);
-        }
-
-        @Override
-        public Model<S, I, O> model() {
-            return workload.model();
+        } catch (MachineCallException failure) {
+            throw subject.failure(
+                    String.valueOf(failure.getMessage()),
+                    "replay: withSeeds(" + subject.seed() + "L, 1)",
+                    failure.getCause());
         }
     }
 }

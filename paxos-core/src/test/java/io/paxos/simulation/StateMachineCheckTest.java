@@ -9,11 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -199,7 +201,7 @@ class StateMachineCheckTest {
 
     @Test
     void captureThatLaterCommandsReachIsCaught() {
-        assertNotRestorable("a snapshot that is written after further commands is other bytes", Sharing::new);
+        assertNotRestorable("a snapshot that is written after further commands differs", Sharing::new);
     }
 
     @Test
@@ -214,7 +216,7 @@ class StateMachineCheckTest {
 
     @Test
     void snapshotsInAnOrderOfEachInstanceAreCaughtUnlessThatIsAllowed() {
-        assertNotRestorable("differs from that of the instance it was taken of", Shuffled::new);
+        assertNotRestorable("differs from that of the original", Shuffled::new);
         StateMachineCheck.of(Shuffled::new, new CounterWorkload())
                 .withSnapshotBytesUnequal()
                 .assertRestorable();
@@ -228,6 +230,7 @@ class StateMachineCheckTest {
     void aGoodStateMachinePasses() {
         StateMachineCheck.of(Sum::new, new CounterWorkload())
                 .withDigest(Sum::stateBytes)
+                .withoutOtherJvms()
                 .with(SMALL)
                 .withSeeds(1, 10)
                 .assertGood();
@@ -248,8 +251,9 @@ class StateMachineCheckTest {
     @Test
     void stateThatDependsOnTheInstanceIsCaughtByTheDigest() {
         AtomicLong secrets = new AtomicLong();
-        StateMachineCheck<SecretlyDifferent> check =
-                StateMachineCheck.of(() -> new SecretlyDifferent(secrets.incrementAndGet()), new CounterWorkload());
+        StateMachineCheck<SecretlyDifferent> check = StateMachineCheck.of(
+                        () -> new SecretlyDifferent(secrets.incrementAndGet()), new CounterWorkload())
+                .withoutOtherJvms();
         check.assertDeterministic();
 
         AssertionError error = assertThrows(AssertionError.class, () -> check.withDigest(SecretlyDifferent::stateBytes)
@@ -262,6 +266,7 @@ class StateMachineCheckTest {
         StateMachineCheck<Forgetful> check = StateMachineCheck.of(Forgetful::new, new CounterWorkload())
                 .with(SMALL)
                 .withSeeds(5, 3)
+                .withoutOtherJvms()
                 .reportingTo(directory.resolve("reports"));
         check.assertDeterministic();
 
@@ -274,12 +279,30 @@ class StateMachineCheckTest {
         assertEquals("5", message.group(1));
         String report = Files.readString(Path.of(message.group(2)));
         assertTrue(report.contains("violates Linearizability"));
-        assertFalse(report.isEmpty());
+        assertTrue(report.contains("Seed 5 failed first"));
+        assertTrue(report.contains("StateMachineCheck.of(Forgetful::new, new CounterWorkload()).with(SimulationOptions"
+                + ".DEFAULT.withNodes(3, 3).withLoad(40, 400).withFaults(FaultPlan.drawn()))"
+                + ".withSeeds(5L, 1).assertGoodInClusters()"));
+        assertFalse(report.contains("Simulation.of("));
     }
 
     @Test
     void noSeedsAreRefused() {
         StateMachineCheck<Sum> check = StateMachineCheck.of(Sum::new, new CounterWorkload());
         assertThrows(IllegalArgumentException.class, () -> check.withSeeds(1, 0));
+    }
+
+    @Test
+    void optionsAppearAsTheCodeThatCreatesThem() {
+        FaultPlan faults = FaultPlan.none()
+                .withLoss(5)
+                .withDrawn(FaultClass.KILLS)
+                .withSplits(List.of(new Split(1L, 2L, List.of(List.of(new NodeId(1)), List.of(new NodeId(2))))));
+
+        assertEquals(
+                "new SimulationOptions(3, 3, true, 40, 400, 50, 300, 450, 100, FaultPlan.none().withLoss(5)"
+                        + ".withDrawn(FaultClass.KILLS).withSplits(List.of(new Split(1L, 2L,"
+                        + " List.of(List.of(new NodeId(1)), List.of(new NodeId(2)))))), 10, 7L, 0)",
+                SMALL.withFaults(faults).withCheckStepsMax(7).toJava());
     }
 }

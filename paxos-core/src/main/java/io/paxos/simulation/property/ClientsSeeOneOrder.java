@@ -36,6 +36,7 @@ public final class ClientsSeeOneOrder implements Property {
     private final ClientOracle oracle = new ClientOracle();
     private final Map<Long, Asked> asked = new HashMap<>();
     private final Map<Long, Long> versions = new HashMap<>();
+    private boolean valuesIdentifyWrites = true;
 
     /** For one run. */
     public ClientsSeeOneOrder() {}
@@ -47,6 +48,9 @@ public final class ClientsSeeOneOrder implements Property {
 
     @Override
     public @Nullable String observe(TraceEvent event) {
+        if (!valuesIdentifyWrites) {
+            return null;
+        }
         if (event instanceof TraceEvent.Executed executed) {
             versions.putIfAbsent(executed.operation(), version(executed.position()));
         } else if (event instanceof TraceEvent.ClientInvoked invoked) {
@@ -85,6 +89,7 @@ public final class ClientsSeeOneOrder implements Property {
             written = swap.update();
         }
         if (!(written instanceof Long value) || value != operation) {
+            valuesIdentifyWrites = written == null;
             return null;
         }
         asked.put(operation, new Asked(invoked.client(), true));

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.simulation.check.Model;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a workload against the state machine under test. It omits commands that {@code validate} refuses, and remembers
+ * the first failure of the user's code together with the command. Not thread-safe.
+ */
+final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
+
+    private static final int DRAWS_MAX = 1_000;
+
+    /** A prime above the number of operations in a run, so that substitute operation numbers stay unique. */
+    private static final long OPERATION_STRIDE = 2_000_003;
+
+    private final CheckSubject<?> subject;
+    private final Workload<S, I, O> workload;
+    private final GuardedMachine validator;
+    private final Map<ByteSummary, I> inputsByCommand = new HashMap<>();
+    private @Nullable MachineCallException firstFailure;
+
+    CheckedWorkload(CheckSubject<?> subject, Workload<S, I, O> workload) {
+        this.subject = subject;
+        this.workload = workload;
+        this.validator = subject.newMachine();
+    }
+
+    @Nullable
+    MachineCallException firstFailure() {
+        return firstFailure;
+    }
+
+    @Override
+    public StateMachine newStateMachine() {
+        return new ObservedMachine(subject.machines().get());
+    }
+
+    @Override
+    public I nextInput(SplittableRandom random, long operation) {
+        return workload.nextInput(random, operation);
+    }
+
+    /** A refused command never enters the log, so the client draws another one. */
+    @Override
+    public I nextInput(SplittableRandom random, long operation, @Nullable O lastAnswer) {
+        Throwable refusal = null;
+        for (int draw = 0; draw < DRAWS_MAX; draw++) {
+            // The last answer or the operation number may lead to a refused command every time.
+            I input = draw < DRAWS_MAX / 2
+                    ? workload.nextInput(random, operation, lastAnswer)
+                    : workload.nextInput(random, operation + draw * OPERATION_STRIDE, null);
+            byte[] command = workload.encode(input);
+            refusal = validator.refusalOf(command);
+            if (refusal == null) {
+                inputsByCommand.put(ByteSummary.of(command), input);
+                return input;
+            }
+        }
+        throw remember(new MachineCallException(
+                "validate refused " + DRAWS_MAX + " commands in a row with " + refusal, refusal));
+    }
+
+    @Override
+    public byte[] encode(I input) {
+        return workload.encode(input);
+    }
+
+    @Override
+    public boolean isRead(I input) {
+        return workload.isRead(input);
+    }
+
+    @Override
+    public @Nullable O decode(I input, byte[] result) {
+        return guard(
+                        "Workload.decode",
+                        () -> "for the answer " + ByteSummary.of(result) + " to " + input,
+                        () -> Optional.ofNullable(workload.decode(input, result)))
+                .orElse(null);
+    }
+
+    @Override
+    public Model<S, I, O> model() {
+        return workload.model();
+    }
+
+    private <T> T guard(String method, Supplier<String> circumstances, Callable<T> call) {
+        try {
+            return MachineCallException.guard(method, circumstances, call);
+        } catch (MachineCallException failure) {
+            throw remember(failure);
+        }
+    }
+
+    private MachineCallException remember(MachineCallException failure) {
+        if (firstFailure == null) {
+            firstFailure = failure;
+        }
+        return failure;
+    }
+
+    /** Forwards every method of {@link StateMachine}. */
+    private final class ObservedMachine implements StateMachine {
+        private final StateMachine machine;
+
+        ObservedMachine(StateMachine machine) {
+            this.machine = machine;
+        }
+
+        @Override
+        public byte[] apply(Entry entry) {
+            byte[] command = entry.command().clone();
+            return guard(
+                    "apply", () -> describe(ByteSummary.of(command), entry.position()), () -> machine.apply(entry));
+        }
+
+        private String describe(ByteSummary command, Position position) {
+            return "for the command at position " + position + ", " + inputsByCommand.get(command) + ", encoded as "
+                    + command;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            Snapshot captured;
+            try {
+                captured = MachineCallException.guard("snapshot", () -> "on a simulated node", machine::snapshot);
+            } catch (MachineCallException failure) {
+                if (failure.getCause() instanceof UnsupportedOperationException unsupported) {
+                    throw unsupported;
+                }
+                throw remember(failure);
+            }
+            // The detour through memory separates bugs in writeTo from faults of the simulated disk.
+            return out ->
+                    out.write(guard("writeTo", () -> "on a simulated node", () -> GuardedMachine.bytesOf(captured)));
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            machine.restore(in);
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return machine.query(query);
+        }
+
+        @Override
+        public void validate(byte[] command) {
+            machine.validate(command);
+        }
+
+        @Override
+        public OptionalLong digest() {
+            return guard("digest", () -> "on a simulated node", machine::digest);
+        }
+
+        @Override
+        public int release() {
+            return machine.release();
+        }
+
+        @Override
+        public boolean appliesQuickly() {
+            return machine.appliesQuickly();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.simulation.report.Recording;
+import io.paxos.simulation.report.RunReport;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the state machine under test in a simulated cluster, and explains a failure. */
+final class ClusterCheck {
+
+    private final CheckSubject<?> subject;
+    private final Workload<?, ?, ?> workload;
+    private final SimulationOptions options;
+    private final @Nullable Path reports;
+
+    ClusterCheck(
+            CheckSubject<?> subject, Workload<?, ?, ?> workload, SimulationOptions options, @Nullable Path reports) {
+        this.subject = subject;
+        this.workload = workload;
+        this.options = options;
+        this.reports = reports;
+    }
+
+    void run(long seed) {
+        CheckedWorkload<?, ?, ?> checked = new CheckedWorkload<>(subject, workload);
+        Simulation<?, ?, ?> simulation = Simulation.of(checked).with(options);
+        String replay = " | replay: withSeeds(" + seed + "L, 1)";
+        SimulationResult result;
+        try {
+            result = simulation.run(seed);
+        } catch (MachineCallException failure) {
+            throw new AssertionError("seed " + seed + ": " + failure.getMessage() + replay, failure.getCause());
+        } catch (RuntimeException thrown) {
+            throw new AssertionError("seed " + seed + ": the run ended with " + thrown + replay, thrown);
+        }
+        MachineCallException failure = checked.firstFailure();
+        String details = result.violation() == null ? "" : reduceAndReport(simulation, result);
+        if (failure != null) {
+            throw new AssertionError(
+                    "seed " + seed + ": " + failure.getMessage() + replay + details, failure.getCause());
+        }
+        if (!result.isGood()) {
+            throw new AssertionError("seed " + seed + " " + result.finding() + replay + details);
+        }
+    }
+
+    /** Returns the end of the failure message. A problem here must not hide the violation itself. */
+    private String reduceAndReport(Simulation<?, ?, ?> simulation, SimulationResult failure) {
+        String smaller = "";
+        try {
+            Reduction.Reduced reduced = Reduction.of(simulation, options, failure, Reduction.RUNS_MAX_DEFAULT);
+            long seed = reduced.result().seed();
+            smaller = " | smaller: seed " + seed + " with " + reduced.options().toJava();
+            if (reports == null) {
+                return smaller + " | no report: name a directory with reportingTo";
+            }
+            Path file = reports.resolve("seed-" + failure.seed() + ".html");
+            Recording recording = new Recording(Recording.EVENTS_MAX_DEFAULT);
+            SimulationResult again = simulation
+                    .with(reduced.options())
+                    .alsoJudging(() -> List.of(recording))
+                    .run(seed);
+            RunReport.of(again, recording, reduced.options())
+                    .withReplay(replayCall(seed, reduced.options()))
+                    .reducedFrom(failure.seed(), replayCall(failure.seed(), options))
+                    .writeTo(file);
+            return smaller + " | report: " + file.toAbsolutePath();
+        } catch (RuntimeException thrown) {
+            return smaller + " | no report: " + thrown;
+        }
+    }
+
+    private String replayCall(long seed, SimulationOptions replayed) {
+        Class<?> machineClass = subject.machines().get().getClass();
+        String machines = needsNoArguments(machineClass) ? machineClass.getSimpleName() + "::new" : "stateMachines";
+        String load = needsNoArguments(workload.getClass())
+                ? "new " + workload.getClass().getSimpleName() + "()"
+                : "workload";
+        return "StateMachineCheck.of(" + machines + ", " + load + ").with(" + replayed.toJava() + ").withSeeds(" + seed
+                + "L, 1).assertGoodInClusters()";
+    }
+
+    private static boolean needsNoArguments(Class<?> type) {
+        return type.getCanonicalName() != null
+                && Arrays.stream(type.getDeclaredConstructors()).allMatch(each -> each.getParameterCount() == 0);
+    }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.simulation.MachineOutputs.Source;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that instances in this JVM return the same outputs for the same commands. */
+final class DeterminismCheck {
+
+    /** Longer than one tick of a coarse system clock, so that a clock in {@code apply} shows as a difference. */
+    private static final long DELAY_MILLIS = 20;
+
+    private static final String CAUSES = "look for clocks, randomness, hash order and static state in ";
+
+    private final CheckSubject<?> subject;
+    private final CommandScript<?> script;
+
+    DeterminismCheck(CheckSubject<?> subject, CommandScript<?> script) {
+        this.subject = subject;
+        this.script = script;
+    }
+
+    void run() {
+        compareResults();
+        checkResultsStayUnchanged();
+        compareQueriesAndSnapshots();
+    }
+
+    void compareResults() {
+        // Both instances exist before either runs. Otherwise a constructor that resets static state would hide it.
+        List<GuardedMachine> machines = List.of(subject.newMachine(), subject.newMachine());
+        delay();
+        for (GuardedMachine machine : machines) {
+            MachineOutputs later = MachineOutputs.ofCommands(machine, script.commands());
+            requireNone(script.outputs().differenceInBehavior(later), CAUSES + "apply");
+        }
+    }
+
+    /** A node keeps each result to answer retries, so the machine must not reuse the array. */
+    private void checkResultsStayUnchanged() {
+        GuardedMachine machine = subject.newMachine();
+        byte[] previous = new byte[0];
+        for (ScriptedCommand command : script.validCommands()) {
+            byte[] copy = previous.clone();
+            byte[] result = machine.apply(command);
+            if (!Arrays.equals(previous, copy)) {
+                throw subject.failure(
+                        "apply overwrote its previous result during " + command,
+                        "return a new array, because the library keeps results");
+            }
+            previous = result;
+        }
+    }
+
+    private void compareQueriesAndSnapshots() {
+        MachineOutputs first = MachineOutputs.ofAllMethods(subject.newMachine(), script.commands());
+        delay();
+        MachineOutputs second = MachineOutputs.ofAllMethods(subject.newMachine(), script.commands());
+        String sideEffect = script.outputs().difference(first, Source.APPLY, Source.DIGEST);
+        if (sideEffect != null || first.differenceInBehavior(second) != null) {
+            compareResults(); // a clock that counts seconds may have advanced in the meantime
+        }
+        requireNone(sideEffect, "only the second instance ran query and snapshot: neither may change the state");
+        requireNone(first.differenceInBehavior(second), CAUSES + "apply and query");
+        if (subject.equalSnapshots()) {
+            requireNone(
+                    first.difference(second, Source.SNAPSHOT),
+                    CAUSES + "apply and writeTo; if only the encoding differs, call withSnapshotBytesUnequal()");
+        }
+    }
+
+    private void requireNone(@Nullable String difference, String advice) {
+        if (difference != null) {
+            throw subject.failure("not deterministic: two fresh instances " + difference, advice);
+        }
+    }
+
+    private static void delay() {
+        try {
+            Thread.sleep(DELAY_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the check was interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Calls one instance outside a cluster, and turns exceptions and null results into {@link MachineCallException}. */
+final class GuardedMachine {
+
+    private static final SessionId SESSION = new SessionId(1, 1);
+
+    private final StateMachine machine;
+    private final Supplier<byte[]> stateBytes;
+    private int lastNumber;
+
+    GuardedMachine(StateMachine machine, Supplier<byte[]> stateBytes) {
+        this.machine = machine;
+        this.stateBytes = stateBytes;
+    }
+
+    /** Returns the exception with which {@code validate} refuses the command, or null if it accepts it. */
+    @Nullable
+    Throwable refusalOf(byte[] command) {
+        try {
+            machine.validate(command.clone());
+            return null;
+        } catch (RuntimeException refusal) {
+            return refusal;
+        } catch (Error error) {
+            throw new MachineCallException("validate threw " + error + " for " + ByteSummary.of(command), error);
+        }
+    }
+
+    /** Returns whether the machine overrides {@code validate}. */
+    boolean hasValidation() {
+        try {
+            return machine.getClass().getMethod("validate", byte[].class).getDeclaringClass() != StateMachine.class;
+        } catch (NoSuchMethodException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    byte[] apply(ScriptedCommand command) {
+        lastNumber = command.number();
+        Entry entry = new Entry(
+                new Position(lastNumber, 0),
+                1_000L * lastNumber,
+                SESSION,
+                command.bytes().clone());
+        return MachineCallException.guard("apply", () -> "for " + command, () -> machine.apply(entry));
+    }
+
+    byte[] query(ScriptedCommand read) {
+        return MachineCallException.guard(
+                "query", () -> "for " + read, () -> machine.query(read.bytes().clone()));
+    }
+
+    /** Returns the user's digest, followed by {@link StateMachine#digest()} if the machine has one. */
+    byte[] digest() {
+        byte[] state = guard("the function of withDigest", stateBytes::get);
+        OptionalLong own = guard("digest", machine::digest);
+        ByteBuffer both = ByteBuffer.allocate(state.length + (own.isPresent() ? Long.BYTES : 0))
+                .put(state);
+        own.ifPresent(both::putLong);
+        return both.array();
+    }
+
+    boolean takesSnapshots() {
+        try {
+            capture();
+            return true;
+        } catch (MachineCallException failure) {
+            if (failure.isUnsupported()) {
+                return false;
+            }
+            throw failure;
+        }
+    }
+
+    Snapshot capture() {
+        return guard("snapshot", machine::snapshot);
+    }
+
+    byte[] write(Snapshot snapshot) {
+        return guard("writeTo", () -> bytesOf(snapshot));
+    }
+
+    /** Captures a snapshot and writes it at once. */
+    byte[] snapshotBytes() {
+        return write(capture());
+    }
+
+    /** Restores a snapshot and returns the number of bytes that the machine left unread. */
+    int restore(byte[] snapshot, String circumstances) {
+        return MachineCallException.guard("restore", () -> circumstances, () -> {
+            ByteArrayInputStream bytes = new ByteArrayInputStream(snapshot);
+            machine.restore(new DataInputStream(bytes));
+            return bytes.available();
+        });
+    }
+
+    static byte[] bytesOf(Snapshot snapshot) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        snapshot.writeTo(new DataOutputStream(bytes));
+        return bytes.toByteArray();
+    }
+
+    private <T> T guard(String method, Callable<T> call) {
+        return MachineCallException.guard(method, () -> "after " + lastNumber + " commands", call);
+    }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.StateMachine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The program that {@link OtherJvms} starts. It applies a script to several instances, and writes their outputs to files.
+ * Each instance has its own class loader, so that enum constants and classes get different identity hashes.
+ */
+final class OtherJvmMain {
+
+    static final String CLASS_PATH_FILE = "class-path";
+    static final String JOB_FILE = "job";
+    static final String ERROR_FILE = "error";
+    static final int INSTANCES = 4;
+
+    /** The input of the program. It sets those system properties that it does not have itself. */
+    record ReplayJob(MachineRecipe recipe, List<ScriptedCommand> commands, Map<String, String> properties)
+            implements Serializable {}
+
+    /**
+     * The output of one instance.
+     *
+     * @param iteratesBackwards the direction of {@code Set.of} and {@code Map.of}, which each JVM chooses at random
+     */
+    record ReplayResult(MachineOutputs outputs, boolean iteratesBackwards) implements Serializable {}
+
+    private OtherJvmMain() {}
+
+    /** Expects the directory of the files, and a number that differs between JVMs. */
+    public static void main(String[] arguments) throws IOException {
+        Path directory = Path.of(arguments[0]);
+        // A state machine in an endless loop must not outlive a test run that was killed.
+        ProcessHandle.current().parent().ifPresent(parent -> {
+            var unused = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+        });
+        try {
+            skipIdentityHashes(1_009 * Integer.parseInt(arguments[1]));
+            List<URL> classPath = new ArrayList<>();
+            for (String line : Files.readAllLines(directory.resolve(CLASS_PATH_FILE))) {
+                classPath.add(URI.create(line).toURL());
+            }
+            for (int instance = 0; instance < INSTANCES; instance++) {
+                ClassLoader loader =
+                        new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+                Thread.currentThread().setContextClassLoader(loader);
+                Method replay = loader.loadClass(OtherJvmMain.class.getName())
+                        .getDeclaredMethod("replay", Path.class, int.class);
+                replay.setAccessible(true);
+                replay.invoke(null, directory, instance);
+            }
+        } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError failure) {
+            Throwable cause = failure;
+            while (cause instanceof InvocationTargetException wrapper) {
+                cause = wrapper.getTargetException();
+            }
+            Files.writeString(directory.resolve(ERROR_FILE), cause.toString());
+        } finally {
+            Runtime.getRuntime().halt(0); // the state machine may have started threads
+        }
+    }
+
+    /** HotSpot gives the main thread the same sequence of identity hashes at every start. */
+    private static void skipIdentityHashes(int count) {
+        Map<Object, Object> hashed = new IdentityHashMap<>();
+        while (hashed.size() < count) {
+            hashed.put(new Object(), "");
+        }
+    }
+
+    /** Runs one instance. {@link #main} calls it by reflection, in the class loader of that instance. */
+    static void replay(Path directory, int instance) throws IOException, ReflectiveOperationException {
+        ReplayJob job = (ReplayJob) read(directory.resolve(JOB_FILE));
+        job.properties.forEach(System.getProperties()::putIfAbsent);
+        StateMachine machine = (StateMachine) job.recipe.create(OtherJvmMain.class.getClassLoader());
+        boolean iteratesBackwards = Set.of(1, 2).iterator().next() == 2;
+        write(resultFile(directory, instance), new ReplayResult(outputsOf(machine, job.commands), iteratesBackwards));
+    }
+
+    /** Records the outputs without the function of {@code withDigest}, which exists only in the caller's JVM. */
+    static MachineOutputs outputsOf(StateMachine machine, List<ScriptedCommand> commands) {
+        return MachineOutputs.ofAllMethods(new GuardedMachine(machine, () -> new byte[0]), commands);
+    }
+
+    static Path resultFile(Path directory, int instance) {
+        return directory.resolve("result-" + instance);
+    }
+
+    static void write(Path file, Serializable value) throws IOException {
+        Files.write(file, serialize(value));
+    }
+
+    static byte[] serialize(Serializable value) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
+            out.writeObject(value);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Reads a file that {@link #write} wrote into the private directory of this check. */
+    static Object read(Path file) throws IOException {
+        try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(Files.readAllBytes(file)))) {
+            return in.readObject();
+        } catch (ClassNotFoundException missing) {
+            throw new IOException("class " + missing.getMessage() + " is not on the class path", missing);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.simulation.OtherJvmMain.ReplayJob;
+import io.paxos.simulation.OtherJvmMain.ReplayResult;
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.CodeSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Starts JVMs that run {@link OtherJvmMain}, one at a time. Owns the temporary directory that they share. */
+final class OtherJvms implements AutoCloseable {
+
+    private static final long TIMEOUT_SECONDS = 120;
+
+    private final Path directory;
+    private int started;
+
+    OtherJvms() throws IOException {
+        directory = Files.createTempDirectory("paxos-check-").toAbsolutePath();
+    }
+
+    /** Writes the job, and a class path from which the given classes and their dependencies can be loaded. */
+    void prepare(MachineRecipe recipe, List<ScriptedCommand> commands, List<Class<?>> classes) throws IOException {
+        Map<String, String> properties = new TreeMap<>();
+        System.getProperties()
+                .stringPropertyNames()
+                .forEach(name -> properties.put(name, System.getProperty(name, "")));
+        OtherJvmMain.write(directory.resolve(OtherJvmMain.JOB_FILE), new ReplayJob(recipe, commands, properties));
+
+        Path copies = Files.createDirectory(directory.resolve("classes"));
+        Set<Path> classPath = new LinkedHashSet<>(List.of(copies));
+        for (Class<?> type : classes) {
+            copyClassesFromMemory(type.getNestHost(), copies);
+            for (ClassLoader loader = type.getClassLoader(); loader != null; loader = loader.getParent()) {
+                if (loader instanceof URLClassLoader withUrls) {
+                    Arrays.stream(withUrls.getURLs()).forEach(url -> pathOf(url).ifPresent(classPath::add));
+                }
+            }
+            locationOf(type).ifPresent(classPath::add);
+        }
+        for (String entry : System.getProperty("java.class.path", "").split(File.pathSeparator, -1)) {
+            classPath.add(Path.of(entry));
+        }
+        ModuleLayer.boot().configuration().modules().stream()
+                .flatMap(module -> module.reference().location().stream())
+                .filter(location -> "file".equals(location.getScheme()))
+                .forEach(location -> classPath.add(Path.of(location)));
+        classPath.add(libraryLocation());
+        Files.write(
+                directory.resolve(OtherJvmMain.CLASS_PATH_FILE),
+                classPath.stream().map(path -> path.toUri().toString()).toList());
+    }
+
+    /** Copies the classes that exist in no file, as in a program that was started with {@code java Main.java}. */
+    private static void copyClassesFromMemory(Class<?> root, Path target) throws IOException {
+        ClassLoader loader = root.getClassLoader();
+        Set<String> seen = new HashSet<>();
+        Deque<String> pending = new ArrayDeque<>(List.of(root.getName()));
+        while (!pending.isEmpty()) {
+            String name = pending.remove();
+            URL url = seen.add(name) ? loader.getResource(ConstantPool.fileOf(name)) : null;
+            if (url != null && !List.of("file", "jar", "jrt").contains(url.getProtocol())) {
+                byte[] classFile = ConstantPool.readClassFile(loader, name);
+                Path copy = Path.of(target.toString(), ConstantPool.fileOf(name));
+                Files.createDirectories(Objects.requireNonNull(copy.getParent()));
+                Files.write(copy, classFile);
+                pending.addAll(new ConstantPool(classFile).classNames());
+            }
+        }
+    }
+
+    private static Path libraryLocation() throws IOException {
+        return locationOf(OtherJvmMain.class)
+                .orElseThrow(() -> new IOException("paxos-core was not loaded from a jar file or a directory"));
+    }
+
+    private static Optional<Path> locationOf(Class<?> type) {
+        return Optional.ofNullable(type.getProtectionDomain().getCodeSource())
+                .map(CodeSource::getLocation)
+                .flatMap(OtherJvms::pathOf);
+    }
+
+    private static Optional<Path> pathOf(URL url) {
+        if (!url.getProtocol().equals("file")) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Path.of(url.toURI()));
+        } catch (URISyntaxException | IllegalArgumentException notEscaped) {
+            return Optional.of(new File(url.getPath()).toPath());
+        }
+    }
+
+    /** Runs one more JVM, and returns the results of its instances: at least one. */
+    List<ReplayResult> runNext() throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+IgnoreUnrecognizedVMOptions",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        libraryLocation().toString(),
+                        OtherJvmMain.class.getName(),
+                        directory.toString(),
+                        Integer.toString(++started))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw new IOException("the other JVM did not finish within " + TIMEOUT_SECONDS + " s");
+            }
+        } finally {
+            process.destroyForcibly();
+        }
+        List<ReplayResult> results = new ArrayList<>();
+        for (int instance = 0; instance < OtherJvmMain.INSTANCES; instance++) {
+            // Later instances can be missing, because only one class loader can load a native library.
+            Path file = OtherJvmMain.resultFile(directory, instance);
+            if (Files.exists(file)) {
+                results.add((ReplayResult) OtherJvmMain.read(file));
+                Files.delete(file);
+            }
+        }
+        if (results.isEmpty()) {
+            Path error = directory.resolve(OtherJvmMain.ERROR_FILE);
+            throw new IOException("the other JVM failed with "
+                    + (Files.exists(error) ? Files.readString(error) : "exit code " + process.exitValue()));
+        }
+        return results;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that {@code query} answers each read of the workload as {@code apply} does. */
+final class QueryCheck<I> {
+
+    private final CheckSubject<?> subject;
+    private final Workload<?, I, ?> workload;
+    private final List<MachineCallException> exceptions = new ArrayList<>();
+    private int reads;
+
+    QueryCheck(CheckSubject<?> subject, Workload<?, I, ?> workload) {
+        this.subject = subject;
+        this.workload = workload;
+    }
+
+    void run() {
+        CommandScript<I> script = CommandScript.draw(subject, workload);
+        GuardedMachine machine = subject.newMachine();
+        for (ScriptedCommand command : script.commands()) {
+            // The command goes first, so that both methods see the same agreed time.
+            byte[] result = command.isValid() ? machine.apply(command).clone() : null;
+            byte[] answer = command.isRead() ? ask(machine, command) : null;
+            if (result != null && answer != null && !agree(script.inputs().get(command.number() - 1), result, answer)) {
+                throw subject.failure(
+                        "query and apply disagree about " + command + ": query returned " + ByteSummary.of(answer)
+                                + ", apply returned " + ByteSummary.of(result),
+                        "both must give the same answer if Workload.isRead is true");
+            }
+        }
+        reportExceptions();
+    }
+
+    private byte @Nullable [] ask(GuardedMachine machine, ScriptedCommand read) {
+        reads++;
+        try {
+            return machine.query(read);
+        } catch (MachineCallException failure) {
+            if (failure.getCause() == null) {
+                throw failure;
+            }
+            exceptions.add(failure);
+            return null;
+        }
+    }
+
+    private boolean agree(I input, byte[] result, byte[] answer) {
+        if (Arrays.equals(result, answer)) {
+            return true;
+        }
+        Object expected = CommandScript.decodeOrNull(workload, input, result);
+        return expected != null && Objects.deepEquals(expected, CommandScript.decodeOrNull(workload, input, answer));
+    }
+
+    /** A query may throw, for example for a missing key. A query that never answers is either absent or broken. */
+    private void reportExceptions() {
+        boolean neverAnswers = exceptions.size() == reads;
+        if (exceptions.isEmpty()
+                || (neverAnswers && exceptions.stream().allMatch(MachineCallException::isUnsupported))) {
+            return;
+        }
+        MachineCallException first = exceptions.get(0);
+        String finding = first.getMessage() + "; " + exceptions.size() + " of " + reads + " queries failed";
+        if (neverAnswers) {
+            throw subject.failure(
+                    finding, "query must answer inputs for which Workload.isRead is true", first.getCause());
+        }
+        subject.warn(finding, "the caller receives this exception, and the node continues");
+    }
+}
