@@ -3,6 +3,7 @@ package io.paxos.examples.bench;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,11 +75,18 @@ public final class BenchCommand implements Callable<Integer> {
         Leftovers leftovers = new Leftovers(data);
         try (leftovers;
                 TsvFile tsv = new TsvFile(Path.of(options.out() + ".tsv"))) {
-            run(options, leftovers, progress, tsv);
+            try {
+                run(options, leftovers, progress, tsv);
+            } finally {
+                tsv.deleteIfWithoutResults();
+            }
             return CommandLine.ExitCode.OK;
         } catch (IOException | RuntimeException e) {
             if (leftovers.isInterrupted()) {
                 return INTERRUPTED;
+            }
+            if (e instanceof FileSystemException) {
+                throw new IOException(e.toString(), e); // its own message is only the name of the file
             }
             throw e;
         } finally {
@@ -125,13 +133,19 @@ public final class BenchCommand implements Callable<Integer> {
             page.loads(all, options.nodes());
         }
         Path html = Path.of(options.out() + ".html");
-        Files.writeString(html, page.html());
+
         progress.clear();
         PrintWriter out = spec.commandLine().getOut();
         facts.forEach(out::println);
         out.println();
         lines.forEach(out::println);
         out.println();
+        out.flush();
+        try {
+            Files.writeString(html, page.html());
+        } catch (IOException e) {
+            throw new IOException("--out: " + html + " cannot be written: " + e, e);
+        }
         out.println("written: " + tsv.file() + ", " + html);
         out.flush();
     }

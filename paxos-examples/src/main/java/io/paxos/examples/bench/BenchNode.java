@@ -52,6 +52,9 @@ final class BenchNode implements Callable<Integer> {
 
     static final String CLUSTER = "bench";
 
+    private static final boolean HAS_MANAGEMENT =
+            ModuleLayer.boot().findModule("java.management").isPresent();
+
     @Option(names = "--id", required = true)
     private String id = "";
 
@@ -125,7 +128,7 @@ final class BenchNode implements Callable<Integer> {
                 .submittedCommandsMax(Math.max(16_384, inFlight))
                 .submittedBytesMax(Math.max(16 << 20, inFlightBytes))
                 .leaderPendingBytesMax(Math.max(32 << 20, 2L * inFlightBytes))
-                .completionExecutor(Runnable::run)
+                .completeInline()
                 .listener(new NodeListener() {
                     @Override
                     public void failed(String reason, @Nullable Throwable cause) {
@@ -160,6 +163,9 @@ final class BenchNode implements Callable<Integer> {
 
     private static long usedBehindFullCollection() {
         System.gc();
+        if (!HAS_MANAGEMENT) {
+            return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+        }
         long used = 0;
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             MemoryUsage usage = pool.getType() == MemoryType.HEAP ? pool.getCollectionUsage() : null;
@@ -170,7 +176,7 @@ final class BenchNode implements Callable<Integer> {
 
     /** Milliseconds that this JVM's compilers were at work; 0 where it does not say. */
     static long compiled() {
-        CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
+        CompilationMXBean compilers = HAS_MANAGEMENT ? ManagementFactory.getCompilationMXBean() : null;
         return compilers != null && compilers.isCompilationTimeMonitoringSupported()
                 ? compilers.getTotalCompilationTime()
                 : 0;

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 final class Leftovers implements AutoCloseable {
 
     private final Path home;
+    private final CreatedDirectories parents = new CreatedDirectories();
     private final List<NodeProcess> processes = new ArrayList<>();
     private final Thread hook = new Thread(this::interrupted, "bench-shutdown");
     private volatile boolean interrupted;
@@ -30,9 +31,10 @@ final class Leftovers implements AutoCloseable {
      */
     Leftovers(Path parent) throws IOException {
         try {
-            Files.createDirectories(parent);
+            parents.create(parent);
             home = Files.createTempDirectory(parent, "paxos-bench-");
         } catch (IOException e) {
+            parents.deleteEmpty();
             throw new IOException("--data: no directory can be made in " + parent + ": " + e, e);
         }
         Runtime.getRuntime().addShutdownHook(hook);
@@ -65,6 +67,7 @@ final class Leftovers implements AutoCloseable {
 
     private synchronized void clear() throws IOException {
         clear(processes, home);
+        parents.deleteEmpty();
     }
 
     /** Kills those processes, and deletes what they had there. */

@@ -237,7 +237,10 @@ final class NodeProcess {
     String lastWords() {
         String last;
         try {
-            List<String> lines = Files.readAllLines(log, StandardCharsets.UTF_8);
+            List<String> lines = new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank() && !line.startsWith("\t")) // stack frames would hide the reason
+                    .toList();
             last = String.join("; ", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
         } catch (IOException e) {
             last = "its log cannot be read: " + e;

@@ -65,6 +65,10 @@ final class RawForces {
     }
 
     private static @Nullable Histogram ifPossible(Path directory, int files, long span, Way way) throws IOException {
+        if (way == Way.WRITE_OVER_DIRECTLY
+                && ModuleLayer.boot().findModule("jdk.unsupported").isEmpty()) {
+            return null;
+        }
         try {
             return together(directory, files, span, way);
         } catch (InterruptedIOException interrupted) {

@@ -7,12 +7,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 
 /** A file of words between tabs, written line by line: what was measured before something went wrong is there. */
 final class TsvFile implements AutoCloseable {
 
     private final Path file;
     private final BufferedWriter out;
+    private final CreatedDirectories parents = new CreatedDirectories();
+    private int rows;
 
     /**
      * Makes it, in place of what was there.
@@ -22,12 +25,10 @@ final class TsvFile implements AutoCloseable {
     TsvFile(Path file) throws IOException {
         this.file = file;
         try {
-            Path directory = file.toAbsolutePath().getParent();
-            if (directory != null) {
-                Files.createDirectories(directory);
-            }
+            parents.create(Objects.requireNonNullElse(file.getParent(), Path.of("")));
             out = Files.newBufferedWriter(file, StandardCharsets.UTF_8);
         } catch (IOException e) {
+            parents.deleteEmpty();
             throw new IOException("--out: " + file + " cannot be written: " + e, e);
         }
     }
@@ -39,6 +40,7 @@ final class TsvFile implements AutoCloseable {
 
     void row(List<String> words) throws IOException {
         write(String.join("\t", words.stream().map(TsvFile::oneLine).toList()));
+        rows++;
     }
 
     private void write(String line) throws IOException {
@@ -49,6 +51,15 @@ final class TsvFile implements AutoCloseable {
 
     private static String oneLine(String text) {
         return text.replaceAll("[\\t\\r\\n]+", " ");
+    }
+
+    /** Deletes the file and the directories that were created for it, unless a row follows the header. */
+    void deleteIfWithoutResults() throws IOException {
+        if (rows <= 1) {
+            out.close();
+            Files.deleteIfExists(file);
+            parents.deleteEmpty();
+        }
     }
 
     Path file() {

@@ -31,6 +31,13 @@ final class AcquireCommand implements Callable<Integer> {
     private Servers servers = new Servers();
 
     @Option(
+            names = "--owner",
+            paramLabel = "NAME",
+            description = "The name that other clients see as the holder (default: user name and process id).")
+    private String owner = System.getProperty("user.name", "unknown") + ":"
+            + ProcessHandle.current().pid();
+
+    @Option(
             names = "--lease-millis",
             paramLabel = "N",
             defaultValue = "30000",
@@ -49,14 +56,21 @@ final class AcquireCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (LockClient client = servers.connect()) {
+        if (leaseMillis < LockCommand.LEASE_MILLIS_MIN || leaseMillis > LockCommand.LEASE_MILLIS_MAX) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--lease-millis: " + leaseMillis + " is outside the allowed range " + LockCommand.LEASE_MILLIS_MIN
+                            + ".." + LockCommand.LEASE_MILLIS_MAX);
+        }
+        try (LockClient client = servers.connect(owner)) {
             Optional<Lease> lease =
                     client.acquire(name, Duration.ofMillis(leaseMillis), Duration.ofMillis(Math.max(0, waitMillis)));
             if (lease.isEmpty()) {
+                String holder = client.holder(name).owner();
                 spec.commandLine()
                         .getErr()
-                        .println("lock " + name + " is held by "
-                                + client.holder(name).owner());
+                        .println("lock " + name
+                                + (holder.isEmpty() ? " was held until the wait ended" : " is held by " + holder));
                 return HELD_BY_ANOTHER;
             }
             spec.commandLine().getOut().println(lease.get().token());

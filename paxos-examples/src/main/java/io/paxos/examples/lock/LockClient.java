@@ -6,6 +6,7 @@ import io.paxos.ReadLevel;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.RemoteReadException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -44,12 +45,12 @@ public final class LockClient implements AutoCloseable {
      * Wants a lock, and waits for it.
      *
      * @param lease how long it is wanted, 100 ms to a day
-     * @param patience how long to wait while somebody else has it; zero asks once
+     * @param waitMax how long to wait while somebody else has it; zero asks once
      * @return empty if somebody else had it all the time
      * @throws LockException if nobody can tell; the lock may be held for the length of the lease then
      */
-    public Optional<Lease> acquire(String name, Duration lease, Duration patience) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + patience.toNanos();
+    public Optional<Lease> acquire(String name, Duration lease, Duration waitMax) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(waitMax);
         byte[] request = LockCommand.acquire(name, owner, lease.toMillis()).encode();
         while (true) {
             long askedNanos = System.nanoTime();
@@ -58,7 +59,10 @@ public final class LockClient implements AutoCloseable {
                 return Optional.of(new Lease(name, answer.token(), askedNanos + lease.toNanos()));
             }
             if (answer.kind() != LockAnswer.Kind.HELD) {
-                throw new LockException("lock " + name + ": " + answer.kind());
+                throw new LockException(
+                        answer.kind() == LockAnswer.Kind.FULL
+                                ? "the service holds its maximum of " + LockTable.LOCKS_MAX + " locks; release some"
+                                : "the service answered " + answer.kind() + "; check that it runs the same version");
             }
             if (!awaitFree(name, answer, deadlineNanos)) {
                 return Optional.empty();
@@ -117,8 +121,13 @@ public final class LockClient implements AutoCloseable {
                             ReadLevel.LINEARIZABLE, LockCommand.look(name).encode(), REQUEST_TIMEOUT)
                     .value());
         } catch (RemoteReadException failed) {
-            throw new LockException("lock " + name + ": " + failed.getMessage());
+            throw new LockException(Objects.requireNonNullElse(failed.getMessage(), failed.toString()));
         }
+    }
+
+    /** Returns the holder through the log. Unlike a query, this advances agreed time, so the lease is current. */
+    LockAnswer currentHolder(String name) throws InterruptedException {
+        return execute(LockCommand.look(name).encode());
     }
 
     private LockAnswer execute(byte[] request) throws InterruptedException {
@@ -128,6 +137,9 @@ public final class LockClient implements AutoCloseable {
         }
         if (outcome instanceof Outcome.Refused refused) {
             throw new LockException("refused: " + refused.detail());
+        }
+        if (outcome instanceof Outcome.DoneResultGone) {
+            throw new LockException("the request took effect, but its result is no longer stored");
         }
         throw new LockException("no answer within " + REQUEST_TIMEOUT.toSeconds() + " s; it may have taken effect");
     }

@@ -30,6 +30,12 @@ public final class LockTable implements StateMachine {
     /** A table in which every lock is free. */
     public LockTable() {}
 
+    /** Keeps malformed commands out of the log. {@link #apply} tolerates them too, because an older log may have some. */
+    @Override
+    public void validate(byte[] command) {
+        LockCommand.decode(command);
+    }
+
     @Override
     public byte[] apply(Entry entry) {
         nowMillis = entry.agreedTimeMillis();

@@ -2,9 +2,11 @@
 package io.paxos.examples.lock;
 
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -30,11 +32,18 @@ final class ReleaseCommand implements Callable<Integer> {
     @Mixin
     private Servers servers = new Servers();
 
+    /** Accepted with a warning, because a refusal would leave the lock of an existing script held. */
+    @Option(names = "--owner", hidden = true)
+    private @Nullable String owner;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() throws InterruptedException {
+        if (owner != null) {
+            spec.commandLine().getErr().println("lock release: --owner has no effect; the token identifies the holder");
+        }
         try (LockClient client = servers.connect()) {
             if (client.release(name, FencingToken.parse(token))) {
                 return 0;

@@ -20,13 +20,6 @@ final class Servers {
     private List<String> servers = new ArrayList<>();
 
     @Option(
-            names = "--owner",
-            paramLabel = "NAME",
-            description = "Whom others are told to have the lock (default: this process).")
-    private String owner = System.getProperty("user.name", "somebody") + ":"
-            + ProcessHandle.current().pid();
-
-    @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help message and exit.")
@@ -38,12 +31,17 @@ final class Servers {
      *
      * @throws IllegalArgumentException if an address is none
      */
-    LockClient connect() {
+    LockClient connect(String owner) {
         PaxosClientBuilder builder = PaxosClient.builder();
         for (String server : servers) {
             ClusterOption.Address address = ClusterOption.Address.parse(server);
             builder.address(address.host(), address.port());
         }
         return new LockClient(builder.connect(), owner);
+    }
+
+    /** Connects a client that acquires no locks, and so needs no owner. */
+    LockClient connect() {
+        return connect("-");
     }
 }

@@ -42,6 +42,9 @@ final class WatchCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
+    private FencingToken confirmedToken = FencingToken.NONE;
+    private long confirmedUntilNanos;
+
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
@@ -67,12 +70,27 @@ final class WatchCommand implements Callable<Integer> {
 
     private String shown(LockClient client) throws InterruptedException {
         try {
-            LockAnswer holder = client.holder(name);
+            LockAnswer holder = holder(client);
             return holder.kind() == LockAnswer.Kind.HELD
                     ? name + " is held by " + holder.owner() + " under token " + holder.token()
                     : name + " is free";
         } catch (LockClient.LockException unreachable) {
-            return name + " cannot be looked at: " + unreachable.getMessage();
+            return name + " cannot be read: " + unreachable.getMessage();
         }
+    }
+
+    /**
+     * Agreed time advances only with commands, so a query of an idle service shows an expired lease indefinitely. One
+     * command therefore confirms each new grant, and another one follows when its lease should have ended.
+     */
+    private LockAnswer holder(LockClient client) throws InterruptedException {
+        LockAnswer holder = client.holder(name);
+        boolean isConfirmed = holder.token().equals(confirmedToken) && System.nanoTime() - confirmedUntilNanos < 0;
+        if (holder.kind() == LockAnswer.Kind.HELD && !isConfirmed) {
+            holder = client.currentHolder(name);
+            confirmedToken = holder.token();
+            confirmedUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(holder.leftMillis());
+        }
+        return holder;
     }
 }

@@ -6,10 +6,12 @@ import io.paxos.simulation.Simulation;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.SimulationResult;
 import io.paxos.simulation.property.Judges;
-import java.nio.file.Path;
+import io.paxos.simulation.report.RunReport;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +32,11 @@ final class ManySeeds {
     private final long first;
     private final long count;
     private final int threads;
-    private final AtomicLong next = new AtomicLong();
+
     private final AtomicLong finished = new AtomicLong();
     private final Object lock = new Object();
+    private final TreeSet<Long> running = new TreeSet<>();
+    private long next;
     private long lowestFailure = Long.MAX_VALUE;
     private @Nullable SimulationResult failure;
     private @Nullable Throwable broken;
@@ -56,6 +60,37 @@ final class ManySeeds {
     }
 
     Finding run() throws InterruptedException {
+        InterruptSummary summary = new InterruptSummary(output.out(), this::resultSoFar);
+        try {
+            return runSeeds();
+        } finally {
+            summary.cancel();
+        }
+    }
+
+    /** Describes the seeds that have finished without a gap, and how to continue. Any thread may call it. */
+    String resultSoFar() {
+        synchronized (lock) {
+            if (lowestFailure != Long.MAX_VALUE) {
+                long seed = first + lowestFailure;
+                return "seed " + seed + " " + describeFailure() + " | replay: " + flags.replayLine(seed, options);
+            }
+            long done = running.isEmpty() ? next : running.first();
+            return done + " of " + count + " seeds from " + first + ": " + (done == 0 ? "no result yet" : verdict())
+                    + (done == count ? "" : "; continue with --from " + (first + done) + " --seeds " + (count - done));
+        }
+    }
+
+    private String verdict() {
+        return undecided.isEmpty() ? "every property held" : undecided.size() + " undecided, nothing violated in any";
+    }
+
+    private String describeFailure() {
+        Judges.Violation violation = failure == null ? null : failure.violation();
+        return violation == null ? "ends with " + broken : "violates " + violation.property();
+    }
+
+    private Finding runSeeds() throws InterruptedException {
         long began = System.nanoTime();
         List<Thread> workers = new ArrayList<>();
         for (int i = 1; i <= threads; i++) {
@@ -64,47 +99,42 @@ final class ManySeeds {
             worker.start();
             workers.add(worker);
         }
-        long said = began;
-        long saidFinished = 0;
+        long reportedNanos = began;
         for (Thread worker : workers) {
             while (worker.isAlive()) {
                 worker.join(PROGRESS_MILLIS);
-                if (System.nanoTime() - said > TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS)) {
-                    say(saidFinished, said);
-                    said = System.nanoTime();
-                    saidFinished = finished.get();
+                if (System.nanoTime() - reportedNanos > TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS)) {
+                    long done = finished.get();
+                    output.err()
+                            .println(done + " of " + count + " seeds"
+                                    + (done == 0 ? "" : ", " + rate(done, System.nanoTime() - began)));
+                    output.err().flush();
+                    reportedNanos = System.nanoTime();
                 }
             }
         }
-        synchronized (lock) {
-            if (lowestFailure == Long.MAX_VALUE) {
-                String held = undecided.isEmpty()
-                        ? "every property held"
-                        : undecided.size() + " undecided, nothing violated in any";
-                output.out()
-                        .printf(
-                                Locale.ROOT,
-                                "%d seeds from %d: %s; %.0f seeds/s on %d threads%n",
-                                count,
-                                first,
-                                held,
-                                rate(0, began),
-                                threads);
-                output.out().flush();
-                return undecided.isEmpty() ? Finding.GOOD : Finding.UNDECIDED;
-            }
-            tell();
+        // The workers have ended. Holding the lock during the reduction would delay the answer to Ctrl-C.
+        if (lowestFailure != Long.MAX_VALUE) {
+            reportFailure();
             return Finding.VIOLATION;
         }
+        output.out()
+                .println(count + " seeds from " + first + ": " + verdict() + "; "
+                        + rate(count, System.nanoTime() - began) + " on " + threads
+                        + (threads == 1 ? " thread" : " threads"));
+        output.out().flush();
+        return undecided.isEmpty() ? Finding.GOOD : Finding.UNDECIDED;
     }
 
     private void work() {
         while (true) {
-            long offset = next.getAndIncrement();
+            long offset;
             synchronized (lock) {
-                if (offset >= count || offset > lowestFailure) {
+                if (next >= count || next > lowestFailure) {
                     return;
                 }
+                offset = next++;
+                running.add(offset);
             }
             try {
                 SimulationResult result = simulation.run(first + offset);
@@ -116,6 +146,9 @@ final class ManySeeds {
             } catch (RuntimeException | Error e) {
                 // The simulator, or the state machine, broke: as good a finding as any, and the seed repeats it.
                 failed(offset, null, e);
+            }
+            synchronized (lock) {
+                running.remove(offset);
             }
             finished.incrementAndGet();
         }
@@ -142,37 +175,33 @@ final class ManySeeds {
         }
     }
 
-    private double rate(long before, long sinceNanos) {
-        return (finished.get() - before) / Math.max(1e-9, (System.nanoTime() - sinceNanos) / 1e9);
+    /** Formats a rate with at least two significant digits, so that slow seeds do not show as 0. */
+    static String rate(long seeds, long nanos) {
+        double perSecond = seeds * 1e9 / Math.max(1, nanos);
+        String number = perSecond >= 10
+                ? Long.toString(Math.round(perSecond))
+                : BigDecimal.valueOf(perSecond).round(new MathContext(2)).toPlainString();
+        return number + " seeds/s";
     }
 
-    /** How far it is, and how fast it has been since it last said so. */
-    private void say(long before, long sinceNanos) {
-        output.err()
-                .printf(Locale.ROOT, "%d of %d seeds, %.0f seeds/s%n", finished.get(), count, rate(before, sinceNanos));
-        output.err().flush();
-    }
-
-    /** One line: the seed, how to see it again, where its picture is. What is shown is the failure made small. */
-    private void tell() {
-        long seed = first + lowestFailure;
-        SimulationResult result = failure;
-        if (result == null) {
-            output.out()
-                    .println("seed " + seed + " breaks the run: " + broken + " | replay: "
-                            + flags.replayLine(seed, options));
+    /** Prints the seed, its replay command, the reduced failure and the report on one line. */
+    private void reportFailure() {
+        String line = resultSoFar();
+        try {
+            if (failure != null) {
+                long seed = failure.seed();
+                Reduction.Reduced reduced = Reduction.of(simulation, options, failure, Reduction.RUNS_MAX_DEFAULT);
+                String replay = flags.replayLine(reduced.result().seed(), reduced.options());
+                line += " | reduced: " + replay;
+                RunReport page = output.record(
+                                simulation, reduced.options(), reduced.result().seed())
+                        .withReplay(replay)
+                        .reducedFrom(seed, flags.replayLine(seed, options));
+                line += " | report: " + output.write(page, seed);
+            }
+        } finally {
+            output.out().println(line); // also if the report cannot be written
             output.out().flush();
-            return;
         }
-        Reduction.Reduced reduced = Reduction.of(simulation, options, result, Reduction.RUNS_MAX_DEFAULT);
-        String replay = flags.replayLine(reduced.result().seed(), reduced.options());
-        Path written = output.writeReport(
-                simulation, reduced.options(), reduced.result().seed(), replay, output.fileFor(seed));
-        Judges.Violation violation = result.violation();
-        String name = violation == null ? "" : violation.property();
-        output.out()
-                .println("seed " + seed + " violates " + name + " | replay: " + flags.replayLine(seed, options)
-                        + " | reduced: " + replay + " | report: " + written);
-        output.out().flush();
     }
 }

@@ -8,6 +8,7 @@ import io.paxos.simulation.SimulationResult;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.report.Figures;
 import io.paxos.simulation.report.Recording;
+import io.paxos.simulation.report.RunReport;
 import io.paxos.simulation.trace.TraceEvent;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -37,9 +38,17 @@ final class OneSeed {
     Finding run(long seed) {
         Recording recording = output.recording();
         Progress progress = new Progress(options.safetyMillis());
-        SimulationResult result =
-                simulation.alsoJudging(() -> List.of(recording, progress)).run(seed);
         String replay = flags.replayLine(seed, options);
+        InterruptSummary summary = new InterruptSummary(
+                output.out(),
+                () -> "seed " + seed + " violated nothing in " + progress.reachedMicros / 1_000
+                        + " ms of virtual time; linearizability was not checked | replay: " + replay);
+        SimulationResult result;
+        try {
+            result = simulation.alsoJudging(() -> List.of(recording, progress)).run(seed);
+        } finally {
+            summary.cancel();
+        }
         print("seed %d: %s", seed, result.cluster());
         print("%s", "");
         for (Figures.Row row : recording.figures().rows()) {
@@ -65,7 +74,7 @@ final class OneSeed {
         }
         print("replay:  %s", replay);
         if (output.file() != null || !result.isGood()) {
-            Path written = output.writeReport(result, recording, options, replay, output.fileFor(seed));
+            Path written = output.write(RunReport.of(result, recording, options).withReplay(replay), seed);
             print("report:  %s", written);
         }
         if (finding == Finding.VIOLATION) {
@@ -89,7 +98,8 @@ final class OneSeed {
     /** Says on the error stream how far a long run is. It is a property only because these see every event. */
     private final class Progress implements Property {
         private final long safetyMillis;
-        private long saidNanos = System.nanoTime();
+        private volatile long reachedMicros;
+        private long reportedNanos = System.nanoTime();
 
         Progress(long safetyMillis) {
             this.safetyMillis = safetyMillis;
@@ -102,9 +112,10 @@ final class OneSeed {
 
         @Override
         public @Nullable String observe(TraceEvent event) {
+            reachedMicros = event.atMicros();
             long now = System.nanoTime();
-            if (now - saidNanos > PROGRESS_NANOS) {
-                saidNanos = now;
+            if (now - reportedNanos > PROGRESS_NANOS) {
+                reportedNanos = now;
                 output.err()
                         .printf(
                                 Locale.ROOT,

@@ -26,22 +26,18 @@ record Output(PrintWriter out, PrintWriter err, @Nullable Path file, int eventsM
         return new Recording(eventsMax);
     }
 
-    /** Runs that seed again and writes what happened. */
-    Path writeReport(Simulation<?, ?, ?> simulation, SimulationOptions options, long seed, String replay, Path target) {
+    /** Runs a seed again and returns its report. */
+    RunReport record(Simulation<?, ?, ?> simulation, SimulationOptions options, long seed) {
         Recording recording = recording();
         SimulationResult result =
                 simulation.with(options).alsoJudging(() -> List.of(recording)).run(seed);
-        return writeReport(result, recording, options, replay, target);
+        return RunReport.of(result, recording, options);
     }
 
-    Path writeReport(
-            SimulationResult result, Recording recording, SimulationOptions options, String replay, Path target) {
-        RunReport page = RunReport.of(result, recording, options).withReplay(replay);
+    /** Writes a report and returns its absolute path. The seed names the file unless the user has named one. */
+    Path write(RunReport page, long seed) {
+        Path target = file == null ? Path.of("simulation-" + seed + ".html") : file;
         (part == null ? page : page.showing(part)).writeTo(target);
         return target.toAbsolutePath().normalize();
-    }
-
-    Path fileFor(long seed) {
-        return file == null ? Path.of("simulation-" + seed + ".html") : file;
     }
 }

@@ -11,6 +11,8 @@ import io.paxos.simulation.Simulation;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.Split;
 import io.paxos.simulation.Workload;
+import java.io.File;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +28,8 @@ final class RunOptions {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
     private static final Pattern SPLIT = Pattern.compile("([^-:]+)-([^-:]+):(.+)");
     private static final int KEYS = 4;
+    private static final long DURATION_MILLIS_MAX = 86_400_000;
+    private static final long CHECK_STEPS_MAX = 1_000_000_000_000L;
 
     @Option(
             names = "--nodes",
@@ -116,7 +120,14 @@ final class RunOptions {
             int most = range.length == 1 ? least : number("--nodes", range[1], least, SimulationOptions.NODES_MOST);
             options = options.withNodes(least, most).withFaults(faultPlan(most));
             long millis = duration == null ? options.safetyMillis() : millis("--duration", duration);
+            if (millis > DURATION_MILLIS_MAX) {
+                throw new BadFlagException("--duration: " + duration + " is outside the allowed range 0ms..24h");
+            }
             if (checkSteps != null) {
+                if (checkSteps < 1 || checkSteps > CHECK_STEPS_MAX) {
+                    throw new BadFlagException(
+                            "--check-steps: " + checkSteps + " is outside the allowed range 1.." + CHECK_STEPS_MAX);
+                }
                 options = options.withCheckStepsMax(checkSteps);
             }
             return options.withLoad(load(options.operations(), millis), millis);
@@ -267,6 +278,14 @@ final class RunOptions {
         };
     }
 
+    /** Warns of flags that the chosen workload ignores. */
+    void warnOfUnusedFlags(PrintWriter err) {
+        if (keys != null && !workload.equals("kv")) {
+            err.println("paxos-kv simulate: --keys has no effect without --workload kv");
+            err.flush();
+        }
+    }
+
     private int keys() throws BadFlagException {
         if (keys != null && (keys < 1 || keys > 1_000)) {
             throw new BadFlagException("--keys: " + keys + " is outside the allowed range 1..1000");
@@ -276,7 +295,9 @@ final class RunOptions {
 
     /** The command line that runs that seed with these options and this workload. */
     String replayLine(long seed, SimulationOptions options) {
-        StringBuilder line = new StringBuilder("java -jar paxos-kv.jar simulate --seed ").append(seed);
+        StringBuilder line = new StringBuilder(launcher(System.getProperty("java.class.path", "")))
+                .append(" simulate --seed ")
+                .append(seed);
         line.append(" --nodes ").append(options.nodesMin());
         line.append(options.nodesMax() == options.nodesMin() ? "" : "-" + options.nodesMax());
         line.append(" --duration ").append(options.safetyMillis()).append("ms");
@@ -295,6 +316,13 @@ final class RunOptions {
         line.append(keys == null ? "" : " --keys " + keys);
         return line.append(workload.equals("kv") ? "" : " --workload " + workload)
                 .toString();
+    }
+
+    /** Returns the command that starts this program from the current directory, quoted for a POSIX shell. */
+    static String launcher(String classPath) {
+        boolean isOneJar = classPath.endsWith(".jar") && !classPath.contains(File.pathSeparator);
+        String jar = isOneJar ? classPath : "paxos-kv.jar";
+        return "java -jar " + (jar.matches("[\\w./-]+") ? jar : "'" + jar.replace("'", "'\\''") + "'");
     }
 
     private static String faultsFlag(FaultPlan plan) {

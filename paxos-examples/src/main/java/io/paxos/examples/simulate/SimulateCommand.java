@@ -88,6 +88,7 @@ public final class SimulateCommand implements Callable<Integer> {
         System.setProperty("paxos.log.level", "ERROR");
         Output output = new Output(
                 spec.commandLine().getOut(), spec.commandLine().getErr(), report, checkedEvents(), checkedPart());
+        run.warnOfUnusedFlags(output.err());
         try {
             Finding finding = seeds == null ? runOne(output) : runMany(output);
             return finding.exitCode();

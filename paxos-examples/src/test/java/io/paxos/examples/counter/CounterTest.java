@@ -4,6 +4,8 @@ package io.paxos.examples.counter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.simulation.CounterWorkload;
+import io.paxos.simulation.StateMachineCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,6 +44,12 @@ class CounterTest {
     void readmeShowsWhatTheCounterPrints() throws Exception {
         String printed = run();
         assertEquals(blocks("text").get(0), printed);
+    }
+
+    /** The counter ignores the bytes of a command, so it needs no {@code validate}. */
+    @Test
+    void noCommandCanStopTheCounter() {
+        StateMachineCheck.of(Counter::new, new CounterWorkload()).assertSurvivesMalformedCommands();
     }
 
     /** In a JVM of its own, as a reader would run it, with its directories where the test can remove them. */

@@ -152,9 +152,35 @@ class LockServiceTest {
 
         assertEquals(0, run("release", "backup", token, "--servers", where).code);
         assertEquals(3, run("release", "backup", token, "--servers", where).code);
+        Run ownerOfWatch = run("watch", "backup", "--servers", where, "--owner", "me");
+        assertEquals(2, ownerOfWatch.code);
+        assertTrue(ownerOfWatch.err.contains("--owner"), ownerOfWatch.err);
+        assertTrue(run("release", "backup", token, "--servers", where, "--owner", "me")
+                .err
+                .contains("has no effect"));
+        assertTrue(run("acquire", "backup", "--servers", where, "--lease-millis", "5")
+                .err
+                .contains("--lease-millis: 5"));
+
         Run wrong = run("release", "backup", "yesterday", "--servers", where);
         assertEquals(2, wrong.code);
         assertTrue(wrong.err.contains("token: 'yesterday' is not of the form 17:0"), wrong.err);
+    }
+
+    @Test
+    void watchSeesALeaseExpireOnAnIdleService() throws Exception {
+        String where = servers.stream()
+                .map(server -> "127.0.0.1:" + server.clientPort())
+                .collect(Collectors.joining(","));
+        assertEquals(0, run("acquire", "door", "--servers", where, "--lease-millis", "200").code);
+
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!run("watch", "door", "--servers", where, "--changes", "1")
+                .out
+                .strip()
+                .equals("door is free")) {
+            assertTrue(System.nanoTime() - deadline < 0, "the lease still appears to be held");
+        }
     }
 
     private record Run(int code, String out, String err) {}

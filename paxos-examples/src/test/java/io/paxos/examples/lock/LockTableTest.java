@@ -14,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class LockTableTest {
@@ -114,5 +115,29 @@ class LockTableTest {
                         .getMessage());
         assertEquals(new FencingToken(17, 2), FencingToken.parse("17:2"));
         assertThrows(IllegalArgumentException.class, () -> FencingToken.parse("17"));
+    }
+
+    @Test
+    void validateRefusesCommandsOfEveryOtherLength() {
+        byte[] command = acquire("a").encode();
+        table.validate(command);
+
+        for (int length = 0; length <= command.length + 1; length++) {
+            byte[] malformed = Arrays.copyOf(command, length);
+            if (length != command.length) {
+                assertThrows(IllegalArgumentException.class, () -> table.validate(malformed));
+            }
+        }
+    }
+
+    @Test
+    void lookAsACommandAdvancesTheTimeThatQueriesSee() {
+        at(10_000, acquire("a"));
+
+        assertEquals(Kind.NOT_HELD, at(11_001, LockCommand.look("door")).kind());
+        assertEquals(
+                Kind.NOT_HELD,
+                LockAnswer.decode(table.query(LockCommand.look("door").encode()))
+                        .kind());
     }
 }

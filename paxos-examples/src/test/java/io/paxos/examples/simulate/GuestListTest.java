@@ -42,6 +42,7 @@ class GuestListTest {
                 .withDigest(GuestList::everybody)
                 .with(OPTIONS)
                 .withSeeds(1, 10)
+                .strict()
                 .assertGood();
     }
 
@@ -73,7 +74,7 @@ class GuestListTest {
     void aRestoreThatAddsToWhatIsThereIsCaught() {
         AssertionError error = assertThrows(
                 AssertionError.class, () -> StateMachineCheck.of(AddingGuestList::new, new GuestListWorkload())
-                        .assertGood());
+                        .assertRestorable());
 
         assertTrue(error.getMessage().contains("not restorable"), error.getMessage());
         assertTrue(error.getMessage().contains("look for what restore does not replace"), error.getMessage());
@@ -105,6 +106,13 @@ class GuestListTest {
         final void add(DataInput in) throws IOException {
             for (int left = in.readInt(); left > 0; left--) {
                 guests.add(in.readLong());
+            }
+        }
+
+        @Override
+        public void validate(byte[] command) {
+            if (command.length != Long.BYTES) {
+                throw new IllegalArgumentException("a command is one long");
             }
         }
 

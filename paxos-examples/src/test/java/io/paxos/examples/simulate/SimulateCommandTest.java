@@ -2,6 +2,7 @@
 package io.paxos.examples.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.simulation.FaultPlan;
@@ -12,11 +13,16 @@ import io.paxos.simulation.report.Recording;
 import io.paxos.simulation.trace.TraceEvent;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,7 +93,7 @@ class SimulateCommandTest {
         assertEquals(0, run("--seeds", "6", "--from", "10", "--threads", "2"));
 
         assertTrue(
-                out.toString().matches("6 seeds from 10: every property held; \\d+ seeds/s on 2 threads\\R"),
+                out.toString().matches("6 seeds from 10: every property held; [\\d.]+ seeds/s on 2 threads\\R"),
                 out::toString);
     }
 
@@ -105,6 +111,7 @@ class SimulateCommandTest {
                                 + " \\| report: .*failure\\.html\\R"),
                 line);
         assertTrue(Files.readString(report).contains("violates Fails"));
+        assertTrue(Files.readString(report).contains("Seed 1 failed first"));
     }
 
     @Test
@@ -149,8 +156,74 @@ class SimulateCommandTest {
         assertTrue(lines.get(0).startsWith("seed 10 is undecided: key "), out::toString);
         assertTrue(lines.get(0).endsWith(" --check-steps 1 --keys 2"), out::toString);
         assertTrue(
-                lines.get(6).matches("6 seeds from 10: 6 undecided, nothing violated in any; .* on 1 threads"),
+                lines.get(6).matches("6 seeds from 10: 6 undecided, nothing violated in any; .* on 1 thread"),
                 out::toString);
+    }
+
+    @Test
+    void slowRatesHaveDecimals() {
+        assertEquals("0.33 seeds/s", ManySeeds.rate(1, 3_000_000_000L));
+        assertEquals("0.0017 seeds/s", ManySeeds.rate(1, 600_000_000_000L));
+        assertEquals("125 seeds/s", ManySeeds.rate(250, 2_000_000_000L));
+    }
+
+    @Test
+    void resultSoFarNamesTheSeedWithWhichToContinue() throws Exception {
+        RunOptions flags = new RunOptions();
+        AtomicReference<ManySeeds> search = new AtomicReference<>();
+        List<String> summaries = new ArrayList<>();
+        Simulation<?, ?, ?> observed = flags.simulation().alsoJudging(() -> {
+            summaries.add(search.get().resultSoFar());
+            return List.of();
+        });
+        search.set(new ManySeeds(flags, observed, flags.toOptions().withLoad(5, 50), output(null), 10, 2, 1));
+
+        search.get().run();
+
+        assertEquals(
+                List.of(
+                        "0 of 2 seeds from 10: no result yet; continue with --from 10 --seeds 2",
+                        "1 of 2 seeds from 10: every property held; continue with --from 11 --seeds 1"),
+                summaries);
+    }
+
+    @Test
+    void failingSeedIsPrintedEvenIfItsReportCannotBeWritten() throws Exception {
+        ManySeeds search = many(Files.createFile(home.resolve("file")).resolve("below.html"), 1);
+
+        assertThrows(UncheckedIOException.class, search::run);
+
+        assertTrue(out.toString().startsWith("seed 1 violates Fails | replay: "), out::toString);
+    }
+
+    @Test
+    void replayLineNamesTheJarAsTheUserDid() {
+        assertEquals("java -jar target/paxos-kv.jar", RunOptions.launcher("target/paxos-kv.jar"));
+        assertEquals("java -jar 'it'\\''s $HOME/kv.jar'", RunOptions.launcher("it's $HOME/kv.jar"));
+    }
+
+    @Test
+    void outputAndReportAreTheSameInEveryLocale() throws Exception {
+        Path report = home.resolve("run.html");
+        Locale original = Locale.getDefault();
+        Set<String> outputs = new HashSet<>();
+        try {
+            for (String tag : List.of("en-US", "tr-TR", "ar-EG")) {
+                Locale.setDefault(Locale.forLanguageTag(tag));
+                out.getBuffer().setLength(0);
+                assertEquals(0, run("--faults", "kills", "--drop", "0.1", "--report", report.toString()));
+                outputs.add(out + Files.readString(report));
+            }
+        } finally {
+            Locale.setDefault(original);
+        }
+        assertEquals(1, outputs.size());
+    }
+
+    @Test
+    void keysOfAWorkloadWithoutKeysCauseAWarning() {
+        assertEquals(0, run("--workload", "counter", "--keys", "3"));
+        assertTrue(err.toString().contains("--keys has no effect"), err::toString);
     }
 
     private ManySeeds many(Path report, int threads) throws Exception {
@@ -191,7 +264,7 @@ class SimulateCommandTest {
         assertRefused("--drop: 1.5 is outside the allowed range 0..1", "--drop", "1.5");
         assertRefused("--drop: NaN is outside", "--drop", "NaN");
         assertRefused("--duration: '3' is not a time such as 500ms", "--duration", "3");
-        assertRefused("safetyMillis: 90000000 is outside the allowed range 0..86400000", "--duration", "25h");
+        assertRefused("--duration: 25h is outside the allowed range 0ms..24h", "--duration", "25h");
         assertRefused("--rate: 0 is outside the allowed range 1..1000000", "--rate", "0");
         assertRefused("more than 1000000", "--rate", "1000000", "--duration", "2s");
         assertRefused("--rate and --operations: give one of them", "--rate", "5", "--operations", "5");
@@ -201,7 +274,7 @@ class SimulateCommandTest {
         assertRefused("fewer than two", "--partition", "1s-2s:n1");
         assertRefused("--faults: 'RAIN' is none of drawn, none, LOSS,", "--faults", "KILLS,RAIN");
         assertRefused("--keys: 0 is outside the allowed range 1..1000", "--keys", "0");
-        assertRefused("checkStepsMax: 0 is outside the allowed range 1..", "--check-steps", "0");
+        assertRefused("--check-steps: 0 is outside the allowed range 1..", "--check-steps", "0");
         assertRefused("--workload: 'x' is none of kv, register, counter", "--workload", "x");
         assertRefused("--seed and --seeds: give one of them", "--seed", "1", "--seeds", "2");
         assertRefused("--from: only with --seeds", "--from", "1");

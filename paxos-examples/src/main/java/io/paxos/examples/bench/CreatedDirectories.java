@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.bench;
+
+import io.paxos.journal.WorkingDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Creates a directory with its parents, and remembers which of them were missing. */
+final class CreatedDirectories {
+
+    /** The deepest directory comes first. */
+    private final List<Path> created = new ArrayList<>();
+
+    /** Creates the missing directories. Even after a failure, {@link #deleteEmpty} removes them. */
+    void create(Path directory) throws IOException {
+        Path absolute = WorkingDirectory.resolve(directory);
+        for (Path each = absolute; each != null; each = each.getParent()) {
+            if (Files.notExists(each.normalize(), LinkOption.NOFOLLOW_LINKS)
+                    && Files.notExists(each, LinkOption.NOFOLLOW_LINKS)) {
+                created.add(each);
+            }
+        }
+        if (!Files.isDirectory(absolute)) {
+            Files.createDirectories(absolute);
+        }
+    }
+
+    void deleteEmpty() {
+        for (Path directory : created) {
+            try {
+                Files.deleteIfExists(directory);
+            } catch (IOException inUse) {
+                // It holds results or the files of another program.
+            }
+        }
+    }
+}
