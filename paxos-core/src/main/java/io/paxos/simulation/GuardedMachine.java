@@ -12,6 +12,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -66,6 +67,15 @@ final class GuardedMachine {
     byte[] query(ScriptedCommand read) {
         return MachineCallException.guard(
                 "query", () -> "for " + read, () -> machine.query(read.bytes().clone()));
+    }
+
+    /** Returns the answer, or a fixed text if the query fails. {@link QueryCheck} reports such failures. */
+    byte[] queryOrPlaceholder(ScriptedCommand read) {
+        try {
+            return query(read).clone();
+        } catch (MachineCallException failure) {
+            return "<no answer>".getBytes(StandardCharsets.US_ASCII);
+        }
     }
 
     /** Returns the user's digest, followed by {@link StateMachine#digest()} if the machine has one. */

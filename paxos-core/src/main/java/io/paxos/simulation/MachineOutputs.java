@@ -46,21 +46,13 @@ final class MachineOutputs implements Serializable {
                 recorded.apply(machine, command);
             }
             if (command.isRead()) {
-                recorded.add(Source.QUERY, command, answerOf(machine, command));
+                recorded.add(Source.QUERY, command, ByteSummary.of(machine.queryOrPlaceholder(command)));
             }
             if (takesSnapshots && command.number() % COMMANDS_PER_SNAPSHOT == 0) {
                 recorded.add(Source.SNAPSHOT, command, ByteSummary.of(machine.snapshotBytes()));
             }
         }
         return recorded;
-    }
-
-    private static ByteSummary answerOf(GuardedMachine machine, ScriptedCommand read) {
-        try {
-            return ByteSummary.of(machine.query(read));
-        } catch (MachineCallException reportedByQueryCheck) {
-            return new ByteSummary("no answer", 0);
-        }
     }
 
     /** Applies a command, records its result and the digest, and returns the result. */

@@ -80,7 +80,7 @@ final class OtherJvmMain {
 
     /** HotSpot gives the main thread the same sequence of identity hashes at every start. */
     private static void skipIdentityHashes(int count) {
-        Map<Object, Object> hashed = new IdentityHashMap<>();
+        IdentityHashMap<Object, Object> hashed = new IdentityHashMap<>();
         while (hashed.size() < count) {
             hashed.put(new Object(), "");
         }

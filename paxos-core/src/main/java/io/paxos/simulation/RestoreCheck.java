@@ -19,6 +19,7 @@ import java.util.List;
 final class RestoreCheck {
 
     private static final int COMMANDS = 200;
+    private static final int READS_MAX = 20;
 
     /** The numbers of commands after which a snapshot is captured. */
     private static final int[] CUTS = {0, 1, 7, 100};
@@ -39,12 +40,17 @@ final class RestoreCheck {
 
     private final CheckSubject<?> subject;
     private final List<ScriptedCommand> commands;
+    private final List<ScriptedCommand> reads;
     private final List<ScriptedCommand> otherCommands;
 
     private RestoreCheck(CheckSubject<?> subject, Workload<?, ?, ?> workload) {
         this.subject = subject;
-        this.commands = CommandScript.draw(subject, workload, subject.seed(), 1, COMMANDS)
-                .validCommands();
+        CommandScript<?> script = CommandScript.draw(subject, workload, subject.seed(), 1, COMMANDS);
+        this.commands = script.validCommands();
+        this.reads = script.commands().stream()
+                .filter(ScriptedCommand::isRead)
+                .limit(READS_MAX)
+                .toList();
         this.otherCommands = CommandScript.draw(subject, workload, subject.seed() + 1, COMMANDS + 1, COMMANDS)
                 .validCommands();
     }
@@ -68,6 +74,8 @@ final class RestoreCheck {
         Snapshot captured = original.capture();
         byte[] writtenAtOnce = original.snapshotBytes();
         byte[] digestAtCut = original.digest();
+        List<byte[]> answersAtCut =
+                reads.stream().map(original::queryOrPlaceholder).toList();
         List<byte[]> results = remaining.stream().map(original::apply).toList();
         byte[] snapshot = original.write(captured);
         if (subject.equalSnapshots() && !Arrays.equals(writtenAtOnce, snapshot)) {
@@ -83,6 +91,10 @@ final class RestoreCheck {
         requireEqual(cut, prior, "digest right after the restore", digestAtCut, restored.digest());
         if (subject.equalSnapshots()) {
             requireEqual(cut, prior, "snapshot taken right after the restore", snapshot, restored.snapshotBytes());
+        }
+        for (int i = 0; i < reads.size(); i++) {
+            String output = "answer of query to " + reads.get(i).input();
+            requireEqual(cut, prior, output, answersAtCut.get(i), restored.queryOrPlaceholder(reads.get(i)));
         }
         for (int i = 0; i < remaining.size(); i++) {
             ScriptedCommand command = remaining.get(i);

@@ -153,6 +153,26 @@ class CheckFindingsTest {
     }
 
     @Test
+    void cacheOfQueryThatRestoreForgetsFails() {
+        var check = check(() -> new Adder() {
+            private byte[] cached = bytes(0);
+
+            @Override
+            public byte[] apply(Entry entry) {
+                cached = super.apply(entry);
+                return cached.clone();
+            }
+
+            @Override
+            public byte[] query(byte[] query) {
+                return cached.clone();
+            }
+        });
+
+        assertFails(check::assertGood, "not restorable", "answer of query");
+    }
+
+    @Test
     void ownDigestIsCompared() {
         var check = check(() -> new Adder() {
             @Override
@@ -276,7 +296,8 @@ class CheckFindingsTest {
 
             @Override
             public byte[] apply(Entry entry) {
-                return bytes(Math.toIntExact(numberIn(entry.command())));
+                sum += Math.toIntExact(numberIn(entry.command()));
+                return bytes(sum);
             }
         });
 
