@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.driver.ClusterView;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.PlanMismatch;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,10 +12,11 @@ final class HealthReasons {
 
     private HealthReasons() {}
 
-    static List<String> of(NodeStatus status) {
+    /** @param unreachable the voters that the transport cannot reach */
+    static List<String> of(NodeStatus status, List<NodeId> unreachable) {
         List<String> reasons = new ArrayList<>(status.diskReasons());
         if (!status.isReady() && status.mayVote()) {
-            reasons.add(0, notReadyBecause(status));
+            reasons.add(0, notReadyBecause(status, unreachable));
         }
         if (!status.unknownSlots().isEmpty()) {
             reasons.add(damageOf(status));
@@ -30,8 +34,23 @@ final class HealthReasons {
                 + (open.size() < 2 ? "" : "; and " + (open.size() - 1) + " more places");
     }
 
-    private static String notReadyBecause(NodeStatus status) {
+    private static String noLeader(ClusterView cluster, List<NodeId> unreachable) {
+        String reason = "no leader is known";
+        if (!unreachable.isEmpty()) {
+            reason += "; voters " + unreachable + " cannot be reached: start them, or check the network";
+        }
+        if (!cluster.replacedVoters().isEmpty()) {
+            reason += "; voters " + cluster.replacedVoters() + " run on new directories and have no vote";
+        }
+        return reason;
+    }
+
+    private static String notReadyBecause(NodeStatus status, List<NodeId> unreachable) {
+        ClusterView cluster = status.driverStatus().cluster();
         if (status.role() == NodeStatus.Role.FOUNDING && status.refusedBy().isPresent()) {
+            if (cluster.refusingMembership() != null) {
+                return PlanMismatch.ofNewNode(status.node(), status.refusedBy().get(), cluster.refusingMembership());
+            }
             return "this directory was wiped or replaced: " + status.refusedBy().get()
                     + " says that this node is not of"
                     + " its founding, and no vote of it counts; start it with rejoin to follow without a vote";
@@ -65,7 +84,7 @@ final class HealthReasons {
                             .orElse("a snapshot has to come from another member");
         }
         if (status.leader().isEmpty()) {
-            return "no leader is known";
+            return noLeader(cluster, unreachable);
         }
         if (status.applied() < status.knownChosen()) {
             return "the state machine is behind: " + status.applied() + " of " + status.knownChosen()

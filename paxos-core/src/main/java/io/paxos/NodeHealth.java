@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Whether a node works, seen from itself alone: nothing is asked of other nodes. Fits liveness and readiness probes. */
@@ -16,9 +19,20 @@ public final class NodeHealth {
         this.reasons = List.copyOf(reasons);
     }
 
-    /** Of a node that runs. */
+    /** The health of a running node, as far as its status shows it. */
     static NodeHealth of(NodeStatus status) {
-        return new NodeHealth(true, status.isReady(), HealthReasons.of(status));
+        return new NodeHealth(true, status.isReady(), HealthReasons.of(status, List.of()));
+    }
+
+    /** The health of a running node, including its configuration and its connections. */
+    static NodeHealth of(NodeStatus status, NodeConfiguration configuration) {
+        MemberChecks checks = MemberChecks.of(configuration);
+        Membership membership = status.driverStatus().cluster().membership();
+        List<NodeId> unreachable =
+                membership == null || status.leader().isPresent() ? List.of() : checks.unreachableVoters(membership);
+        List<String> reasons = new ArrayList<>(HealthReasons.of(status, unreachable));
+        reasons.addAll(checks.mistakes(membership));
+        return new NodeHealth(true, status.isReady(), reasons);
     }
 
     /** Of a node that was closed or has failed. */
@@ -37,8 +51,8 @@ public final class NodeHealth {
     }
 
     /**
-     * Why it is not live or not ready, or what is wrong with its disk although it is both, a sentence each. A node whose
-     * disk is slow goes on, but does not lead; one whose log is damaged names the slots that are unknown by it.
+     * Returns the reasons why the node is not live or not ready. A ready node also reports problems here: a slow disk,
+     * a damaged log, a state that differs from another member's, or a mistake in the configured members.
      */
     public List<String> reasons() {
         return reasons;

@@ -9,14 +9,17 @@ import io.paxos.journal.JournalException;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.NodeParts;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -32,15 +35,24 @@ final class NodeStart {
         Journal journal = open(configuration);
         NodeRuntime runtime = null;
         try {
+            warnAboutMembers(configuration, journal.recovered().founding());
             runtime = assembled(configuration, journal);
             runtime.start();
             return runtime;
         } catch (IOException failed) {
             throw new NodeStartException("the transport cannot be opened: " + messageOf(failed), failed);
+        } catch (UncheckedIOException failed) {
+            throw new NodeStartException("the node cannot start: " + failed.getMessage(), failed);
         } finally {
             if (runtime == null) {
                 closeQuietly(journal);
             }
+        }
+    }
+
+    private static void warnAboutMembers(NodeConfiguration configuration, @Nullable Founding stored) {
+        for (String mistake : MemberChecks.of(configuration).mistakes(stored == null ? null : stored.membership())) {
+            LoggerFactory.getLogger(PaxosNode.class).warn("{}: {}", configuration.node(), mistake);
         }
     }
 
@@ -141,8 +153,11 @@ final class NodeStart {
 
     /** A file system's exception often has nothing but the name of a file for its message. */
     private static String messageOf(IOException failed) {
-        return failed instanceof JournalException
-                ? String.valueOf(failed.getMessage())
+        if (failed.getMessage() == null) {
+            return failed.getClass().getSimpleName();
+        }
+        return failed instanceof JournalException || failed.getClass() == IOException.class
+                ? failed.getMessage()
                 : failed.getClass().getSimpleName() + ": " + failed.getMessage();
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.driver.ClusterView;
 import io.paxos.driver.DiskReport;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.SnapshotReport;
@@ -43,7 +44,24 @@ class NodeHealthTest {
                 List.of());
         return new NodeStatus(
                 new DriverStatus(
-                        replica, SELF, 1, 9, true, ready, 812, disk, 0, 0, null, 0, NO_SNAPSHOTS, null, 0, 0, Map.of()),
+                        replica,
+                        SELF,
+                        1,
+                        9,
+                        true,
+                        ready,
+                        812,
+                        disk,
+                        0,
+                        0,
+                        null,
+                        0,
+                        NO_SNAPSHOTS,
+                        null,
+                        0,
+                        0,
+                        Map.of(),
+                        ClusterView.EMPTY),
                 true,
                 List.of(),
                 List.of());
@@ -84,7 +102,8 @@ class NodeHealthTest {
                         null,
                         0,
                         0,
-                        Map.of()),
+                        Map.of(),
+                        ClusterView.EMPTY),
                 true,
                 List.of(),
                 List.of());

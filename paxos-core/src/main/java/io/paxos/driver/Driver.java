@@ -12,6 +12,7 @@ import io.paxos.model.Command;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
@@ -65,6 +66,7 @@ public final class Driver {
 
     private boolean begun;
     private @Nullable MemberId refusedBy;
+    private @Nullable Membership refusingMembership;
 
     /** When sessions expire by agreed time, as the core was last told. */
     private long nextExpiryMillis = Long.MAX_VALUE;
@@ -390,6 +392,7 @@ public final class Driver {
             return;
         } else if (notice instanceof Notice.Refused refused) {
             refusedBy = refused.by();
+            refusingMembership = refused.membership();
         } else if (notice instanceof Notice.MustStop mustStop) {
             core.stop(mustStop.reason());
             return;
@@ -484,6 +487,14 @@ public final class Driver {
                 agreement.divergence(),
                 leader.longestGapMillis(),
                 leader.lateHeartbeats(),
-                gate.dropped());
+                gate.dropped(),
+                clusterView());
+    }
+
+    private ClusterView clusterView() {
+        Founding founding = outbox.founding();
+        Membership membership = founding == null ? null : founding.membership();
+        List<NodeId> replaced = membership == null || leader.isKnown() ? List.of() : gate.replacedVoters(membership);
+        return new ClusterView(membership, refusingMembership, replaced);
     }
 }

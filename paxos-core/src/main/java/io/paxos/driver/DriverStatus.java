@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param heartbeatGapMillis longest time between two heartbeats of the leader within the last ten seconds
  * @param heartbeatsLate how many came more than one interval late, since the start
  * @param dropped frames dropped so far, for every reason; not modifiable
+ * @param cluster what this node knows about the members
  */
 public record DriverStatus(
         ReplicaStatus replica,
@@ -43,4 +44,5 @@ public record DriverStatus(
         @Nullable Divergence divergence,
         long heartbeatGapMillis,
         long heartbeatsLate,
-        Map<DropReason, Long> dropped) {}
+        Map<DropReason, Long> dropped,
+        ClusterView cluster) {}

@@ -9,6 +9,7 @@ import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,15 @@ final class FrameGate {
     /** Returns the highest boot that {@link #admits} has seen of the member, or 0. */
     long bootOf(MemberId member) {
         return boots.getOrDefault(member, 0L);
+    }
+
+    /** Returns the voters whose node has sent frames with another incarnation. */
+    List<NodeId> replacedVoters(Membership membership) {
+        return membership.voters().stream()
+                .filter(voter -> boots.keySet().stream()
+                        .anyMatch(sender -> sender.node().equals(voter.node()) && !sender.equals(voter)))
+                .map(MemberId::node)
+                .toList();
     }
 
     private @Nullable DropReason reasonToDrop(

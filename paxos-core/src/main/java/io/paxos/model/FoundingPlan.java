@@ -44,6 +44,18 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
         this(voters, List.of(), quorums, alpha);
     }
 
+    /** Returns the plan that leads to the membership. */
+    public static FoundingPlan of(Membership membership) {
+        List<NodeId> voters = membership.voters().stream().map(MemberId::node).toList();
+        return new FoundingPlan(voters, membership.learners(), membership.quorums(), membership.alpha());
+    }
+
+    /** Returns the settings as text for an operator. */
+    public String describe() {
+        return "voters " + voters + (learners.isEmpty() ? "" : ", learners " + learners) + ", quorums " + quorums
+                + ", alpha " + alpha;
+    }
+
     private static void requireDistinct(String field, List<NodeId> nodes) {
         for (int i = 0; i < nodes.size(); i++) {
             if (nodes.get(i).isNone() || (i > 0 && nodes.get(i).equals(nodes.get(i - 1)))) {

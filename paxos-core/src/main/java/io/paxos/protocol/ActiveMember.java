@@ -194,6 +194,11 @@ final class ActiveMember {
             onFollower(from, message, out);
             return;
         }
+        if (message instanceof FollowRequest && !memberships.knows(from)) {
+            // The founding shows the sender that it is not a member.
+            out.sendNow(from.node(), new FollowAnswer(founding, Ballot.NONE, 0));
+            return;
+        }
         boolean counts =
                 memberships.knows(from) && (from.equals(memberships.self()) || peers.admits(from, message, out));
         if (!counts) {

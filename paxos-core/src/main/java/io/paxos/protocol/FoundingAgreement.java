@@ -2,11 +2,13 @@
 package io.paxos.protocol;
 
 import io.paxos.message.Message;
+import io.paxos.message.Message.FollowAnswer;
 import io.paxos.message.Message.FoundingActivation;
 import io.paxos.message.Message.FoundingAdopted;
 import io.paxos.message.Message.FoundingGreeting;
 import io.paxos.message.Message.FoundingOffer;
 import io.paxos.message.Message.FoundingRefusal;
+import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
@@ -51,6 +53,10 @@ final class FoundingAgreement {
     private final TreeMap<NodeId, MemberId> heard = new TreeMap<>();
     private final TreeSet<NodeId> confirmed = new TreeSet<>();
     private @Nullable Founding adopted;
+
+    /** The founding of a running cluster whose plan differs from this node's. Only used to explain a refusal. */
+    private @Nullable Founding otherPlan;
+
     private boolean activated;
     private boolean active;
     private long greetMillis = Long.MIN_VALUE;
@@ -159,7 +165,13 @@ final class FoundingAgreement {
             onActivation(from, activation, out);
         } else if (message instanceof FoundingRefusal refusal) {
             if (!active) {
-                out.notice(new Notice.Refused(from, refusal.id()));
+                Membership theirs =
+                        otherPlan != null && otherPlan.id().equals(refusal.id()) ? otherPlan.membership() : null;
+                out.notice(new Notice.Refused(from, refusal.id(), theirs));
+            }
+        } else if (!active && message instanceof FollowAnswer answer) {
+            if (!plan.matches(answer.founding().membership())) {
+                otherPlan = answer.founding();
             }
         } else {
             return false;
@@ -175,9 +187,7 @@ final class FoundingAgreement {
         } else if (greeting.configuration() != plan.checksum()) {
             mustStop(
                     out,
-                    from + " is configured with another founding plan than this node: voters " + plan.voters()
-                            + (plan.learners().isEmpty() ? "" : ", learners " + plan.learners())
-                            + ", quorums " + plan.quorums() + ", alpha " + plan.alpha()
+                    from + " is configured with another founding plan than this node: " + plan.describe()
                             + "; every founding member must be configured alike");
         } else if (adopted != null && !adopted.membership().isVoter(from)) {
             mustStop(
@@ -204,6 +214,10 @@ final class FoundingAgreement {
         if (ofThisFounding) {
             out.sendAfterWrites(from.node(), new FoundingActivation(mine.id()));
         } else {
+            if (greeting.configuration() != FoundingPlan.of(mine.membership()).checksum()) {
+                // A refusal has no field for its reason, so the sender gets the membership first.
+                out.sendAfterWrites(from.node(), new FollowAnswer(mine, Ballot.NONE, 0));
+            }
             out.sendAfterWrites(from.node(), new FoundingRefusal(mine.id()));
         }
     }

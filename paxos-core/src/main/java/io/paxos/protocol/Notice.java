@@ -5,9 +5,11 @@ import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
+import org.jspecify.annotations.Nullable;
 
 /** What a step tells the driver beside writes, messages and chosen slots. */
 public sealed interface Notice {
@@ -125,11 +127,19 @@ public sealed interface Notice {
     record MustStop(String reason) implements Notice {}
 
     /**
-     * A member refuses this replica, because it is not of the founding: its directory was wiped, most likely. It goes on
-     * waiting, without a vote.
+     * A member refuses this replica, because it is not part of the founding. The replica keeps waiting, without a vote.
      *
-     * @param by who refuses
+     * @param by the member that refuses
      * @param founding the founding of that member
+     * @param membership that member's membership, if it differs from this replica's plan. Otherwise null, and this
+     *     replica's directory was probably wiped
      */
-    record Refused(MemberId by, FoundingId founding) implements Notice {}
+    record Refused(
+            MemberId by, FoundingId founding, @Nullable Membership membership) implements Notice {
+
+        /** A refusal by a member that has the same plan. */
+        public Refused(MemberId by, FoundingId founding) {
+            this(by, founding, null);
+        }
+    }
 }

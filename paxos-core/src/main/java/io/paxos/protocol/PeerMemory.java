@@ -131,7 +131,8 @@ final class PeerMemory {
                     + " saw it promise " + seen.promised() + " and vote in slot " + seen.slot() + " at "
                     + seen.voted() + ", but here the promise is " + acceptor.promised()
                     + (voteLost ? " and that vote is missing" : "")
-                    + ". It must not vote again; format it anew, and let a membership change take it in"));
+                    + ". This node must not vote again. Move this directory away, and start with an empty one"
+                    + " and rejoin(true)"));
         }
     }
 }

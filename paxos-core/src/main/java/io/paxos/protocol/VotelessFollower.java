@@ -94,8 +94,10 @@ final class VotelessFollower {
         this.founding = remembered.founding();
         this.activated = remembered.activated();
         this.active = remembered.activated();
-        this.others =
-                plan.voters().stream().filter(node -> !node.equals(self.node())).toList();
+        FoundingPlan inForce = founding == null ? plan : FoundingPlan.of(founding.membership());
+        this.others = inForce.voters().stream()
+                .filter(node -> !node.equals(self.node()))
+                .toList();
         followed = new FollowedLeader(timing);
         learner = new Learner(remembered, new OpenVotes(List.of()), limits.openVotesMax(), fitness);
         catchUp = new CatchUp(timing, limits, self, learner, random.split());
@@ -203,7 +205,7 @@ final class VotelessFollower {
             return;
         }
         if (mine == null && !plan.matches(theirs.membership())) {
-            out.notice(new Notice.MustStop(from + " was founded with another plan than this node's: " + plan));
+            out.notice(new Notice.MustStop(PlanMismatch.ofNewNode(self.node(), from.node(), theirs.membership())));
             return;
         }
         adopt(theirs, out);

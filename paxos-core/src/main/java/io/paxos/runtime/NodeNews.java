@@ -8,6 +8,7 @@ import io.paxos.driver.SnapshotReport;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Notice;
+import io.paxos.protocol.PlanMismatch;
 import io.paxos.protocol.ReplicaStatus;
 import java.util.Set;
 import java.util.TreeSet;
@@ -202,6 +203,13 @@ final class NodeNews {
     private void refused(Notice.Refused refused) {
         if (refusedSaidMillis == Long.MIN_VALUE || nowMillis - refusedSaidMillis >= REFUSED_REPEAT_MILLIS) {
             refusedSaidMillis = nowMillis;
+            if (refused.membership() != null) {
+                LOG.warn(
+                        "{}: {}",
+                        node,
+                        PlanMismatch.ofNewNode(NodeId.parse(node), refused.by().node(), refused.membership()));
+                return;
+            }
             LOG.warn(
                     "{}: this directory was wiped or replaced: {} says that this node is not of founding {}. It has"
                             + " forgotten what it promised, so no vote of it counts, and the others go on without it."

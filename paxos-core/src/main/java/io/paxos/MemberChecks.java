@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.PlanMismatch;
+import io.paxos.transport.Transport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the configured members with the stored membership and with the transport. Thread-safe. */
+record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
+
+    static MemberChecks of(NodeConfiguration configuration) {
+        return new MemberChecks(configuration.node(), configuration.plan(), configuration.transport());
+    }
+
+    /**
+     * Returns a sentence for each mistake in the configuration. None of them prevents a start, because the cluster may
+     * need this node for its quorum.
+     *
+     * @param stored the membership in the directory, or null before the founding
+     */
+    List<String> mistakes(@Nullable Membership stored) {
+        List<String> mistakes = new ArrayList<>();
+        if (stored != null && !plan.matches(stored)) {
+            mistakes.add(PlanMismatch.ofMember(plan, stored));
+        }
+        List<NodeId> missing = withoutAddress(stored == null ? plan : FoundingPlan.of(stored));
+        if (!missing.isEmpty()) {
+            mistakes.add(
+                    "the transport has no address for " + missing + ". Add each member as a peer of the transport");
+        }
+        return mistakes;
+    }
+
+    private List<NodeId> withoutAddress(FoundingPlan inForce) {
+        Optional<Set<NodeId>> addressed = transport.addressedNodes();
+        if (addressed.isEmpty()) {
+            return List.of();
+        }
+        List<NodeId> needed = new ArrayList<>(inForce.voters());
+        if (!inForce.isLearner(self)) { // learners work without each other
+            needed.addAll(inForce.learners());
+        }
+        needed.remove(self);
+        needed.removeAll(addressed.get());
+        return needed;
+    }
+
+    /** Returns the other voters that the transport cannot currently reach. */
+    List<NodeId> unreachableVoters(Membership membership) {
+        return membership.voters().stream()
+                .map(MemberId::node)
+                .filter(node -> !node.equals(self) && !transport.isReachable(node))
+                .toList();
+    }
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node knows about the members, for health reports.
+ *
+ * @param membership the membership that this node holds durably, or null
+ * @param refusingMembership the membership of a cluster that refuses this node's configuration, or null
+ * @param replacedVoters while no leader is known: voters whose node runs on another directory, and therefore has no vote
+ */
+public record ClusterView(
+        @Nullable Membership membership, @Nullable Membership refusingMembership, List<NodeId> replacedVoters) {
+
+    /** The view of a node that has received nothing from other members. */
+    public static final ClusterView EMPTY = new ClusterView(null, null, List.of());
+}

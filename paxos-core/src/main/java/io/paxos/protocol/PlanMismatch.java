@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+
+/** Messages for a node whose configuration differs from the membership that its cluster was founded with. */
+public final class PlanMismatch {
+
+    private PlanMismatch() {}
+
+    /** The message of a member, which continues with the stored membership. */
+    public static String ofMember(FoundingPlan configured, Membership inForce) {
+        return "the configured membership has no effect: this node is configured with " + configured.describe()
+                + ", but the cluster was founded with "
+                + FoundingPlan.of(inForce).describe()
+                + ". These settings are fixed at the first start. Configure the original values";
+    }
+
+    /** The message of a node with a new directory, which cannot take part. */
+    public static String ofNewNode(NodeId self, NodeId reporter, Membership inForce) {
+        FoundingPlan founded = FoundingPlan.of(inForce);
+        String report = reporter + " reports that the cluster was founded with another plan: " + founded.describe();
+        if (founded.voters().contains(self)) {
+            return "this directory is not the one that " + self + " founded the cluster with, and " + report
+                    + ". Configure these values, and start with rejoin to follow without a vote";
+        }
+        if (founded.isLearner(self)) {
+            return report + ". Configure these values";
+        }
+        return "this node is not a member: " + report + ". Members cannot be added after the first start."
+                + " Stop this node, or found a new cluster on empty directories";
+    }
+}
