@@ -12,6 +12,7 @@ import java.util.List;
  * @param results results of this boot's own commands, in the order of their sequences, without a gap
  * @param gapExpected if a command of this boot's own session came too early: the sequence that is due; else 0
  * @param superseded whether a later boot of this node opened its session: this process is a copy that must stop
+ * @param ownProcessId the process that opened the session of this boot; see {@link NodeProcesses#processOf}
  * @param agreedTimeMillis agreed time at that slot
  * @param nothingExpiresBeforeMillis no session expires before agreed time reaches this
  * @param digests of the state after slots that were due for one, ascending
@@ -22,6 +23,7 @@ public record AppliedReport(
         List<SessionResult> results,
         long gapExpected,
         boolean superseded,
+        long ownProcessId,
         long agreedTimeMillis,
         long nothingExpiresBeforeMillis,
         List<StateDigest> digests) {

@@ -43,6 +43,7 @@ public final class ApplySequence {
     private final AttachedSession own;
     private final AttachedSessions attached;
     private SessionTable sessions = new SessionTable();
+    private NodeProcesses processes = new NodeProcesses();
     private AppliedChain chain = new AppliedChain(0, true);
 
     private long applied;
@@ -94,6 +95,7 @@ public final class ApplySequence {
                 own.takeResults(),
                 own.takeGap(),
                 superseded,
+                processes.processOf(ownSession, ownBoot),
                 agreedTimeMillis,
                 sessions.nothingExpiresBeforeMillis(),
                 takeDigests());
@@ -162,6 +164,9 @@ public final class ApplySequence {
     private void judge(Position position, Command command) {
         SessionTable.Verdict verdict = sessions.judge(command, agreedTimeMillis);
         chain.verdict(verdict);
+        if (command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0) {
+            processes.onOpening(command);
+        }
         AttachedSession told = attached.find(command.session());
         if (verdict == SessionTable.Verdict.APPLY) {
             SessionResult result = take(position, command);
@@ -273,6 +278,7 @@ public final class ApplySequence {
         ByteArrayOutputStream table = new ByteArrayOutputStream();
         try {
             sessions.writeTo(new DataOutputStream(table));
+            processes.writeTo(new DataOutputStream(table));
         } catch (IOException impossible) {
             throw new IllegalStateException("a table in memory could not be written", impossible);
         }
@@ -294,7 +300,9 @@ public final class ApplySequence {
         boolean older = id.slot() <= applied;
         if (!older) {
             broken = true;
-            sessions = SessionTable.readFrom(new DataInputStream(new ByteArrayInputStream(table)));
+            DataInputStream tables = new DataInputStream(new ByteArrayInputStream(table));
+            sessions = SessionTable.readFrom(tables);
+            processes = NodeProcesses.readFrom(tables);
             application.restore(state);
             applied = id.slot();
             agreedTimeMillis = slotTimeMillis;
@@ -309,7 +317,8 @@ public final class ApplySequence {
                 sessions.nextSequence(ownSession, ownBoot),
                 sessions.resultsOf(ownSession, ownBoot),
                 sessions.nothingExpiresBeforeMillis(),
-                sessions.bootOf(ownSession) > ownBoot);
+                sessions.bootOf(ownSession) > ownBoot,
+                processes.processOf(ownSession, ownBoot));
     }
 
     /** Agreed time as of the last slot applied. */

@@ -4,10 +4,8 @@ package io.paxos.driver;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
 import io.paxos.protocol.Event;
-import io.paxos.protocol.Notice;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Hands commands to the core, once at the end of each turn, in chunks that a leader's queue can hold: those of this node's own
@@ -24,11 +22,6 @@ final class CommandHandOff {
 
     /** Commands of clients that came in this turn. */
     private final List<Command> ofClients = new ArrayList<>();
-
-    /** Set while a chunk of own commands is handed to the core: a refusal then means that it never left. */
-    private boolean handingOn;
-
-    private @Nullable RefusalReason refusedHere;
 
     CommandHandOff(CoreSteps core, OwnSession session, TurnClock clock, int chunkBytesMax) {
         this.core = core;
@@ -49,14 +42,11 @@ final class CommandHandOff {
     private void handOnOwn() {
         List<Command> chunk = session.nextChunk(clock.turnMillis());
         while (!chunk.isEmpty() && !core.isStopped()) {
-            refusedHere = null;
-            handingOn = true;
-            core.step(new Event.CommandsSubmitted(chunk));
-            handingOn = false;
-            if (refusedHere == null) {
+            RefusalReason refusal = core.submit(session.id(), chunk);
+            if (refusal == null) {
                 session.handedOn(chunk, clock.turnMillis());
             } else {
-                session.refusedHere(chunk, refusedHere, clock.turnMillis());
+                session.refusedHere(chunk, refusal, clock.turnMillis());
             }
             core.drainSelf();
             chunk = session.nextChunk(clock.turnMillis());
@@ -77,14 +67,5 @@ final class CommandHandOff {
             from = to;
         }
         ofClients.clear();
-    }
-
-    /** Commands of the own session were refused, here or by another node. */
-    void refused(Notice.CommandsRefused refused) {
-        if (handingOn) {
-            refusedHere = refused.reason();
-        } else {
-            session.refusedElsewhere(refused.firstSequence(), refused.reason(), clock.turnMillis());
-        }
     }
 }

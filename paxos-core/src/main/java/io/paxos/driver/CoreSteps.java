@@ -3,16 +3,20 @@ package io.paxos.driver;
 
 import io.paxos.message.Message;
 import io.paxos.message.Message.Heartbeat;
+import io.paxos.message.Message.RefusalReason;
+import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
 import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
 import io.paxos.protocol.Effects;
 import io.paxos.protocol.Event;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
 import java.util.ArrayDeque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Steps the core, and does what it asks for in the order that keeps it safe: what reveals a write leaves when that and all
@@ -64,8 +68,36 @@ final class CoreSteps {
 
     /** Steps with the event alone; nothing happens if the node has stopped. */
     void step(Event event) {
+        List<Notice> notices = execute(event);
+        for (int i = 0; i < notices.size(); i++) {
+            host.noticed(notices.get(i));
+        }
+    }
+
+    /**
+     * Steps with commands of one session.
+     *
+     * @return the reason if this step refused them, so that they never left this node; otherwise null
+     */
+    @Nullable
+    RefusalReason submit(SessionId session, List<Command> commands) {
+        RefusalReason refusal = null;
+        List<Notice> notices = execute(new Event.CommandsSubmitted(commands));
+        for (int i = 0; i < notices.size(); i++) {
+            if (notices.get(i) instanceof Notice.CommandsRefused refused
+                    && refused.session().equals(session)) {
+                refusal = refused.reason();
+            } else {
+                host.noticed(notices.get(i));
+            }
+        }
+        return refusal;
+    }
+
+    /** Steps the core and executes its effects, except for the notices, which it returns. */
+    private List<Notice> execute(Event event) {
         if (stopped) {
-            return;
+            return List.of();
         }
         Effects effects = replica.step(event);
         if (!effects.writes().isEmpty()) {
@@ -86,9 +118,7 @@ final class CoreSteps {
         if (!effects.chosen().isEmpty()) {
             host.chosen(effects.chosen());
         }
-        for (int i = 0; i < effects.notices().size(); i++) {
-            host.noticed(effects.notices().get(i));
-        }
+        return effects.notices();
     }
 
     void drainSelf() {

@@ -76,7 +76,7 @@ public final class Driver {
      * @param restored what the state machine stands at; if that is below the floor of what is remembered, its state has to
      *     come from another member
      * @param window where room for submissions is reserved
-     * @param seed for the jitter of retries
+     * @param seed for the jitter of retries and for the process id; must differ between processes
      */
     public Driver(
             Replica replica,
@@ -91,13 +91,12 @@ public final class Driver {
         this.boot = remembered.boot();
         this.ports = ports;
         this.window = window;
-        Host host = new Host();
         long heartbeatMillis = options.timing().heartbeatMillis();
         this.clock = new TurnClock(options.timing().electionTimeoutMinMillis(), heartbeatMillis);
         this.gate = new FrameGate(self.node());
         this.disk = new DiskWatch(options, clock);
         this.outbox = new Outbox(remembered, ports);
-        this.core = new CoreSteps(replica, self, outbox, disk, ports, host);
+        this.core = new CoreSteps(replica, self, outbox, disk, ports, new Host());
         this.leader = new LeaderWatch(self, clock, heartbeatMillis);
         this.feed = new ApplyFeed(
                 restored.slot(),
@@ -111,6 +110,7 @@ public final class Driver {
         this.session = new OwnSession(
                 SessionId.ofNode(self),
                 boot,
+                new SplittableRandom(seed + 3).nextLong(1, Long.MAX_VALUE),
                 chunkBytesMax,
                 window,
                 new Backoff(options.retryMillis(), options.retryMillisMax(), seed));
@@ -130,8 +130,17 @@ public final class Driver {
         if (founding != null) {
             agreement.members(founding.membership());
         }
-        this.snapshots =
-                new SnapshotDuties(remembered, restored, options, ports.snapshots(), host, feed, session, seed);
+        this.snapshots = new SnapshotDuties(
+                remembered,
+                restored,
+                options,
+                ports.snapshots(),
+                core,
+                outbox,
+                this::onSnapshotInstalled,
+                feed,
+                session,
+                seed);
         this.chosen = new ChosenDelivery(options, ports, clock, feed, snapshots, outbox);
     }
 
@@ -227,8 +236,11 @@ public final class Driver {
 
     /** The apply side is done with some slots. */
     public void applied(AppliedReport report) {
-        if (report.superseded()) {
-            core.stop("a later boot of " + self + " is at work: this process runs on a copy of its directory");
+        if (core.isStopped()) {
+            return;
+        }
+        if (session.showsAnotherProcess(report)) {
+            core.stop(session.copyReason());
             return;
         }
         snapshots.applied(report);
@@ -374,7 +386,7 @@ public final class Driver {
             session.leaderChanged(leader.takesCommands());
         } else if (notice instanceof Notice.CommandsRefused refused) {
             if (refused.session().equals(session.id())) {
-                commands.refused(refused);
+                session.refusedElsewhere(refused.firstSequence(), refused.reason(), clock.turnMillis());
                 return;
             }
         } else if (notice instanceof Notice.ReadPointReady ready) {
@@ -408,23 +420,14 @@ public final class Driver {
         }
     }
 
-    /** What the parts of the driver ask of it, and through it of each other. */
-    private final class Host implements CoreSteps.Host, SnapshotDuties.Host {
-        @Override
-        public void step(Event event) {
-            core.stepAndDrain(event);
-        }
+    private void onSnapshotInstalled(InstallReport report) {
+        chosen.replaced();
+        agreement.onRestored(report.restored().slot());
+        nextExpiry(report.nothingExpiresBeforeMillis());
+    }
 
-        @Override
-        public void send(NodeId to, Message message) {
-            outbox.send(to, message);
-        }
-
-        @Override
-        public void stop(String reason) {
-            core.stop(reason);
-        }
-
+    /** Passes the effects of the core to the parts that are created after it. */
+    private final class Host implements CoreSteps.Host {
         @Override
         public void adopts(Founding founding) {
             snapshots.adopted(founding);
@@ -444,13 +447,6 @@ public final class Driver {
         @Override
         public void noticed(Notice notice) {
             Driver.this.noticed(notice);
-        }
-
-        @Override
-        public void replaced(InstallReport by) {
-            chosen.replaced();
-            agreement.onRestored(by.restored().slot());
-            nextExpiry(by.nothingExpiresBeforeMillis());
         }
     }
 

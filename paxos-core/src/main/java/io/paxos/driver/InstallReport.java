@@ -15,6 +15,7 @@ import java.util.List;
  * @param ownResults the results of this boot's own session that the restored table keeps, ascending
  * @param nothingExpiresBeforeMillis no session expires before agreed time reaches this
  * @param superseded whether a later boot of this node has opened its session
+ * @param ownProcessId the process that opened the session of this boot; see {@link NodeProcesses#processOf}
  */
 public record InstallReport(
         SnapshotId id,
@@ -23,4 +24,5 @@ public record InstallReport(
         long ownDue,
         List<SessionResult> ownResults,
         long nothingExpiresBeforeMillis,
-        boolean superseded) {}
+        boolean superseded,
+        long ownProcessId) {}

@@ -36,6 +36,7 @@ final class OwnSession {
 
     private final SessionId id;
     private final long boot;
+    private final long processId;
     private final int chunkBytesMax;
     private final SubmissionWindow window;
     private final Backoff backoff;
@@ -68,13 +69,14 @@ final class OwnSession {
     /** What became of commands whose callers had been told that nobody knew, by sequence; bounded. */
     private final TreeMap<Long, Outcome> askedLater = new TreeMap<>();
 
-    OwnSession(SessionId id, long boot, int chunkBytesMax, SubmissionWindow window, Backoff backoff) {
+    OwnSession(SessionId id, long boot, long processId, int chunkBytesMax, SubmissionWindow window, Backoff backoff) {
         this.id = id;
         this.boot = boot;
+        this.processId = processId;
         this.chunkBytesMax = chunkBytesMax;
         this.window = window;
         this.backoff = backoff;
-        waiting.add(new Pending(Command.Kind.SESSION_OPEN, new byte[0], null, Long.MAX_VALUE));
+        waiting.add(new Pending(Command.Kind.SESSION_OPEN, NodeProcesses.openingOf(processId), null, Long.MAX_VALUE));
     }
 
     void submit(Submission submission, long nowMillis) {
@@ -214,6 +216,28 @@ final class OwnSession {
     }
 
     // ---- outcomes -------------------------------------------------------------------------------------------
+
+    /** Whether the log shows another process of this member. The results in the report are then not this session's. */
+    boolean showsAnotherProcess(AppliedReport report) {
+        return report.superseded() || isAnotherProcess(report.ownProcessId());
+    }
+
+    /** The same for a snapshot. One without process ids can still contain commands that this process never sent. */
+    boolean showsAnotherProcess(InstallReport report) {
+        return report.superseded() || isAnotherProcess(report.ownProcessId()) || report.ownDue() > nextSequence;
+    }
+
+    private boolean isAnotherProcess(long opener) {
+        return opener != NodeProcesses.UNKNOWN && opener != processId;
+    }
+
+    /** The message of a node that stops because of another process. */
+    String copyReason() {
+        return "another process of this member has used boot " + boot
+                + " or a later one: this process runs on a copy of"
+                + " its directory, and may have lost promises and votes. Do not start it again."
+                + " Move this directory away, and start with an empty one and rejoin(true)";
+    }
 
     /** Own commands were applied here. */
     void applied(AppliedReport report, long nowMillis) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
-import io.paxos.message.Message;
 import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.DurableState;
@@ -14,6 +13,7 @@ import io.paxos.protocol.Event;
 import io.paxos.protocol.Notice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,22 +25,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotDuties {
 
-    /** The driver, as far as it is needed here. */
-    interface Host {
-        void step(Event event);
-
-        void send(NodeId to, Message message);
-
-        /** The state machine stands elsewhere now. */
-        void replaced(InstallReport by);
-
-        void stop(String reason);
-    }
-
     private final MemberId self;
     private final Restored restored;
     private final SnapshotPorts ports;
-    private final Host host;
+    private final CoreSteps core;
+    private final Outbox outbox;
+
+    /** Called when a received snapshot has replaced the state. */
+    private final Consumer<InstallReport> onInstalled;
+
     private final ApplyFeed feed;
     private final OwnSession session;
     private final SnapshotSchedule schedule;
@@ -60,14 +53,18 @@ public final class SnapshotDuties {
             Restored restored,
             DriverOptions options,
             SnapshotPorts ports,
-            Host host,
+            CoreSteps core,
+            Outbox outbox,
+            Consumer<InstallReport> onInstalled,
             ApplyFeed feed,
             OwnSession session,
             long seed) {
         this.self = remembered.self();
         this.restored = restored;
         this.ports = ports;
-        this.host = host;
+        this.core = core;
+        this.outbox = outbox;
+        this.onInstalled = onInstalled;
         this.feed = feed;
         this.session = session;
         this.floor = remembered.floor();
@@ -75,7 +72,7 @@ public final class SnapshotDuties {
         this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
         this.serving = new SnapshotServing(options.snapshots().pieceBytes());
         this.fetch = new SnapshotFetch(
-                options.snapshots(), options.timing().electionTimeoutMaxMillis(), ports, host::send, seed + 2);
+                options.snapshots(), options.timing().electionTimeoutMaxMillis(), ports, outbox::send, seed + 2);
         if (restored.slot() > 0) {
             schedule.installed(restored.slot(), restored.bytes());
         }
@@ -178,7 +175,7 @@ public final class SnapshotDuties {
         long now = schedule.floorWithin(allowedFloor, nowMillis);
         if (now > floor) {
             floor = now;
-            host.step(new Event.SnapshotTaken(floor));
+            core.stepAndDrain(new Event.SnapshotTaken(floor));
         }
     }
 
@@ -214,7 +211,7 @@ public final class SnapshotDuties {
                 schedule.serves(id, nowMillis);
                 holdServed();
             }
-            host.send(answer.to(), answer.piece());
+            outbox.send(answer.to(), answer.piece());
         }
     }
 
@@ -261,11 +258,11 @@ public final class SnapshotDuties {
             feed.resume();
             return;
         }
-        if (report.superseded()) {
-            host.stop("a later boot of " + self + " is at work: this process runs on a copy of its directory");
+        if (session.showsAnotherProcess(report)) {
+            core.stop(session.copyReason());
             return;
         }
-        host.replaced(report);
+        onInstalled.accept(report);
         feed.installed(report.restored().slot());
         schedule.installed(report.restored().slot(), report.restored().bytes());
         session.restored(report.ownDue(), report.ownResults(), nowMillis);
@@ -276,7 +273,7 @@ public final class SnapshotDuties {
 
     private void replaced(Restored by) {
         floor = Math.max(floor, by.slot());
-        host.step(new Event.SnapshotInstalled(by.slot(), by.agreedTimeMillis()));
+        core.stepAndDrain(new Event.SnapshotInstalled(by.slot(), by.agreedTimeMillis()));
     }
 
     // ---- what it says of itself -----------------------------------------------------------------------------

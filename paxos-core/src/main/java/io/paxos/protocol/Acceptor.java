@@ -184,7 +184,7 @@ final class Acceptor {
         }
         Proposal vote = votes.in(proposal.slot());
         if (vote != null && vote.ballot().equals(ballot)) {
-            InvariantViolation.require(
+            InvariantViolation.requireNoConflict(
                     vote.value().equals(proposal.value()), "two values at one ballot", vote, proposal);
         } else if (learner.knows(proposal.slot())) {
             // Voting would be wrong: if the slot was chosen at a ballot above this one, the value may differ.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.protocol;
 
+import io.paxos.model.Proposal;
 import org.jspecify.annotations.Nullable;
 
 /** The core found itself in a state that must not exist. The step emits nothing and the replica is dead. */
@@ -22,6 +23,15 @@ public final class InvariantViolation extends IllegalStateException {
     static void require(boolean holds, String invariant, @Nullable Object first, Object second) {
         if (!holds) {
             throw new InvariantViolation(invariant + ": " + first + ", " + second);
+        }
+    }
+
+    /** Checks that two proposals do not conflict. They can conflict only if a member has lost durable state. */
+    static void requireNoConflict(boolean holds, String invariant, @Nullable Proposal first, Proposal second) {
+        if (!holds) {
+            throw new InvariantViolation(invariant + ": " + first + ", " + second
+                    + ". A member has lost promises or votes, so acknowledged commands may be lost. Probably its"
+                    + " directory was restored from a copy, or its disk ignores fsync. See docs/operations.md");
         }
     }
 }

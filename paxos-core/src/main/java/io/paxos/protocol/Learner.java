@@ -107,7 +107,7 @@ final class Learner {
         }
         Proposal known = chosenAbove.get(slot);
         if (known != null) {
-            InvariantViolation.require(
+            InvariantViolation.requireNoConflict(
                     known.value().equals(proposal.value()), "two values chosen in a slot", known, proposal);
             return;
         }
@@ -116,7 +116,7 @@ final class Learner {
         }
         Proposal vote = votes.in(slot);
         if (vote == null || !vote.ballot().equals(proposal.ballot())) {
-            InvariantViolation.require(
+            InvariantViolation.requireNoConflict(
                     vote == null
                             || proposal.ballot().isAbove(vote.ballot())
                             || vote.value().equals(proposal.value()),
@@ -128,7 +128,7 @@ final class Learner {
             }
             out.write(new DurableRecord.Chosen(proposal));
         } else {
-            InvariantViolation.require(
+            InvariantViolation.requireNoConflict(
                     vote.value().equals(proposal.value()), "two values at one ballot", vote, proposal);
         }
         chosenAbove.put(slot, proposal);

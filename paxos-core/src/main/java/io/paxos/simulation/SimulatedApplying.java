@@ -35,6 +35,7 @@ final class SimulatedApplying {
     private final SimulatedNode node;
     private final Cluster cluster;
     private final SimulatedSnapshots snapshots;
+    private final SimulatedRelease release;
     private final long boot;
     private final StateMachine machine;
     private final ApplySequence sequence;
@@ -53,12 +54,14 @@ final class SimulatedApplying {
             SimulatedNode node,
             Cluster cluster,
             SimulatedSnapshots snapshots,
+            SimulatedRelease release,
             DurableState remembered)
             throws IOException {
         this.process = process;
         this.node = node;
         this.cluster = cluster;
         this.snapshots = snapshots;
+        this.release = release;
         this.boot = remembered.boot();
         this.machine = cluster.newStateMachine();
         this.sequence = new ApplySequence(
@@ -199,12 +202,17 @@ final class SimulatedApplying {
                             operation,
                             entry.position(),
                             Payload.checksumOf(result)));
-            return result;
+            return release.mark(result);
+        }
+
+        @Override
+        public int release() {
+            return release.releaseOf(machine);
         }
 
         @Override
         public OptionalLong digest() {
-            return machine.digest();
+            return release.digestOf(machine);
         }
 
         @Override

@@ -26,6 +26,7 @@ import io.paxos.model.SessionId;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
 import io.paxos.session.SessionReceiver;
+import io.paxos.simulation.SimulatedRelease.UnmarkingReceiver;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import io.paxos.snapshot.SnapshotStore;
@@ -60,6 +61,7 @@ final class SimulatedProcess implements DriverPorts {
     private final SimulatedJournaling journaling;
     private final SimulatedApplying applying;
     private final SimulatedSnapshots snapshots;
+    private final SimulatedRelease release;
     private final Driver driver;
 
     private List<Input> inputs = new ArrayList<>();
@@ -68,7 +70,7 @@ final class SimulatedProcess implements DriverPorts {
     private long droppedFrames;
     private long nextTurnMicros = NEVER;
     private final LinkedHashSet<Ticket> open = new LinkedHashSet<>();
-    private final Map<SessionId, SessionReceiver> receivers = new LinkedHashMap<>();
+    private final Map<SessionId, UnmarkingReceiver> receivers = new LinkedHashMap<>();
     private final LinkedHashSet<SimulatedReads.Caller> readers = new LinkedHashSet<>();
     private boolean dead;
 
@@ -83,7 +85,8 @@ final class SimulatedProcess implements DriverPorts {
         this.window = new SubmissionWindow(config.submittedCommandsMax(), config.submittedBytesMax());
         this.journaling = new SimulatedJournaling(this, node, cluster, journal);
         this.snapshots = new SimulatedSnapshots(this, node, cluster, SnapshotStore.open(node.disk()));
-        this.applying = new SimulatedApplying(this, node, cluster, snapshots, remembered);
+        this.release = SimulatedRelease.draw(world, node.id(), remembered.boot());
+        this.applying = new SimulatedApplying(this, node, cluster, snapshots, release, remembered);
         Replica replica = new Replica(
                 remembered,
                 cluster.plan(),
@@ -220,7 +223,7 @@ final class SimulatedProcess implements DriverPorts {
             if (!told) {
                 told = true;
                 process.open.remove(this);
-                caller.complete(outcome);
+                caller.complete(process.release.unmark(outcome));
             }
         }
     }
@@ -238,14 +241,17 @@ final class SimulatedProcess implements DriverPorts {
     /** A client's session is attached here from now on. */
     void attach(SessionId session, SessionReceiver receiver) {
         if (!dead) {
-            receivers.put(session, receiver);
-            work(new ApplyWork.Attach(session, 1, receiver));
+            UnmarkingReceiver attached = new UnmarkingReceiver(release, receiver);
+            receivers.put(session, attached);
+            work(new ApplyWork.Attach(session, 1, attached));
         }
     }
 
     void detach(SessionId session, SessionReceiver receiver) {
-        if (!dead && receivers.remove(session, receiver)) {
-            work(new ApplyWork.Detach(session, receiver));
+        UnmarkingReceiver attached = receivers.get(session);
+        if (!dead && attached != null && attached.client().equals(receiver)) {
+            receivers.remove(session);
+            work(new ApplyWork.Detach(session, attached));
         }
     }
 

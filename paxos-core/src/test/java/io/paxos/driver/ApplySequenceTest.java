@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -293,6 +294,31 @@ class ApplySequenceTest {
         one.apply(List.of(slot(1, 0, open(OWN, BOOT + 1))));
         assertTrue(restored(new ApplySequence(new Keeping(), OWN, BOOT), one.capture())
                 .superseded());
+    }
+
+    @Test
+    void aSnapshotKeepsTheProcessIdOfAnOpening() throws IOException {
+        ApplySequence one = new ApplySequence(new Keeping(), OTHER, 1);
+        one.apply(List.of(slot(1, 0, new Command(Kind.SESSION_OPEN, OWN, BOOT, 1, 0, NodeProcesses.openingOf(42)))));
+        assertEquals(
+                42,
+                restored(new ApplySequence(new Keeping(), OWN, BOOT), one.capture())
+                        .ownProcessId());
+    }
+
+    @Test
+    void aRestoredNodeOmitsTheHashesOfAnIncompleteIntervalAndAgreesOnTheNext() throws IOException {
+        ApplySequence original = new ApplySequence(new Keeping(), OTHER, 1, 2);
+        original.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2))));
+        ApplySequence copy = new ApplySequence(new Keeping(), OWN, BOOT, 2);
+        restored(copy, original.capture());
+        List<Proposal> rest = List.of(slot(2, 0, command(3)), slot(3, 0, command(4)), slot(4, 0, command(5)));
+        StateDigest complete = original.apply(rest).digests().get(1);
+        OptionalLong none = OptionalLong.empty();
+        assertEquals(
+                List.of(new StateDigest(2, 0, none, none, none), complete),
+                copy.apply(rest).digests());
+        assertTrue(complete.log().isPresent() && complete.results().isPresent());
     }
 
     private static Proposal slot(long slot, long agreedTimeMillis, Command... commands) {

@@ -53,7 +53,14 @@ class InstallWhileReadingTest {
         again.driver
                 .snapshots()
                 .installed(new InstallReport(
-                        new SnapshotId(50, 100, 1), false, restored, 1, List.of(), Long.MAX_VALUE, false));
+                        new SnapshotId(50, 100, 1),
+                        false,
+                        restored,
+                        1,
+                        List.of(),
+                        Long.MAX_VALUE,
+                        false,
+                        NodeProcesses.UNKNOWN));
         again.driver.chosenRead(read, page);
         again.driver.endTurn();
 

@@ -25,7 +25,7 @@ class OwnSessionTest {
     private static final long RETRY_MILLIS = 100;
 
     private final SubmissionWindow window = new SubmissionWindow(1_000, 1 << 20);
-    private final OwnSession session = new OwnSession(ID, BOOT, 1_000, window, new Backoff(RETRY_MILLIS, 800, 42));
+    private final OwnSession session = new OwnSession(ID, BOOT, 77, 1_000, window, new Backoff(RETRY_MILLIS, 800, 42));
     private long nowMillis = 5_000;
 
     // ---- handing on -----------------------------------------------------------------------------------------
@@ -331,7 +331,7 @@ class OwnSessionTest {
         for (int i = 0; i < results; i++) {
             told.add(result(first + i));
         }
-        return new AppliedReport(1, 0, told, gapExpected, false, 0, Long.MAX_VALUE, List.of());
+        return new AppliedReport(1, 0, told, gapExpected, false, 77, 0, Long.MAX_VALUE, List.of());
     }
 
     private static SessionResult result(long sequence) {

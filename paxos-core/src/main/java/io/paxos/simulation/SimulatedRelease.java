@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.StateMachine;
+import io.paxos.driver.Outcome;
+import io.paxos.model.NodeId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The release of the state machine that one simulated process runs.
+ *
+ * <p>In a quarter of the runs, each process draws one of three releases, so restarts are upgrades and rollbacks. These
+ * releases have the same state, but different results and digests. A release appends its number to each result. The
+ * process removes that byte before a client sees it, so the checks of the history are not affected.
+ *
+ * @param number the release, or 0 if all processes run the state machine unchanged
+ */
+record SimulatedRelease(int number) {
+
+    private static final int MIXED_RUNS_ONE_IN = 4;
+    private static final int RELEASES = 3;
+
+    static SimulatedRelease draw(World world, NodeId node, long boot) {
+        if (world.randomApart("mixed releases").nextInt(MIXED_RUNS_ONE_IN) != 0) {
+            return new SimulatedRelease(0);
+        }
+        return new SimulatedRelease(
+                1 + world.randomApart("release of " + node + " at boot " + boot).nextInt(RELEASES));
+    }
+
+    int releaseOf(StateMachine machine) {
+        return number == 0 ? machine.release() : number;
+    }
+
+    OptionalLong digestOf(StateMachine machine) {
+        OptionalLong digest = machine.digest();
+        return digest.isPresent() ? OptionalLong.of(digest.getAsLong() + number) : digest;
+    }
+
+    /** Returns the result as this release writes it. */
+    byte[] mark(byte[] result) {
+        if (number == 0) {
+            return result;
+        }
+        byte[] marked = Arrays.copyOf(result, result.length + 1);
+        marked[result.length] = (byte) number;
+        return marked;
+    }
+
+    /** Empty results, such as that of an opening, do not come from the state machine. */
+    private byte[] unmark(byte[] result) {
+        return number == 0 || result.length == 0 ? result : Arrays.copyOf(result, result.length - 1);
+    }
+
+    Outcome unmark(Outcome outcome) {
+        return outcome instanceof Outcome.Applied applied
+                ? new Outcome.Applied(unmark(applied.result()), applied.position())
+                : outcome;
+    }
+
+    private List<SessionResult> unmark(List<SessionResult> results) {
+        return results.stream()
+                .map(each -> new SessionResult(each.sequence(), each.status(), each.position(), unmark(each.result())))
+                .toList();
+    }
+
+    /** Passes results to a client without their mark. */
+    record UnmarkingReceiver(SimulatedRelease release, SessionReceiver client) implements SessionReceiver {
+        @Override
+        public void attached(long due, List<SessionResult> cached) {
+            client.attached(due, release.unmark(cached));
+        }
+
+        @Override
+        public void results(List<SessionResult> results) {
+            client.results(release.unmark(results));
+        }
+
+        @Override
+        public void gap(long due) {
+            client.gap(due);
+        }
+
+        @Override
+        public void refused(long firstSequence, SessionReceiver.Refusal reason) {
+            client.refused(firstSequence, reason);
+        }
+
+        @Override
+        public void ended(String reason) {
+            client.ended(reason);
+        }
+    }
+}

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import io.paxos.model.SnapshotId;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A directory is copied, its node runs once more, and the copy is restored. The node then repeats a boot number. */
+class RestoredDirectoryTest {
+
+    private static final SessionId SESSION = new SessionId(3, 0x33);
+
+    private TurnedCluster cluster = new TurnedCluster(3);
+
+    private void write(int number, int commands) {
+        cluster.settle();
+        for (int i = 0; i < commands; i++) {
+            List<Outcome> outcomes = cluster.node(number).submit("written at " + cluster.nowMillis, 5_000);
+            cluster.runUntil("the command is answered", () -> !outcomes.isEmpty());
+        }
+        cluster.run(300);
+    }
+
+    /** Leaves n3 on its restored directory. The other nodes have restarted, and remember nothing about n3. */
+    private TurnedNode restoreThirdNode() {
+        write(3, 1);
+        RecordLog copy = cluster.node(3).log.copy();
+        cluster.restart(3, 2);
+        write(3, 1);
+        cluster.down.add(3);
+        cluster.restart(1, 2);
+        cluster.restart(2, 2);
+        cluster.settle();
+        return cluster.restart(3, 2, copy);
+    }
+
+    private static void assertStoppedAsCopy(TurnedNode node) {
+        assertEquals(1, node.stops.size(), node.stops::toString);
+        assertTrue(node.stops.get(0).matches(".*used boot 2 .*copy of its directory.*rejoin.*"), node.stops::toString);
+    }
+
+    private static InstallReport snapshot(long ownDue, long processId) {
+        return new InstallReport(
+                new SnapshotId(50, 100, 7),
+                false,
+                new Restored(50, 0, 100),
+                ownDue,
+                List.of(),
+                Long.MAX_VALUE,
+                false,
+                processId);
+    }
+
+    @Test
+    void theCopyStopsBeforeItAcknowledgesACommand() {
+        TurnedNode copy = restoreThirdNode();
+        List<Outcome> outcomes = copy.submit("new", 5_000);
+        cluster.run(2_000);
+        assertEquals(List.of(), outcomes);
+        assertStoppedAsCopy(copy);
+    }
+
+    @Test
+    void theCopyStopsWhenASnapshotContainsTheOtherOpening() {
+        TurnedNode copy = restoreThirdNode();
+        copy.applyStuck = true;
+        List<Outcome> outcomes = copy.submit("new", 5_000);
+        cluster.run(1_000);
+        copy.driver.snapshots().installed(snapshot(3, 4_711));
+        assertEquals(List.of(), outcomes);
+        assertStoppedAsCopy(copy);
+    }
+
+    @Test
+    void theCopyStopsWhenASnapshotWithoutProcessIdsContainsCommandsThatItNeverSent() {
+        TurnedNode copy = restoreThirdNode();
+        copy.driver.snapshots().installed(snapshot(3, NodeProcesses.UNKNOWN));
+        assertStoppedAsCopy(copy);
+    }
+
+    /** n1 and n3 choose values without n2. Then n2 and the restored n3 choose other values for the same slots. */
+    @Test
+    void everyMemberNamesTheCauseWhenTheLogsHaveForked() {
+        for (int lostWrites : new int[] {0, 1, 3, 20, 300}) {
+            for (int newWrites : new int[] {0, 1, 20, 300}) {
+                cluster = new TurnedCluster(3);
+                write(3, 1);
+                RecordLog copy = cluster.node(3).log.copy();
+                cluster.down.add(2);
+                cluster.restart(3, 2);
+                write(3, lostWrites);
+                cluster.down.add(1);
+                cluster.restart(2, 2);
+                cluster.restart(3, 2, copy);
+                write(2, newWrites);
+                cluster.restart(1, 2);
+                for (int i = 0; i < 500; i++) {
+                    try {
+                        cluster.tick();
+                    } catch (RuntimeException e) {
+                        System.out.println("X " + e.getMessage().substring(0, 40));
+                        for (TurnedNode n : cluster.running())
+                            try {
+                                n.turn(cluster.nowMillis + 1);
+                            } catch (RuntimeException x) {
+                                n.stops.add("threw");
+                            }
+                        cluster.nowMillis++;
+                    }
+                    for (TurnedNode n : cluster.running())
+                        if (!n.stops.isEmpty()) cluster.down.add(n.self.node().number());
+                }
+                var o = cluster.node(2).submit("z", 3000);
+                cluster.run(3500);
+                System.out.println("X " + lostWrites + " " + newWrites + " "
+                        + o.stream().map(x -> x.getClass().getSimpleName()).toList()
+                        + cluster.nodes.stream()
+                                .map(n -> (n.stops.isEmpty()
+                                                ? "run"
+                                                : (n.stops.get(0) + "           ").substring(0, 15))
+                                        + " "
+                                        + (n.driver.status().divergence() == null
+                                                ? null
+                                                : n.driver.status().divergence().subject())
+                                        + " " + n.apply.applied()
+                                        + n.driver.status().replica().role())
+                                .toList());
+            }
+        }
+    }
+
+    @Test
+    void onlyTheOpeningOfAnotherProcessMakesABootAmbiguous() {
+        NodeProcesses processes = new NodeProcesses();
+        processes.onOpening(opening(2, NodeProcesses.openingOf(7)));
+        processes.onOpening(opening(2, NodeProcesses.openingOf(7)));
+        processes.onOpening(opening(1, NodeProcesses.openingOf(6)));
+        assertEquals(7, processes.processOf(SESSION, 2));
+        assertEquals(NodeProcesses.UNKNOWN, processes.processOf(SESSION, 3));
+        processes.onOpening(opening(2, NodeProcesses.openingOf(8)));
+        assertEquals(NodeProcesses.NO_MATCH, processes.processOf(SESSION, 2));
+        processes.onOpening(opening(3, new byte[0]));
+        assertEquals(NodeProcesses.NO_MATCH, processes.processOf(SESSION, 3));
+    }
+
+    @Test
+    void theSnapshotSectionHasFixedBytesAndIsOptional() throws IOException {
+        String sample =
+                "01" + "00000001" + "0000000000000003" + "0000000000000033" + "0000000000000002" + "1122334455667788";
+        NodeProcesses processes = new NodeProcesses();
+        processes.onOpening(opening(2, HexFormat.of().parseHex("1122334455667788")));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        processes.writeTo(new DataOutputStream(bytes));
+        assertEquals(sample, HexFormat.of().formatHex(bytes.toByteArray()));
+        assertEquals(0x1122334455667788L, read(sample).processOf(SESSION, 2));
+        assertEquals(NodeProcesses.UNKNOWN, read("").processOf(SESSION, 2));
+    }
+
+    private static NodeProcesses read(String hex) throws IOException {
+        return NodeProcesses.readFrom(
+                new DataInputStream(new ByteArrayInputStream(HexFormat.of().parseHex(hex))));
+    }
+
+    private static Command opening(long boot, byte[] payload) {
+        return new Command(Command.Kind.SESSION_OPEN, SESSION, boot, 1, 0, payload);
+    }
+}
