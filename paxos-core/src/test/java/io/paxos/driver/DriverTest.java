@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
+import io.paxos.message.MessageTable;
 import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -597,5 +598,26 @@ class DriverTest {
         for (int i = 0; i < outcomes.size(); i++) {
             assertEquals("done command " + i, resultOf(outcomes.get(i)));
         }
+    }
+
+    /** The core throws if the driver passes it a message that no role handles. */
+    @Test
+    void everyMessageHasAHandler() {
+        MessageTable.assertClassified(DriverTest::stateAfterReceiving, """
+                stops: Remembered
+                runs: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal FollowRequest
+                runs: FollowAnswer Canvass CanvassReply Prepare Promise Accept Accepted Rejected Heartbeat
+                runs: HeartbeatAck ChosenNotice LeadershipOffer CatchUpRequest CatchUpPage SnapshotRequest
+                runs: SnapshotPiece ChosenValues Learned ReadRound ReadRoundAnswer ReadPointRequest ReadPointAnswer
+                runs: LeaseSurrender Forward ForwardRefused ClientRefused AppliedDigest StateHashes
+                """);
+    }
+
+    private static String stateAfterReceiving(Message message) {
+        TurnedCluster members = new TurnedCluster(3);
+        TurnedNode leader = members.settle();
+        TurnedNode follower = members.followers().get(0);
+        follower.driver.receive(new Frame(leader.driver.status().replica().founding(), 0, leader.self, 1, message));
+        return follower.stops.isEmpty() ? "runs" : "stops";
     }
 }

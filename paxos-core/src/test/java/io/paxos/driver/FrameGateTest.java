@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
+import io.paxos.message.MessageTable;
 import io.paxos.model.Ballot;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
@@ -81,5 +82,48 @@ class FrameGateTest {
         assertTrue(admits(A, values));
         assertFalse(admits(A, values, true));
         assertEquals(1, gate.dropped().get(DropReason.JOURNAL_BEHIND));
+    }
+
+    @Test
+    void everyMessageIsClassifiedByItsAllowedSenders() {
+        MessageTable.assertClassified(this::allowedSenders, """
+                any node: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal
+                any node: FollowRequest FollowAnswer
+                followers: StateHashes AppliedDigest CatchUpRequest SnapshotRequest Forward ReadPointRequest
+                learners: Learned CatchUpPage SnapshotPiece
+                voters: Canvass CanvassReply Prepare Promise Accept Accepted Rejected Heartbeat HeartbeatAck
+                voters: ChosenNotice LeadershipOffer ChosenValues ReadRound ReadRoundAnswer ReadPointAnswer
+                voters: LeaseSurrender ForwardRefused ClientRefused Remembered
+                """);
+    }
+
+    private String allowedSenders(Message message) {
+        assertTrue(admits(A, message), message::toString);
+        if (gate.admits(new Frame(FoundingId.NONE, 0, member(9), 1, message), FOUNDING, false, false)) {
+            return "any node";
+        }
+        if (admits(WIPED, message)) {
+            return "followers";
+        }
+        return admits(LEARNER, message) ? "learners" : "voters";
+    }
+
+    @Test
+    void everyMessageIsClassifiedByItsNeedForTheDisk() {
+        MessageTable.assertClassified(this::diskThatDrops, """
+                slow or full: Accept CatchUpPage ChosenValues
+                full: Prepare
+                none: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal FollowRequest
+                none: FollowAnswer Canvass CanvassReply Promise Accepted Rejected Heartbeat HeartbeatAck ChosenNotice
+                none: LeadershipOffer CatchUpRequest SnapshotRequest SnapshotPiece Learned ReadRound ReadRoundAnswer
+                none: ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused ClientRefused
+                none: AppliedDigest StateHashes Remembered
+                """);
+    }
+
+    private String diskThatDrops(Message message) {
+        boolean slow = !admits(A, message, true);
+        boolean full = !gate.admits(new Frame(FOUNDING.id(), 0, A, 1, message), FOUNDING, false, true);
+        return (slow ? "slow or " : "") + (full ? "full" : "none");
     }
 }

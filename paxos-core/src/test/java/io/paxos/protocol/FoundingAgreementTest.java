@@ -305,4 +305,17 @@ class FoundingAgreementTest {
                 a.replica.status().waitingFor(),
                 "who has not confirmed");
     }
+
+    @Test
+    void aNodeWithAnotherPlanIsRefusedWithTheMembership() {
+        Membership founded = Given.members(1);
+        FoundingPlan extended = Given.plan(Given.members(3));
+        Stepper added = new Stepper(Given.fresh(Given.B).state(), extended, Limits.DEFAULT, Stepper.SEED);
+        Effects answers = Stepper.of(Given.memory(Given.A, founded))
+                .hear(Given.B, new FoundingGreeting(FoundingId.NONE, extended.checksum()));
+        List<Notice> notices = answers.sendAfterWrites().stream()
+                .flatMap(answer -> added.hear(Given.A, answer.message()).notices().stream())
+                .toList();
+        assertEquals(List.of(new Notice.Refused(Given.A, Given.FOUNDING, founded)), notices);
+    }
 }

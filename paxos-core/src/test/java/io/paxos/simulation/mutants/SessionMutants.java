@@ -51,6 +51,63 @@ final class SessionMutants {
                         .caughtBy(
                                 "io.paxos.driver.ApplySequenceTest#whatTheStateMachineThrowsLeavesTheAppliedSlotAndEndsApplying",
                                 "the supplied state machines do not throw"),
+                Mutant.of("releases-compared", "C2", "results of different releases are compared")
+                        .in("driver/HashComparison", "other.release() == own.release()", "true")
+                        .caughtBy(
+                                "io.paxos.simulation.MixedReleasesTest#membersOfDifferentReleasesPassEveryCheck",
+                                "that test selects the runs with mixed releases"),
+                Mutant.of("release-zero-stops", "C2", "an undeclared upgrade stops a node")
+                        .in("driver/HashComparison", "own.release() > 0", "true")
+                        .caughtBy(
+                                "io.paxos.driver.StateAgreementTest#"
+                                        + "otherResultsOfReleaseZeroAreReportedOnceUntilLaterSlotsAgree",
+                                "simulated upgrades are declared"),
+                Mutant.of("log-of-another-release-ignored", "C2", "logs are compared only within a release")
+                        .in("driver/HashComparison", "subject == Subject.LOG ||", "")
+                        .caughtBy(
+                                "io.paxos.driver.StateAgreementTest#logsAreComparedAcrossReleases",
+                                "simulated members do not diverge"),
+                Mutant.of("incomplete-interval-compared", "C2", "a restored node hashes part of an interval")
+                        .in("driver/AppliedChain", "= atIntervalStart;", "= true;")
+                        .caughtBy(
+                                "io.paxos.driver.ApplySequenceTest#"
+                                        + "aRestoredNodeOmitsTheHashesOfAnIncompleteIntervalAndAgreesOnTheNext",
+                                "that test needs no seed"),
+                Mutant.of("new-frames-to-old-members", "C2", "a member gets a frame version that it cannot read")
+                        .in("driver/Outbox", "ports.frameVersion(to) >=", "2 >=")
+                        .caughtBy(
+                                "io.paxos.driver.StateMachineUpgradeTest#aMemberOfFrameVersionOneGetsNoHashes",
+                                "simulated members read all versions"),
+                Mutant.of("returning-member-not-compared", "C2", "a restart causes no comparison")
+                        .in("driver/ApplySequence", "intervalEnds || nodeReturned", "intervalEnds")
+                        .caughtBy(
+                                "io.paxos.driver.StateMachineUpgradeTest#"
+                                        + "aReturningMemberIsComparedBeforeTheIntervalEnds",
+                                "simulated members do not diverge"),
+                Mutant.of("digest-exception-stops", "C1", "an exception from digest() stops every member")
+                        .in("StateMachineBridge", "Exception | AssertionError", "AssertionError")
+                        .caughtBy(
+                                "io.paxos.StateMachineBridgeTest#aDigestThatFailsIsSkipped",
+                                "the supplied state machines do not throw"),
+                Mutant.of(
+                                "copy-takes-old-results",
+                                "S20",
+                                "a restored node answers with the results of another process")
+                        .in("driver/OwnSession", "opener != processId", "false")
+                        .caughtBy(
+                                "io.paxos.driver.RestoredDirectoryTest#theCopyStopsBeforeItAcknowledgesACommand",
+                                "the simulator never restores a directory"),
+                Mutant.of("process-ids-not-in-the-snapshot", "S20", "a snapshot hides the opening of another process")
+                        .in("driver/ApplySequence", "NodeProcesses.readFrom(tables)", "new NodeProcesses()")
+                        .caughtBy(
+                                "io.paxos.driver.ApplySequenceTest#aSnapshotKeepsTheProcessIdOfAnOpening",
+                                "the simulator never restores a directory"),
+                Mutant.of("refusal-without-membership", "S18", "an added node reports a wiped directory")
+                        .in("protocol/FoundingAgreement", "otherPlan = answer.founding();", "")
+                        .caughtBy(
+                                "io.paxos.protocol.FoundingAgreementTest#"
+                                        + "aNodeWithAnotherPlanIsRefusedWithTheMembership",
+                                "simulated nodes have the same plan"),
                 Mutant.of("outvoted-goes-on", "C2", "a member that a majority contradicts goes on")
                         .in(AGREEMENT, "if (voters >= majority &&", "if (voters < 0 &&")
                         .caughtBy(

@@ -120,10 +120,7 @@ final class SnapshotMutants {
                                 "io.paxos.driver.SnapshotFilesTest#aSnapshotThatDoesNotReachTheLogIsNotTaken",
                                 "the floor is the older one of two, so that a whole one below it is there only after two damages and a crash"),
                 Mutant.of("sessions-not-in-the-snapshot", "R6", "a restored node has forgotten who is done up to where")
-                        .in(
-                                APPLY,
-                                "sessions = SessionTable.readFrom(new DataInputStream(new ByteArrayInputStream(table)));",
-                                "sessions = new SessionTable();"),
+                        .in(APPLY, "sessions = SessionTable.readFrom(tables);", "sessions = new SessionTable();"),
                 Mutant.of("agreed-time-not-in-the-snapshot", "R6", "agreed time begins anew behind a snapshot")
                         .in(APPLY, "agreedTimeMillis = slotTimeMillis;", "agreedTimeMillis = 0;")
                         .caughtBy(

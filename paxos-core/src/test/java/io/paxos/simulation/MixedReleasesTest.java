@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.model.NodeId;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class MixedReleasesTest {
+
+    private static int release(long seed, int node) {
+        return SimulatedRelease.draw(new World(seed), new NodeId(node), 1).number();
+    }
+
+    @Test
+    void membersOfDifferentReleasesPassEveryCheck() {
+        LongStream.iterate(1, seed -> seed + 1)
+                .filter(seed -> release(seed, 1) != release(seed, 2))
+                .limit(6)
+                .forEach(seed -> Simulation.of(new CounterWorkload())
+                        .with(SimulationOptions.DEFAULT.withNodes(3, 3))
+                        .run(seed)
+                        .assertGood());
+    }
+}
