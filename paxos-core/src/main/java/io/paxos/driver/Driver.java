@@ -64,6 +64,12 @@ public final class Driver {
     private final SnapshotDuties snapshots;
     private final ChosenDelivery chosen;
 
+    /**
+     * Why this node stops in the next iteration, or null. A stopped node flushes no frames, and the other members need
+     * its hashes to report the difference too.
+     */
+    private @Nullable String divergedReason;
+
     private boolean begun;
     private @Nullable MemberId refusedBy;
     private @Nullable Membership refusingMembership;
@@ -124,7 +130,7 @@ public final class Driver {
                 self,
                 options.retryMillis(),
                 outbox::sendIfReadable,
-                new HashComparison(self, ports::diverged, core::stop));
+                new HashComparison(self, ports::diverged, reason -> divergedReason = reason));
         agreement.onRestored(restored.slot());
         Founding founding = remembered.founding();
         if (founding != null) {
@@ -155,6 +161,9 @@ public final class Driver {
      * @param nowMillis monotonic, with an arbitrary origin; at most one heartbeat apart while nothing is wrong
      */
     public void beginTurn(long nowMillis) {
+        if (divergedReason != null) {
+            core.stop(divergedReason);
+        }
         snapshots.timeIs(nowMillis);
         boolean moved = clock.advance(nowMillis);
         if (!begun) {

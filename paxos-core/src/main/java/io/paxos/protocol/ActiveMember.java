@@ -194,7 +194,7 @@ final class ActiveMember {
             onFollower(from, message, out);
             return;
         }
-        if (message instanceof FollowRequest && !memberships.knows(from)) {
+        if (message instanceof FollowRequest request && request.adopted().isNone() && !memberships.knows(from)) {
             // The founding shows the sender that it is not a member.
             out.sendNow(from.node(), new FollowAnswer(founding, Ballot.NONE, 0));
             return;

@@ -42,7 +42,9 @@ class RestoredDirectoryTest {
         cluster.restart(1, 2);
         cluster.restart(2, 2);
         cluster.settle();
-        return cluster.restart(3, 2, copy);
+        TurnedNode restored = cluster.restart(3, 2, copy);
+        cluster.tick();
+        return restored;
     }
 
     private static void assertStoppedAsCopy(TurnedNode node) {
@@ -89,54 +91,34 @@ class RestoredDirectoryTest {
         assertStoppedAsCopy(copy);
     }
 
-    /** n1 and n3 choose values without n2. Then n2 and the restored n3 choose other values for the same slots. */
     @Test
     void everyMemberNamesTheCauseWhenTheLogsHaveForked() {
-        for (int lostWrites : new int[] {0, 1, 3, 20, 300}) {
-            for (int newWrites : new int[] {0, 1, 20, 300}) {
-                cluster = new TurnedCluster(3);
-                write(3, 1);
-                RecordLog copy = cluster.node(3).log.copy();
-                cluster.down.add(2);
-                cluster.restart(3, 2);
-                write(3, lostWrites);
-                cluster.down.add(1);
-                cluster.restart(2, 2);
-                cluster.restart(3, 2, copy);
-                write(2, newWrites);
-                cluster.restart(1, 2);
-                for (int i = 0; i < 500; i++) {
-                    try {
-                        cluster.tick();
-                    } catch (RuntimeException e) {
-                        System.out.println("X " + e.getMessage().substring(0, 40));
-                        for (TurnedNode n : cluster.running())
-                            try {
-                                n.turn(cluster.nowMillis + 1);
-                            } catch (RuntimeException x) {
-                                n.stops.add("threw");
-                            }
-                        cluster.nowMillis++;
-                    }
-                    for (TurnedNode n : cluster.running())
-                        if (!n.stops.isEmpty()) cluster.down.add(n.self.node().number());
-                }
-                var o = cluster.node(2).submit("z", 3000);
-                cluster.run(3500);
-                System.out.println("X " + lostWrites + " " + newWrites + " "
-                        + o.stream().map(x -> x.getClass().getSimpleName()).toList()
-                        + cluster.nodes.stream()
-                                .map(n -> (n.stops.isEmpty()
-                                                ? "run"
-                                                : (n.stops.get(0) + "           ").substring(0, 15))
-                                        + " "
-                                        + (n.driver.status().divergence() == null
-                                                ? null
-                                                : n.driver.status().divergence().subject())
-                                        + " " + n.apply.applied()
-                                        + n.driver.status().replica().role())
-                                .toList());
-            }
+        assertForkIsReported(20, 0);
+        assertForkIsReported(1, 1);
+        assertForkIsReported(1, 300);
+    }
+
+    /** n1 and n3 choose values without n2. Then n2 and the restored n3 choose other values for the same slots. */
+    private void assertForkIsReported(int lostWrites, int newWrites) {
+        cluster = new TurnedCluster(3);
+        write(3, 1);
+        RecordLog copy = cluster.node(3).log.copy();
+        cluster.down.add(2);
+        cluster.restart(3, 2);
+        write(3, lostWrites);
+        cluster.down.add(1);
+        cluster.restart(2, 2);
+        cluster.restart(3, 2, copy);
+        write(2, newWrites);
+
+        TurnedNode returned = cluster.restart(1, 2);
+        cluster.lost = sent -> sent.frame().sender().equals(returned.self) && !returned.stops.isEmpty();
+        cluster.runUntil("n1 stops", () -> !returned.stops.isEmpty());
+        assertTrue(returned.stops.get(0).contains("restored from a copy"), returned.stops::toString);
+        cluster.down.add(1);
+        write(2, 1);
+        for (TurnedNode node : cluster.running()) {
+            assertTrue(String.valueOf(node.driver.status().divergence()).contains("restored from a copy"));
         }
     }
 

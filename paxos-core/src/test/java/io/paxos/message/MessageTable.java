@@ -13,7 +13,7 @@ public final class MessageTable {
 
     private MessageTable() {}
 
-    /** @param table lines of the form {@code answer: Message Message}; an answer may have several lines */
+    /** The lines of the table have the form {@code answer: Message Message}. An answer may have several lines. */
     public static void assertClassified(Function<Message, String> classification, String table) {
         Map<String, String> expected = new TreeMap<>();
         table.lines().map(line -> line.split(": ", 2)).forEach(row -> {

@@ -105,7 +105,9 @@ class MembershipLearnerTest {
     @Test
     void thePlanOfAnotherMembershipStopsIt() {
         Founding without = new Founding(FOUNDING, Given.members(3));
-        wanted().notice(new Notice.MustStop(A + " was founded with another plan than this node's: " + PLAN))
+        wanted().notice(new Notice.MustStop("this node is not a member: n1 reports that the cluster was founded with"
+                        + " another plan: voters [n1, n2, n3], quorums majority, alpha 64. Members cannot be added"
+                        + " after the first start. Stop this node, or found a new cluster on empty directories"))
                 .of(ofPlan().hear(A, new FollowAnswer(without, SEVEN, 0)));
     }
 

@@ -79,25 +79,14 @@ class MessageRoutingTest {
                 """);
     }
 
-    @Test
-    void aVoterOnlyExplainsItsFoundingToAnUnknownNode() {
-        MessageTable.assertClassified(message -> reaction(voter(), Given.STRANGER, message), """
-                reacts: FoundingGreeting FoundingActivation FollowRequest
-                silent: FoundingOffer FoundingAdopted FoundingRefusal FollowAnswer Canvass CanvassReply Prepare
-                silent: Promise Accept Accepted Rejected Heartbeat HeartbeatAck ChosenNotice LeadershipOffer
-                silent: CatchUpRequest CatchUpPage SnapshotRequest SnapshotPiece ChosenValues Learned ReadRound
-                silent: ReadRoundAnswer ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused
-                silent: ClientRefused AppliedDigest StateHashes Remembered
-                """);
-    }
-
-    /** The sample answers are addressed to other nodes, except for the refusal of a client. */
+    /** The sample answers match no request of this learner. It only passes on the refusal of a client. */
     @Test
     void aLearnerIgnoresElectionsAndVotes() {
         Membership membership = new Membership(1, List.of(A, B), List.of(Given.D.node()), Given.MAJORITY, Given.ALPHA);
         MessageTable.assertClassified(
                 message -> reaction(Stepper.of(Given.memory(Given.D, membership)), B, message), """
-                reacts: Heartbeat ChosenNotice CatchUpRequest CatchUpPage ChosenValues ClientRefused
+                reacts: Heartbeat ChosenNotice CatchUpRequest ChosenValues ClientRefused
+                silent: CatchUpPage
                 silent: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal
                 silent: FollowRequest FollowAnswer Canvass CanvassReply Prepare Promise Accept Accepted Rejected
                 silent: HeartbeatAck LeadershipOffer SnapshotRequest SnapshotPiece Learned ReadRound ReadRoundAnswer

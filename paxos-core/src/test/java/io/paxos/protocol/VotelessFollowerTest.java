@@ -149,7 +149,9 @@ class VotelessFollowerTest {
                         + ": the cluster was founded anew; format this node's directory anew"))
                 .of(conflict);
         Founding otherAlpha = new Founding(FOUNDING, members(3, Given.MAJORITY, 7));
-        wanted().notice(new Notice.MustStop(A + " was founded with another plan than this node's: " + PLAN))
+        wanted().notice(new Notice.MustStop("this directory is not the one that n3 founded the cluster with, and n1"
+                        + " reports that the cluster was founded with another plan: voters [n1, n2, n3], quorums"
+                        + " majority, alpha 7. Configure these values, and start with rejoin to follow without a vote"))
                 .of(start(fresh(NEW_C)).hear(A, new FollowAnswer(otherAlpha, SEVEN, 2)));
     }
 
@@ -286,6 +288,7 @@ class VotelessFollowerTest {
         b.hear(A, new Heartbeat(SEVEN, 1, true, 4));
         wanted().now(NEW_C, answer(SEVEN, 4)).of(b.hear(NEW_C, new FollowRequest(FOUNDING)));
         wanted().of(b.hear(STRANGER, new FollowRequest(FOUNDING)));
+        wanted().now(STRANGER, answer(Ballot.NONE, 0)).of(b.hear(STRANGER, new FollowRequest(FoundingId.NONE)));
         wanted().of(b.hear(C, new FollowRequest(FOUNDING)));
         wanted().of(new Stepper(fresh(B).state(), PLAN, Limits.DEFAULT, Stepper.SEED)
                 .hear(NEW_C, new FollowRequest(FoundingId.NONE)));

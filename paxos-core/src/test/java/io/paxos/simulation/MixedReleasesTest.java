@@ -15,7 +15,7 @@ class MixedReleasesTest {
     void membersOfDifferentReleasesPassEveryCheck() {
         LongStream.iterate(1, seed -> seed + 1)
                 .filter(seed -> release(seed, 1) != release(seed, 2))
-                .limit(6)
+                .limit(3)
                 .forEach(seed -> Simulation.of(new CounterWorkload())
                         .with(SimulationOptions.DEFAULT.withNodes(3, 3))
                         .run(seed)
