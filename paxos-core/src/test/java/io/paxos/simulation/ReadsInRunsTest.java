@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.build.Effort;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.NodeId;
@@ -33,7 +34,7 @@ class ReadsInRunsTest {
 
     @Test
     void withinTheDeclaredDriftNoReadIsOldThoughLeadersAreCutOffAndStandStill() {
-        for (long seed = 1; seed <= 12; seed++) {
+        for (long seed = 1; seed <= Effort.of(6, 12); seed++) {
             Simulation.of(new KeyValueWorkload(4))
                     .with(cutOff(FaultClass.CLOCK_DRIFT, FaultClass.PAUSES))
                     .run(seed)

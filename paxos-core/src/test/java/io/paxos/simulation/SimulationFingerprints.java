@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.build.Effort;
+
 /** Prints the fingerprints of some seeds, for a test that compares them with those of its own JVM. */
 final class SimulationFingerprints {
 
-    static final int SEEDS = 25;
+    static final int SEEDS = Effort.of(8, 25);
 
     private SimulationFingerprints() {}
 

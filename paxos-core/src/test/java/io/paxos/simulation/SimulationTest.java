@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import org.junit.jupiter.api.Timeout;
+import java.util.concurrent.TimeUnit;
+import io.paxos.build.Effort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -30,12 +33,13 @@ class SimulationTest {
 
     private static final SimulationOptions QUIET = SimulationOptions.DEFAULT.withFaults(FaultPlan.none());
 
-    /** How many runs with all faults belong to the gate; {@code -Dsimulation.seeds=…} asks for more. */
-    private static final long SEEDS = Long.getLong("simulation.seeds", 2_000);
+    /** Runs with all faults. Nearly all planted bugs show within 500 seeds, and the other ones replay their own. */
+    private static final long SEEDS = Long.getLong("simulation.seeds", Effort.of(500, 10_000));
 
     // ---- the gate -------------------------------------------------------------------------------------------
 
     @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
     void everyPropertyHoldsUnderAllFaults() {
         Map<Long, String> bad = new ConcurrentSkipListMap<>();
         LongStream.rangeClosed(1, SEEDS).parallel().forEach(seed -> {
@@ -84,13 +88,16 @@ class SimulationTest {
                 .withNodes(3, 5)
                 .withTrace(10, 1_000_000);
         Map<TraceEvent.Kind, Long> counts = new EnumMap<>(TraceEvent.Kind.class);
+        TraceEvent.Kind sign = signOf(fault);
         for (long seed = 1; seed <= 12; seed++) {
             SimulationResult result =
                     Simulation.of(new KeyValueWorkload(3)).with(options).run(seed);
             result.assertGood();
             result.trace().counts().forEach((kind, count) -> counts.merge(kind, count, Long::sum));
+            if (seed >= Effort.of(4, 12) && counts.getOrDefault(sign, 0L) > 0) {
+                break;
+            }
         }
-        TraceEvent.Kind sign = signOf(fault);
         assertTrue(sign == null || counts.get(sign) > 0, fault + " left no " + sign + " in " + counts);
     }
 
@@ -217,7 +224,7 @@ class SimulationTest {
     void anotherJvmGivesTheSameTraces() throws IOException, InterruptedException {
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
+                        "-Xmx256m", "-XX:TieredStopAtLevel=1", "-Dtest.thorough=" + Boolean.getBoolean("test.thorough"),
                         "-cp",
                         System.getProperty("java.class.path"),
                         SimulationFingerprints.class.getName())

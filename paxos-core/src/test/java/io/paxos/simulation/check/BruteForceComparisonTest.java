@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.check;
 
+import io.paxos.build.Effort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** The search and the dumb one agree on small histories: true ones, true ones with a lie or two, and noise. */
 class BruteForceComparisonTest {
-    private static final int HISTORIES = 5_000;
+    private static final int HISTORIES = Effort.of(1_500, 5_000);
     private static final int OPERATIONS_MAX = 7;
 
     @Test

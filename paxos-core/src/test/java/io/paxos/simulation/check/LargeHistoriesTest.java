@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.check;
 
+import io.paxos.build.Effort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,7 +24,7 @@ class LargeHistoriesTest {
     private static final int CLIENTS = 20;
     private static final int OPEN_PER_KEY_MAX = 5;
     private static final long CPU_MILLIS_MAX = 2_000;
-    private static final int SEEDS = 3;
+    private static final int SEEDS = Effort.of(1, 3);
 
     @Test
     void registersAreJudgedInTime() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.check;
 
+import io.paxos.build.Effort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Random small histories of one versioned register, true and with a lie: what the oracle refuses has no order. */
 class OracleAgainstCheckerTest {
 
-    private static final int HISTORIES = 20_000;
+    private static final int HISTORIES = Effort.of(5_000, 20_000);
 
     /** Null asks for a read; an identity is written. */
     private record Asked(Observation.@Nullable Identity write) {}

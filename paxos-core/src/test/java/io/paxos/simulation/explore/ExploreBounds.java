@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.build.Effort;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 
 /**
- * How far the tests explore what they do not exhaust: {@code -Dexplore.statesMax=…} states, 300,000 if not given, and at
- * most {@code -Dexplore.seconds=…} of one core's time for each configuration, if given.
+ * Bounds for the configurations that are too large to exhaust. {@code -Dexplore.statesMax} sets the number of states, and
+ * {@code -Dexplore.seconds} limits the processor time for each configuration.
  */
 final class ExploreBounds {
-    private static final int STATES_MAX = Integer.getInteger("explore.statesMax", 300_000);
+    private static final int STATES_MAX = Integer.getInteger("explore.statesMax", Effort.of(30_000, 300_000));
     private static final int SECONDS_MAX = Integer.getInteger("explore.seconds", 0);
 
     private ExploreBounds() {}

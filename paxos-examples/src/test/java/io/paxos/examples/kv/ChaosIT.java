@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.build.Effort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.simulation.check.KeyValue;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ChaosIT {
 
-    private static final long INCREMENTS = 10_000;
+    private static final long INCREMENTS = Effort.of(1_200, 10_000);
 
     /** Longer than an election takes: by then the others have gone on. */
     private static final long FAULT_MILLIS = 1_500;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.build.Effort;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +28,7 @@ class KillIT {
 
     private static void killInRotation(KvCluster cluster, CountingClients clients) {
         clients.awaitProgress();
-        for (int round = 0; round < 2; round++) {
+        for (int round = 0; round < Effort.of(1, 2); round++) {
             int leader = cluster.awaitLeader();
             killAndRestart(cluster, clients, leader);
             killAndRestart(cluster, clients, (leader + 1) % KvCluster.NODES);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.build.Effort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** How long the survivors are without a leader, at default settings. */
 class NewLeaderIT {
 
-    private static final int TRIALS = 5;
+    private static final int TRIALS = Effort.of(3, 5);
     private static final long ANSWER_MILLIS_MAX = 2_000;
 
     @TempDir

@@ -1,33 +1,69 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import java.nio.file.StandardOpenOption;
+import java.nio.file.Path;
+import java.nio.channels.FileLock;
+import java.nio.channels.FileChannel;
+import java.io.UncheckedIOException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports that nobody listens on. They lie below the range from which systems take the ports of outgoing connections, so that
- * none is taken between the look and the use by a connection of the test's own.
+ * Reserves free ports for tests, across all test JVMs of this user.
+ *
+ * <p>A port stays reserved until the JVM ends, so a killed server finds it free when it restarts. The range lies below
+ * the ports of the benchmark and of outgoing connections.
  */
 public final class Ports {
-    private static final int FIRST = 12_000;
-    private static final int LAST = 30_000;
-    private static final Set<Integer> GIVEN = new HashSet<>();
+    private static final int FIRST = 10_000;
+    private static final int COUNT = 1_400;
+
+    /** The demo also binds the next two ports, and those 100 or 200 higher. None of these offsets is a multiple of 7. */
+    private static final int STEP = 7;
+
+    /** A lock on byte n of this empty file reserves port n. */
+    private static final FileChannel LOCK_FILE = openLockFile();
+
+    private static final Map<Integer, FileLock> RESERVED = new HashMap<>();
 
     private Ports() {}
 
     public static synchronized int free() {
-        for (int attempt = 0; attempt < 1_000; attempt++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST, LAST);
-            if (GIVEN.add(port) && isFree(port)) {
+        int start = ThreadLocalRandom.current().nextInt(COUNT);
+        for (int i = 0; i < COUNT; i++) {
+            int port = FIRST + STEP * ((start + i) % COUNT);
+            if (!RESERVED.containsKey(port) && reserve(port) && isFree(port)) {
                 return port;
             }
         }
-        throw new IllegalStateException("no free port between " + FIRST + " and " + LAST);
+        throw new IllegalStateException("no free port between " + FIRST + " and " + (FIRST + STEP * COUNT));
+    }
+
+    private static FileChannel openLockFile() {
+        Path file = Path.of(System.getProperty("java.io.tmpdir"), "paxos-test-ports-" + System.getProperty("user.name"));
+        try {
+            return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean reserve(int port) {
+        try {
+            FileLock lock = LOCK_FILE.tryLock(port, 1, false);
+            if (lock != null) {
+                RESERVED.put(port, lock);
+            }
+            return lock != null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static boolean isFree(int port) {
