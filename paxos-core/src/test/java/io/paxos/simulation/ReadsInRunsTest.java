@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.build.Effort;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.build.Effort;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.TimeUnit;
-import io.paxos.build.Effort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -11,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.StateMachine;
+import io.paxos.build.Effort;
 import io.paxos.simulation.check.Counter;
 import io.paxos.simulation.check.Model;
 import io.paxos.simulation.trace.TraceEvent;
@@ -24,8 +22,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -224,7 +224,9 @@ class SimulationTest {
     void anotherJvmGivesTheSameTraces() throws IOException, InterruptedException {
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m", "-XX:TieredStopAtLevel=1", "-Dtest.thorough=" + Boolean.getBoolean("test.thorough"),
+                        "-Xmx256m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dtest.thorough=" + Boolean.getBoolean("test.thorough"),
                         "-cp",
                         System.getProperty("java.class.path"),
                         SimulationFingerprints.class.getName())

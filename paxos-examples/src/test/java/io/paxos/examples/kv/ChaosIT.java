@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.build.Effort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.build.Effort;
 import io.paxos.simulation.check.KeyValue;
 import io.paxos.simulation.check.LinearizabilityChecker;
 import io.paxos.simulation.check.Register;

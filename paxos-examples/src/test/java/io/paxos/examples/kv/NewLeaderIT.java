@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.build.Effort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.build.Effort;
 import io.paxos.examples.kv.KvClient.Answer;
 import io.paxos.examples.kv.KvClient.Outcome;
 import java.nio.file.Path;

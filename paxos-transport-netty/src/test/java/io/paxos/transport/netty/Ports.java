@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import java.nio.file.StandardOpenOption;
-import java.nio.file.Path;
-import java.nio.channels.FileLock;
-import java.nio.channels.FileChannel;
-import java.io.UncheckedIOException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -46,7 +46,8 @@ public final class Ports {
     }
 
     private static FileChannel openLockFile() {
-        Path file = Path.of(System.getProperty("java.io.tmpdir"), "paxos-test-ports-" + System.getProperty("user.name"));
+        Path file =
+                Path.of(System.getProperty("java.io.tmpdir"), "paxos-test-ports-" + System.getProperty("user.name"));
         try {
             return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
