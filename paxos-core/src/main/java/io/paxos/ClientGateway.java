@@ -11,45 +11,47 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The way in for commands of remote clients, each with a session of its own. For those who write a server for such
- * clients; a host application that runs in the same process as its node calls {@link PaxosNode#submit}.
+ * The interface between a node and a server for remote clients. An application in the same process as its node calls
+ * {@link PaxosNode#submit} instead.
  *
- * <p>A client's session is (owner 0, a random tag), at boot 1. Its first command is a {@code SESSION_OPEN} of sequence 1 with
- * a {@link io.paxos.session.SessionOpening}; once that is answered come the others, from sequence 2 on. A session may be
- * attached to several nodes, and move between them: each tells all it knows.
+ * <p>Each client has its own session, with owner 0, a random tag and boot 1. Its first command is a
+ * {@code SESSION_OPEN} with sequence 1 and a {@link io.paxos.session.SessionOpening}. After the answer, further
+ * commands start at sequence 2. A session may attach to several nodes and move between them. Each node reports all
+ * results that it knows.
  *
- * <p>Every method may be called from any thread, and returns at once.
+ * <p>All methods are thread-safe and do not block.
  */
 public interface ClientGateway {
 
-    /** The node's cluster, which a client is told, so that it notices a wrong address. */
+    /** Returns the node's cluster. A client can compare it to detect a wrong address. */
     ClusterId cluster();
 
-    /** The node itself. */
+    /** Returns the node's id. */
     NodeId node();
 
-    /** Longest payload of a command, in bytes. */
+    /** Returns the maximum size of a command's payload in bytes. */
     int commandBytesMax();
 
     /**
-     * Tells a receiver from now on what becomes of the commands of a session, beginning with how it stands. One receiver
-     * per session and node: a later one replaces the earlier, which is told that it ended.
+     * Attaches a receiver to a session. The receiver first gets the state of the session, and then every new result. A
+     * session has one receiver per node. An earlier receiver is replaced and gets {@link SessionReceiver#ended}.
      *
-     * @param boot of the session's owner; 1 for a client
-     * @throws IllegalArgumentException if it is no session of a client
+     * @param boot 1, as for every client
+     * @throws IllegalArgumentException if the session does not belong to a client
      */
     void attach(SessionId session, long boot, SessionReceiver receiver);
 
-    /** The receiver is told nothing more. No effect if it is not the one that is attached. */
+    /** Detaches the receiver. Has no effect if another receiver is attached. */
     void detach(SessionId session, SessionReceiver receiver);
 
     /**
-     * Sends commands on their way to the log.
+     * Submits commands to the log. The node accepts all of them or none.
      *
-     * @param commands in the order of each session, several sessions mixed; of kinds {@code SESSION_OPEN}, {@code COMMAND},
-     *     {@code SESSION_CLOSE}, of clients' sessions
-     * @return false if this node has no room for them now, or has stopped: nothing was taken then
-     * @throws IllegalArgumentException if one of them could not be a client's, or is larger than a batch; nothing was taken
+     * @param commands commands of the kinds {@code SESSION_OPEN}, {@code COMMAND} and {@code SESSION_CLOSE}. The list
+     *     may mix sessions, but must keep the order within each session
+     * @return false if the node is overloaded or has stopped
+     * @throws IllegalArgumentException if a command has another kind, does not belong to a client, is too large, or is
+     *     refused by {@link #validate}
      */
     boolean submit(List<Command> commands);
 
@@ -68,33 +70,35 @@ public interface ClientGateway {
         return Optional.empty();
     }
 
-    /** Most queries that may wait on this node, of all clients and callers, in {@link #read}. */
+    /** Returns the maximum number of reads that may wait on this node, for all clients and local callers together. */
     int readsMax();
 
     /**
-     * Asks the state machine of this node, through {@link StateMachine#query}; nothing is written to the log. All queries of
-     * a call see the same state, and cost the node little more than one: nothing but the queries themselves is done for each.
-     * Once the answers have 16 MiB together, the queries left are not asked, and refused as {@link ReadRefusal#OVERLOADED}; for want
-     * of room the node refuses all of them.
+     * Runs {@link StateMachine#query} on this node, without a write to the log. All queries of a call see the same
+     * state and share the cost of one read.
      *
-     * @param queries in the order in which they are asked; the node takes all or none of them
-     * @param timeoutMillis how long they may wait, from 1
-     * @param receiver told once for each query how it ended
-     * @throws IllegalArgumentException if there is no query, or more than {@link #readsMax}
+     * <p>When the answers reach 16 MiB in total, the node refuses the remaining queries as
+     * {@link ReadRefusal#OVERLOADED}. If too many reads wait, it refuses all queries.
+     *
+     * @param queries the queries in the order of execution
+     * @param timeoutMillis the maximum wait, at least 1
+     * @param receiver gets one call for each query
+     * @throws IllegalArgumentException if the list is empty or longer than {@link #readsMax}
      */
     void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver);
 
-    /** The node that leads, as far as is known here. */
+    /** Returns the current leader, or empty if this node knows none. */
     Optional<NodeId> leader();
 
     /**
-     * Tells somebody of changes of {@link #leader}, on a thread of the node; it must return at once.
+     * Registers a watcher for changes of the {@link #leader}. The watcher runs on a thread of the node and must not
+     * block.
      *
-     * @return ends it
+     * @return an action that removes the watcher
      */
     Runnable watchLeader(Consumer<Optional<NodeId>> watcher);
 
-    /** Agreed time as of the last slot applied here; what a client needs to make an opening. */
+    /** Returns the agreed time of the last slot that this node has applied. A client needs it to open a session. */
     long agreedTimeMillis();
 
     /** Returns the number of sessions of nodes and clients, as of the last slot that this node has applied. */

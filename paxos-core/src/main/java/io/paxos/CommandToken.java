@@ -4,18 +4,18 @@ package io.paxos;
 import io.paxos.model.SessionId;
 
 /**
- * Names one command in the whole log, so that one can ask again what became of it: {@link PaxosNode#ask}. May be stored.
+ * Identifies a command, so that {@link PaxosNode#ask} can look up its outcome. Applications may store tokens.
  *
- * @param session whose command it is
- * @param boot of the session's owner
- * @param sequence within the session, from 2
+ * @param session the session that submitted the command
+ * @param boot the boot number of the session's owner
+ * @param sequence the number of the command in its session, from 2
  */
 public record CommandToken(SessionId session, long boot, long sequence) {
 
     public CommandToken {
         if (session.isNone() || boot < 1 || sequence < 1) {
             throw new IllegalArgumentException("command token: session " + session + ", boot " + boot + ", sequence "
-                    + sequence + " name no command");
+                    + sequence + " do not identify a command");
         }
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-/** The command does not fit in a batch, so no slot can hold it. */
+/** The command does not fit into a slot. See {@link NodeBuilder#batchBytesMax}. */
 public final class CommandTooLargeException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
@@ -10,7 +10,7 @@ public final class CommandTooLargeException extends PaxosException {
         super(message);
     }
 
-    /** False: the command was not taken. */
+    /** Returns false, because the command was not accepted. */
     @Override
     public boolean mayHaveBeenApplied() {
         return false;

@@ -5,12 +5,12 @@ import io.paxos.model.NodeId;
 import java.util.OptionalLong;
 
 /**
- * What a voter knows of a learner.
+ * The progress of a learner, as a voter sees it.
  *
  * @param node the learner
- * @param knownChosen every slot up to here is on the learner's disk, as it said; 0 if it was not heard since the voter started
- * @param lagSlots how many slots the voter knows chosen beyond that
- * @param silentMillis how long ago it said so, in milliseconds; empty if it was not heard. A learner says so with every heartbeat
+ * @param knownChosen the learner has reported all slots up to this one as stored; 0 before its first report
+ * @param lagSlots the number of later slots that the voter knows as chosen
+ * @param silentMillis the age of the last report, or empty before the first. A learner reports once per heartbeat
  *     interval
  */
 public record LearnerStatus(NodeId node, long knownChosen, long lagSlots, OptionalLong silentMillis) {
@@ -18,6 +18,8 @@ public record LearnerStatus(NodeId node, long knownChosen, long lagSlots, Option
     @Override
     public String toString() {
         return node + " " + lagSlots + " slots behind"
-                + (silentMillis.isEmpty() ? ", not heard yet" : ", heard " + silentMillis.getAsLong() + " ms ago");
+                + (silentMillis.isEmpty()
+                        ? ", no report yet"
+                        : ", last report " + silentMillis.getAsLong() + " ms ago");
     }
 }

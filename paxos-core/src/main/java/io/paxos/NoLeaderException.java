@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-/** No leader took the command within its deadline; or, from {@code awaitReady}, the node was not ready in time. */
+/** No leader accepted a command or confirmed a read before its timeout, or {@code awaitReady} timed out. */
 public final class NoLeaderException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
@@ -10,7 +10,7 @@ public final class NoLeaderException extends PaxosException {
         super(message);
     }
 
-    /** False: the command never left this node. */
+    /** Returns false, because the command never left this node. */
     @Override
     public boolean mayHaveBeenApplied() {
         return false;

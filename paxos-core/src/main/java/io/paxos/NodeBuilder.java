@@ -17,9 +17,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the configuration of a node. Needed: cluster, node, voters, directory, transport, state machine; everything
- * else has a default. One thread at a time. Values are checked by {@link #build()}, and the message of an
- * {@link IllegalArgumentException} names the field, its value and the allowed range.
+ * Configures and starts a node. Not thread-safe.
+ *
+ * <p>The cluster, node, voters, directory, transport and state machine are required. All other settings have defaults.
+ * {@link #build()} checks the values. Its exception names the setting, the value and the allowed range.
  */
 public final class NodeBuilder {
 
@@ -89,42 +90,42 @@ public final class NodeBuilder {
 
     NodeBuilder() {}
 
-    // ---- who this is ----------------------------------------------------------------------------------------
+    // ---- identity and membership ------------------------------------------------------------------------------------
 
-    /** The cluster's name, the same on every member; a member of another cluster is refused. */
+    /** Sets the cluster's name, which must be the same on every member. The node refuses members of other clusters. */
     public NodeBuilder cluster(ClusterId cluster) {
         this.cluster = cluster;
         return this;
     }
 
-    /** {@link #cluster(ClusterId)} from its name. */
+    /** Calls {@link #cluster(ClusterId)} with the given name. */
     public NodeBuilder cluster(String name) {
         return cluster(new ClusterId(name));
     }
 
-    /** This node's id; one of the {@link #voters(List)} or of the {@link #learners(List)}. */
+    /** Sets this node's id, which must be among the {@link #voters(List)} or {@link #learners(List)}. */
     public NodeBuilder node(NodeId node) {
         this.node = node;
         return this;
     }
 
-    /** {@link #node(NodeId)} from a text such as {@code n1}. */
+    /** Calls {@link #node(NodeId)} with a name such as {@code n1}. */
     public NodeBuilder node(String node) {
         return node(NodeId.parse(node));
     }
 
-    /** The founding voters; the same on every member. */
+    /** Sets the voters. The list must be the same on every member, and is fixed at the first start. */
     public NodeBuilder voters(List<NodeId> voters) {
         this.voters = List.copyOf(voters);
         return this;
     }
 
-    /** {@link #voters(List)}. */
+    /** Calls {@link #voters(List)}. */
     public NodeBuilder voters(NodeId... voters) {
         return voters(List.of(voters));
     }
 
-    /** {@link #voters(List)} from texts such as {@code n1}. */
+    /** Calls {@link #voters(List)} with names such as {@code n1}. */
     public NodeBuilder voters(String... voters) {
         return voters(parsed(voters));
     }
@@ -138,53 +139,57 @@ public final class NodeBuilder {
     }
 
     /**
-     * The founding learners; the same on every member. Default: none. A learner receives what the voters choose, applies it,
-     * takes snapshots and commands, and votes for nothing: the founding, elections and commands wait for voters only. It is
-     * started with the same configuration and its own id, whenever it suits. One whose directory was lost starts again with
-     * {@link #formatIfEmpty}.
+     * Sets the learners. The list must be the same on every member, and is fixed at the first start. Default: none.
+     *
+     * <p>A learner applies the log, takes snapshots and accepts commands, but never votes. The founding, elections and
+     * commands never wait for it. Start it at any time, with the same configuration and its own id. If its directory is
+     * lost, start it with {@link #formatIfEmpty}.
      */
     public NodeBuilder learners(List<NodeId> learners) {
         this.learners = List.copyOf(learners);
         return this;
     }
 
-    /** {@link #learners(List)}. */
+    /** Calls {@link #learners(List)}. */
     public NodeBuilder learners(NodeId... learners) {
         return learners(List.of(learners));
     }
 
-    /** {@link #learners(List)} from texts such as {@code n4}. */
+    /** Calls {@link #learners(List)} with names such as {@code n4}. */
     public NodeBuilder learners(String... learners) {
         return learners(parsed(learners));
     }
 
-    /** Which voters suffice; the same on every member. Default: a majority. */
+    /**
+     * Sets which voters form a quorum. The value must be the same on every member, and is fixed at the first start.
+     * Default: a majority.
+     */
     public NodeBuilder quorums(QuorumSystem quorums) {
         this.quorums = quorums;
         return this;
     }
 
     /**
-     * α: how many slots a leader may have open above the chosen prefix; the same on every member, part of the founding.
-     * Default 1,024.
+     * Sets the maximum number of slots that a leader may open after the chosen prefix. The value must be the same on
+     * every member, and is fixed at the first start. Default: 1,024. Range: 1 to 65,536.
      */
     public NodeBuilder alpha(int slots) {
         this.alpha = slots;
         return this;
     }
 
-    // ---- what it works with ---------------------------------------------------------------------------------
+    // ---- storage, transport and application -------------------------------------------------------------------------
 
-    /** Where the node keeps its log; one directory a member, on a disk that keeps what it was told to force. */
+    /** Sets the directory for log and snapshots. Each member needs its own, on a disk that honours fsync. */
     public NodeBuilder directory(Path directory) {
         this.directory = directory;
         return this;
     }
 
     /**
-     * Whether the log is written past the page cache, where the file system is ext4 or xfs on Linux: one system call then
-     * writes and forces. Elsewhere, and with false, a batch is written to the page cache and forced; it is as durable, and takes
-     * longer. Default true; either may be chosen at each start.
+     * Sets whether the log may bypass the page cache. On Linux with ext4 or xfs, one system call then writes and forces
+     * a batch. Otherwise the node writes to the page cache and forces the file, which is equally durable but slower.
+     * The value may change between starts. Default: true.
      */
     public NodeBuilder directWrites(boolean allowed) {
         this.directWrites = allowed;
@@ -192,8 +197,8 @@ public final class NodeBuilder {
     }
 
     /**
-     * Whether to format the directory if it holds no journal or is absent. Default false, so that a member whose disk was lost, or
-     * not mounted, does not start as a stranger by accident. See {@link PaxosNode#format}.
+     * Sets whether the node formats a directory that is missing or has no journal. Default: false, so that a member
+     * with a lost or unmounted disk does not start empty by accident. See {@link PaxosNode#format}.
      */
     public NodeBuilder formatIfEmpty(boolean formatIfEmpty) {
         this.formatIfEmpty = formatIfEmpty;
@@ -201,18 +206,22 @@ public final class NodeBuilder {
     }
 
     /**
-     * Whether this node comes back after its directory was lost: a directory that holds no journal, or is absent, is formatted
-     * to follow <em>without a vote</em>. It applies what the others choose and takes commands, but promises and votes nothing,
-     * for it has forgotten what it promised; the others refuse it as a voter in any case. The directory remembers this for
-     * good, also if later starts do not say so. A directory that was formatted anew by mistake, and never voted, loses its vote; one
-     * that holds a voter's log is refused. Default false.
+     * Lets a voter whose directory was lost return <em>without a vote</em>. Default: false.
+     *
+     * <p>The node applies the log and accepts commands. It must not vote, because it has forgotten its promises. The
+     * directory records this permanently, so later starts do not need the setting.
+     * <ul>
+     *   <li>If the directory is missing or has no journal, the node formats it.
+     *   <li>If the directory was formatted by mistake and has never voted, it loses its vote.
+     *   <li>If the directory holds a voter's log, the start fails.
+     * </ul>
      */
     public NodeBuilder rejoin(boolean rejoin) {
         this.rejoin = rejoin;
         return this;
     }
 
-    /** Carries frames to the other members. The node starts it, and closes it when it stops. */
+    /** Sets the transport to the other members. The node starts and closes it. */
     public NodeBuilder transport(Transport transport) {
         this.transport = transport;
         return this;
@@ -225,11 +234,24 @@ public final class NodeBuilder {
     }
 
     /**
-     * Completes the futures of {@code submit}, and so runs what the host application chained to them. Not shut down by the
-     * node. Default: one thread of the library, which also takes the place of an executor that refuses. An error, of no native
-     * thread say, stops the node; each future is completed nevertheless, by the thread that stops it if there is no other. While
-     * {@link #submittedCommandsMax} and {@link #readsMax} results together wait for the library's thread, because of a
-     * continuation that does not return, no more is taken.
+     * Sets the executor that completes the node's futures, and therefore runs their callbacks. The node does not shut
+     * it down. Default: a thread of the library.
+     *
+     * <p>Callbacks may block, with any executor. Other futures still complete, and timeouts hold:
+     * <ul>
+     *   <li>If a callback blocks the library's thread, another thread takes over after 30 to 200 ms. Callbacks then run
+     *       concurrently.
+     *   <li>The library's thread also calls the executor, so {@code Runnable::run} behaves like the default. To avoid
+     *       that thread switch, see {@link #completeInline()}.
+     *   <li>If the executor refuses a task or is stalled for 500 ms, the library's threads run the callbacks instead.
+     *       If a callback requires a particular thread, chain it with a method such as {@code thenAcceptAsync}.
+     * </ul>
+     *
+     * <p>The node refuses new requests as overload while more than 2,048 callbacks block. It does the same while the
+     * waiting results reach the sum of {@link #submittedCommandsMax} and {@link #readsMax}.
+     *
+     * <p>If the executor throws an {@link Error}, or no thread can be started, the node stops. All futures still
+     * complete.
      */
     public NodeBuilder completionExecutor(Executor executor) {
         this.completionExecutor = executor;
@@ -253,36 +275,46 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** How long {@link PaxosNode#submit(byte[])} waits for a result. Default 10 s; 1 ms to 1 day. */
+    /** Sets the timeout of commands and reads that do not specify one. Default: 10 s. Range: 1 ms to 1 day. */
     public NodeBuilder submitTimeout(Duration timeout) {
         this.submitTimeout = timeout;
         return this;
     }
 
-    // ---- timing: raise it on slow networks and slow disks ---------------------------------------------------
+    // ---- timing: raise these values for slow networks and disks -----------------------------------------------------
 
-    /** A leader's heartbeat interval. Default 50 ms. */
+    /**
+     * Sets the leader's heartbeat interval. Default: 50 ms. Range: 1 ms to a third of the minimum
+     * {@link #electionTimeout}.
+     */
     public NodeBuilder heartbeat(Duration interval) {
         this.heartbeat = interval;
         return this;
     }
 
-    /** A follower waits at least and at most so long for a leader; at least three heartbeats. Default 300–450 ms. */
+    /**
+     * Sets the bounds of the random time that a follower waits for its leader before it starts an election. Default:
+     * 300 to 450 ms.
+     *
+     * @param min at least three heartbeat intervals
+     * @param max above the minimum, and at most 1 hour
+     */
     public NodeBuilder electionTimeout(Duration min, Duration max) {
         this.electionTimeoutMin = min;
         this.electionTimeoutMax = max;
         return this;
     }
 
-    /** An unanswered message is repeated after this long. Default 100 ms. */
+    /** Sets the time after which the node repeats an unanswered message. Default: 100 ms. Range: 1 ms to 1 hour. */
     public NodeBuilder retransmit(Duration interval) {
         this.retransmit = interval;
         return this;
     }
 
     /**
-     * A node with a write that is not forced to the disk for so long hands leadership over, and does not stand until the
-     * disk is well. Default: the maximum election timeout, at least 500 ms; 1 ms to {@link #diskStopAfter}.
+     * Sets the age of an unforced write at which the disk counts as slow. The node then transfers leadership, and
+     * starts no election until the disk is healthy. Default: the maximum election timeout, but at least 500 ms. Range:
+     * 1 ms to {@link #diskStopAfter}.
      */
     public NodeBuilder diskResignAfter(Duration age) {
         this.diskResignAfter = age;
@@ -290,29 +322,35 @@ public final class NodeBuilder {
     }
 
     /**
-     * The disk is well again when for so long no write was older than half of {@link #diskResignAfter}. Default: four
-     * maximum election timeouts, at least twice {@link #diskResignAfter}; 1 ms to 1 day.
+     * Sets how long a slow disk must be fast before it counts as healthy. During this time, no write may take more than
+     * half of {@link #diskResignAfter}. Default: four maximum election timeouts, but at least twice
+     * {@link #diskResignAfter}. Range: 1 ms to 1 day.
      */
     public NodeBuilder diskWellAfter(Duration time) {
         this.diskWellAfter = time;
         return this;
     }
 
-    /** The node stops if a write is not forced to the disk for so long. Default 30 s; 1 ms to 1 day. */
+    /** Sets the age of an unforced write at which the node stops. Default: 30 s. Range: 1 ms to 1 day. */
     public NodeBuilder diskStopAfter(Duration age) {
         this.diskStopAfter = age;
         return this;
     }
 
     /**
-     * Lets a leader answer {@link ReadLevel#LEASED} reads without asking anybody. Off unless this is called; the same on every
-     * member. It rests on clocks, and {@code docs/reads.md} says when that is unsafe: a host that suspends its virtual machines,
-     * or whose monotonic clock runs further off than declared here, may read what is old. Members that grant a lease promise
-     * nobody else for a minimum election timeout, also after each start. To change this, or that timeout, on a cluster that
-     * runs, stop each member for longer than a timeout before it starts with the new one.
+     * Lets the leader answer {@link ReadLevel#LEASED} reads without contacting other members. The setting must be the
+     * same on every member. Default: off.
      *
-     * @param clockDriftPartsPerMillion how much faster or slower than true time the clock of any member may run, at most;
-     *     0 to 100,000. Quartz drifts by some hundred; 1,000 is a cautious choice
+     * <p>Leases depend on clocks. A read can return stale data if a virtual machine is suspended, or a monotonic clock
+     * drifts more than declared. See {@code docs/reads.md}.
+     *
+     * <p><b>Use 100,000</b>, unless you have limited chrony's {@code maxslewrate} on every host. By default, chrony
+     * changes the speed of the monotonic clock by up to 83,333 ppm while it corrects the time.
+     *
+     * <p>After a member grants a lease or starts, it supports no other leader for one minimum election timeout. To
+     * change this setting or that timeout, keep each member stopped for longer than the timeout.
+     *
+     * @param clockDriftPartsPerMillion the maximum deviation of any member's clock rate from true time, 0 to 100,000
      */
     public NodeBuilder leasedReads(int clockDriftPartsPerMillion) {
         this.clockDriftPartsPerMillion = clockDriftPartsPerMillion;
@@ -322,138 +360,154 @@ public final class NodeBuilder {
     // ---- snapshots ------------------------------------------------------------------------------------------
 
     /**
-     * After so many bytes of log the node takes a snapshot, give or take a quarter, so that members do not all do it at once.
-     * Two are kept, and the log behind the older one. Default 64 MiB; 0 for never, up to 1 PiB.
+     * Sets the number of log bytes between snapshots. The node varies it by up to a quarter, so that members take
+     * snapshots at different times. It keeps two snapshots and the log after the older one. Default: 64 MiB. Range: 0
+     * (off) to 1 PiB.
      */
     public NodeBuilder snapshotEveryBytes(long bytes) {
         this.snapshotEveryBytes = bytes;
         return this;
     }
 
-    /** The same in slots; whichever comes first. Default 0: no such rule. */
+    /** Sets the number of slots between snapshots. The first limit that is reached applies. Default: 0 (off). */
     public NodeBuilder snapshotEverySlots(long slots) {
         this.snapshotEverySlots = slots;
         return this;
     }
 
-    /** While a member fetches a snapshot, so many bytes of log behind it are kept for it at most. Default 1 GiB. */
+    /** Limits the log bytes that the node retains for a member that fetches a snapshot. Default: 1 GiB. */
     public NodeBuilder snapshotRetainedBytesMax(long bytes) {
         this.snapshotRetainedBytesMax = bytes;
         return this;
     }
 
     /**
-     * Writing a snapshot takes so much of the time at most, in percent; it rests in between, so that the log's writes find the
-     * disk free. Default 25; 1 to 100.
+     * Limits the share of time that the snapshot thread spends writing. Its pauses keep the disk free for the log.
+     * Default: 25. Range: 1 to 100.
      */
     public NodeBuilder snapshotWritePercentMax(int percent) {
         this.snapshotWritePercentMax = percent;
         return this;
     }
 
-    /** A snapshot is fetched no faster than that; bytes per second. Default 0: as fast as it can. */
+    /** Limits the rate at which the node fetches a snapshot. Default: 0 (no limit). */
     public NodeBuilder snapshotFetchBytesPerSecond(long bytes) {
         this.snapshotFetchBytesPerSecond = bytes;
         return this;
     }
 
-    // ---- bounds: seldom touched -----------------------------------------------------------------------------
+    // ---- limits: the defaults suit most applications ----------------------------------------------------------------
 
-    /** Slots a leader keeps open at once; the smaller of this and α holds. Default 64. */
+    /** Limits the slots that a leader has in flight. {@link #alpha} limits them too. Default: 64. */
     public NodeBuilder inFlightSlotsMax(int slots) {
         this.inFlightSlotsMax = slots;
         return this;
     }
 
-    /** Size of a slot's batch, and so of the longest command. Default 1 MiB; the same on every member. */
+    /**
+     * Limits the size of a slot, and therefore of a command. The value must be the same on every member. Default: 1
+     * MiB. Range: 1 KiB to 64 MiB.
+     */
     public NodeBuilder batchBytesMax(int bytes) {
         this.batchBytesMax = bytes;
         return this;
     }
 
-    /** Commands in a slot's batch. Default 4,096. */
+    /** Limits the number of commands in a slot. Default: 4,096. Range: 1 to 65,536. */
     public NodeBuilder batchCommandsMax(int commands) {
         this.batchCommandsMax = commands;
         return this;
     }
 
-    /** Commands that wait at a leader for a slot, in bytes. Default 32 MiB. */
+    /** Limits the total size of the commands that wait for a slot at the leader. Default: 32 MiB. */
     public NodeBuilder leaderPendingBytesMax(long bytes) {
         this.leaderPendingBytesMax = bytes;
         return this;
     }
 
-    /** Size of a page of promises, of catch-up and of forwarded commands; at least a batch. Default 2 MiB. */
+    /**
+     * Limits the size of a page, which is one message of promises, catch-up values or forwarded commands. Default: 2
+     * MiB. Range: {@link #batchBytesMax} to 128 MiB.
+     */
     public NodeBuilder pageBytesMax(int bytes) {
         this.pageBytesMax = bytes;
         return this;
     }
 
-    /** Slots in a page. Default 1,024. */
+    /** Limits the number of slots in a page. Default: 1,024. Range: 1 to 65,536. */
     public NodeBuilder pageSlotsMax(int slots) {
         this.pageSlotsMax = slots;
         return this;
     }
 
-    /** Votes a node holds above its known-chosen prefix; more are not cast, nor beyond the bytes of 128 batches. Default 8,192. */
+    /**
+     * Limits the votes that a node holds after its known-chosen prefix. Their total size is also limited to 128 full
+     * batches. At either limit, the node casts no further votes. Default: 8,192. Minimum: twice {@link #alpha}.
+     */
     public NodeBuilder openVotesMax(int votes) {
         this.openVotesMax = votes;
         return this;
     }
 
-    /** Commands submitted here and not applied yet; more are refused as overload. Default 16,384. */
+    /** Limits the number of local commands in flight. The node refuses more as overload. Default: 16,384. */
     public NodeBuilder submittedCommandsMax(int commands) {
         this.submittedCommandsMax = commands;
         return this;
     }
 
-    /** Their size in bytes; more are refused as overload. Default 16 MiB. */
+    /** Limits the total size of local commands in flight. The node refuses more as overload. Default: 16 MiB. */
     public NodeBuilder submittedBytesMax(long bytes) {
         this.submittedBytesMax = bytes;
         return this;
     }
 
-    /** Reads asked for here and not answered yet; more are refused as overload. Default 65,536. */
+    /** Limits the number of unanswered reads. The node refuses more as overload. Default: 65,536. */
     public NodeBuilder readsMax(int reads) {
         this.readsMax = reads;
         return this;
     }
 
-    /** Frames that arrived and wait for the core, in bytes; more are dropped. Default 64 MiB. */
+    /** Limits the total size of received frames that wait for the core. The node drops more. Default: 64 MiB. */
     public NodeBuilder inboxBytesMax(long bytes) {
         this.inboxBytesMax = bytes;
         return this;
     }
 
-    /** Chosen values that wait for the state machine, in bytes; more are read from the log later. Default 16 MiB. */
+    /**
+     * Limits the total size of chosen values that wait in memory for the state machine. The node reads further values
+     * from the log later. Default: 16 MiB.
+     */
     public NodeBuilder applyBacklogBytesMax(long bytes) {
         this.applyBacklogBytesMax = bytes;
         return this;
     }
 
-    /** Records that wait for the disk, in bytes; beyond it, frames that carry values are dropped. Default 64 MiB. */
+    /**
+     * Limits the total size of records that wait for the disk. Above the limit, the node drops frames that carry
+     * values. Default: 64 MiB.
+     */
     public NodeBuilder journalBacklogBytesMax(long bytes) {
         this.journalBacklogBytesMax = bytes;
         return this;
     }
 
     /**
-     * Checks everything and freezes it.
+     * Checks all settings and returns an immutable copy.
      *
-     * @throws IllegalArgumentException if a value is missing or out of range; the message names it
+     * @throws IllegalArgumentException if a value is missing or out of range
      */
     public NodeConfiguration build() {
         return new NodeConfiguration(this);
     }
 
     /**
-     * Starts the node: opens its directory, recovers its log, raises its boot, opens the transport. When this returns,
-     * the node takes part; the replay of its log to the state machine may still go on.
+     * Starts the node. It opens the directory, recovers the log, increments the boot number and opens the transport.
+     * The node may still be replaying its log when this method returns. See {@link PaxosNode#awaitReady}.
      *
-     * @throws IllegalArgumentException as {@link #build()}
-     * @throws NodeStartException if the directory is not formatted (and neither {@link #formatIfEmpty} nor {@link #rejoin}
-     *     was called), is of another cluster or node, is in use or damaged, holds a voter's log though {@link #rejoin} was
-     *     called, or if the transport could not be opened
+     * @throws IllegalArgumentException if a value is missing or out of range
+     * @throws NodeStartException if the transport cannot be opened, or the directory cannot be used. The directory may
+     *     be unformatted, in use, damaged, or belong to another cluster or node. See also {@link #formatIfEmpty} and
+     *     {@link #rejoin}
      */
     public PaxosNode start() {
         return PaxosNode.start(build());

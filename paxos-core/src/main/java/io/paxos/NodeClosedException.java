@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-/** The node was closed before the command left it. */
+/** The node or client was closed before it sent the command or answered the read. */
 public final class NodeClosedException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
@@ -10,7 +10,7 @@ public final class NodeClosedException extends PaxosException {
         super(message);
     }
 
-    /** False: the command never left this node. */
+    /** Returns false, because the command was never sent. */
     @Override
     public boolean mayHaveBeenApplied() {
         return false;

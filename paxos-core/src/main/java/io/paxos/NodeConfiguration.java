@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Everything a node is configured with; immutable, valid, and printed in full by {@link #toString()}. */
+/** The validated, immutable settings of a node. {@link #toString()} prints all of them. */
 public final class NodeConfiguration {
 
-    /** What a frame takes beside the values of a page, and beside each of them, at most. */
+    /** Upper bound of a frame's overhead for one page. Each slot of the page adds up to {@link #SLOT_BYTES}. */
     private static final int FRAME_BYTES = 4_096;
 
     private static final int SLOT_BYTES = 64;
@@ -75,7 +75,7 @@ public final class NodeConfiguration {
         }
         if (rejoin && plan.voters().size() == 1) {
             throw new IllegalArgumentException(
-                    "rejoin: true, but " + node + " is the only voter: there is nobody to follow");
+                    "rejoin: true, but " + node + " is the only voter, so no other member can provide the log");
         }
         transport = present("transport", from.transport);
         stateMachine = present("stateMachine", from.stateMachine);
@@ -98,15 +98,15 @@ public final class NodeConfiguration {
                 "journalBacklogBytesMax", from.journalBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
         diskPatience = diskPatience(from, timing);
         snapshotWritePercentMax = (int) require("snapshotWritePercentMax", from.snapshotWritePercentMax, 1, 100);
-        long most = 1L << 50;
+        long snapshotLimit = 1L << 50;
         snapshots = new SnapshotOptions(
-                require("snapshotEveryBytes", from.snapshotEveryBytes, 0, most),
-                require("snapshotEverySlots", from.snapshotEverySlots, 0, most),
-                require("snapshotRetainedBytesMax", from.snapshotRetainedBytesMax, 0, most),
-                // A piece travels in a frame, and no frame is longer than a page.
+                require("snapshotEveryBytes", from.snapshotEveryBytes, 0, snapshotLimit),
+                require("snapshotEverySlots", from.snapshotEverySlots, 0, snapshotLimit),
+                require("snapshotRetainedBytesMax", from.snapshotRetainedBytesMax, 0, snapshotLimit),
+                // A piece must fit into a frame, and the transport is only known to carry one page.
                 Math.min(SnapshotOptions.DEFAULT.pieceBytes(), limits.pageBytesMax()),
                 SnapshotOptions.DEFAULT.piecesMax(),
-                require("snapshotFetchBytesPerSecond", from.snapshotFetchBytesPerSecond, 0, most));
+                require("snapshotFetchBytesPerSecond", from.snapshotFetchBytesPerSecond, 0, snapshotLimit));
     }
 
     /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */
@@ -175,7 +175,7 @@ public final class NodeConfiguration {
         }
     }
 
-    /** A batch that no frame carries would be proposed for ever, and everything behind it stand still. */
+    /** Checks that a page fits into a frame. Otherwise a large batch would never arrive, and would block the log. */
     private static void requireCarried(Limits limits, int frameBytesMax) {
         long pageMax = frameBytesMax - FRAME_BYTES - (long) SLOT_BYTES * limits.pageSlotsMax();
         long slotsMax = ((long) frameBytesMax - FRAME_BYTES - limits.batchBytesMax()) / SLOT_BYTES;
@@ -193,10 +193,10 @@ public final class NodeConfiguration {
 
     private static DiskPatience diskPatience(NodeBuilder from, Timing timing) {
         long stopAfter = requireTimeout("diskStopAfter", from.diskStopAfter).toMillis();
-        DiskPatience suited = DiskPatience.of(timing, stopAfter);
+        DiskPatience defaults = DiskPatience.of(timing, stopAfter);
         Duration resignAfter = from.diskResignAfter;
         if (resignAfter == null) {
-            resignAfter = Duration.ofMillis(suited.resignAfterMillis());
+            resignAfter = Duration.ofMillis(defaults.resignAfterMillis());
         } else if (resignAfter.toMillis() < 1 || resignAfter.toMillis() > stopAfter) {
             throw new IllegalArgumentException("diskResignAfter: " + resignAfter
                     + " is outside the allowed range PT0.001S.." + Duration.ofMillis(stopAfter)
@@ -247,12 +247,12 @@ public final class NodeConfiguration {
         return node;
     }
 
-    /** Node ids of the founding voters, ascending. */
+    /** Returns the founding voters in ascending order. */
     public List<NodeId> voters() {
         return plan.voters();
     }
 
-    /** Node ids of the founding learners, ascending. */
+    /** Returns the founding learners in ascending order. */
     public List<NodeId> learners() {
         return plan.learners();
     }
@@ -269,7 +269,7 @@ public final class NodeConfiguration {
         return submitTimeout;
     }
 
-    /** The longest command that can be submitted, in bytes: what a batch holds, less what it costs to say whose it is. */
+    /** Returns the maximum size of a command in bytes, which is the size of a batch minus its headers. */
     public int commandBytesMax() {
         return limits.batchBytesMax() - Batch.HEADER_BYTES - Command.OVERHEAD_BYTES;
     }

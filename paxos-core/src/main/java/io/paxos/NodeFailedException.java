@@ -4,8 +4,8 @@ package io.paxos;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node stopped for good: its disk failed, its state machine threw, or it saw that going on would be wrong. It sends
- * nothing more and must be restarted.
+ * The node has stopped permanently, because its disk failed, its state machine threw, or a safety check failed. It
+ * sends no further messages until it is restarted.
  */
 public final class NodeFailedException extends PaxosException {
 
@@ -21,7 +21,7 @@ public final class NodeFailedException extends PaxosException {
         }
     }
 
-    /** True for a command submitted before the node failed; false for one refused because it had failed already. */
+    /** Returns true if the node had accepted the command before it failed. */
     @Override
     public boolean mayHaveBeenApplied() {
         return mayHaveBeenApplied;

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** {@link PaxosNode#clients()}: checks what a server for remote clients brings in, and hands it on. */
+/** Implements {@link PaxosNode#clients()}. Checks the requests of remote clients and passes them to the runtime. */
 final class NodeGateway implements ClientGateway {
 
-    /** A client has one life: who starts again draws another session. */
+    /** The boot number of every client. A client that restarts uses a new session instead of a higher number. */
     private static final long CLIENT_BOOT = 1;
 
     private final NodeConfiguration configuration;
@@ -22,7 +22,7 @@ final class NodeGateway implements ClientGateway {
     private final Reader reader;
     private final CommandValidator validator;
 
-    /** How reads are served. */
+    /** Executes the queries of one call. */
     @FunctionalInterface
     interface Reader {
         void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver);
@@ -94,7 +94,7 @@ final class NodeGateway implements ClientGateway {
     private static void requireClient(SessionId session, long boot) {
         if (session.owner() != 0 || session.isNone() || boot != CLIENT_BOOT) {
             throw new IllegalArgumentException(
-                    "session: " + session + " at boot " + boot + " is not a client's, which has owner 0 and boot 1");
+                    "session: " + session + " at boot " + boot + " is invalid; a client needs owner 0 and boot 1");
         }
     }
 
@@ -114,15 +114,15 @@ final class NodeGateway implements ClientGateway {
 
     @Override
     public Optional<NodeId> leader() {
-        return named(sessions.leader());
+        return optional(sessions.leader());
     }
 
     @Override
     public Runnable watchLeader(Consumer<Optional<NodeId>> watcher) {
-        return sessions.watchLeader(leader -> watcher.accept(named(leader)));
+        return sessions.watchLeader(leader -> watcher.accept(optional(leader)));
     }
 
-    private static Optional<NodeId> named(NodeId leader) {
+    private static Optional<NodeId> optional(NodeId leader) {
         return leader.isNone() ? Optional.empty() : Optional.of(leader);
     }
 

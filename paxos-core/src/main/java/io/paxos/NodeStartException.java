@@ -2,8 +2,8 @@
 package io.paxos;
 
 /**
- * A node could not be started, or a directory not be formatted. The message is one sentence for the operator: what is
- * wrong, with which directory or address, and what to do.
+ * A node could not start, or a directory could not be formatted. The message names the cause, the directory or address,
+ * and the remedy.
  */
 public final class NodeStartException extends PaxosException {
 
@@ -19,7 +19,7 @@ public final class NodeStartException extends PaxosException {
         super(message, cause);
     }
 
-    /** False: nothing was submitted yet. */
+    /** Returns false, because no command was submitted. */
     @Override
     public boolean mayHaveBeenApplied() {
         return false;

@@ -19,28 +19,28 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** What a node says of itself at one moment, a few milliseconds ago at most. Immutable. */
+/** An immutable view of a node's state. The node refreshes it five times per heartbeat interval. */
 public final class NodeStatus {
 
-    /** What a node can be doing. */
+    /** The role of a node in the protocol. */
     public enum Role {
-        /** The founding is not complete: the node promises and votes nothing yet. */
+        /** Waits for the founding, which is the first start of the cluster. Does not promise or vote yet. */
         FOUNDING,
         /** Follows a leader, or waits for one. */
         FOLLOWER,
-        /** Asked whether the others would promise. */
+        /** Asks the other voters whether they would support an election (pre-vote). */
         CANVASSING,
-        /** Asked for promises. */
+        /** Has started an election and waits for promises. */
         PREPARING,
-        /** Has its promises and finishes what earlier leaders began. */
+        /** Has won the election and completes the open slots of earlier leaders. */
         RECOVERING,
-        /** Leads and takes commands. */
+        /** Leads and accepts commands. */
         LEADING,
-        /** Still leads, takes no commands, and waits for its successor. */
+        /** Transfers leadership. Accepts no commands while it waits for its successor. */
         HANDING_OVER,
-        /** Has no vote, for its directory stands in the place of one that was lost; applies what the others choose. */
+        /** Applies the log without voting, because its directory replaces a lost one. */
         FOLLOWER_WITHOUT_VOTE,
-        /** Has no vote, as the membership says; applies what the voters choose. */
+        /** Applies the log without voting, because it is configured as a learner. */
         LEARNER
     }
 
@@ -49,10 +49,7 @@ public final class NodeStatus {
     private final List<JournalDamage> damage;
     private final List<SlotRange> unknownSlots;
 
-    /**
-     * @param damage what the journal found
-     * @param unknownSlots what is unknown by it now
-     */
+    /** Combines the status of the core with the findings of the journal. */
     NodeStatus(DriverStatus status, boolean live, List<JournalDamage> damage, List<SlotRange> unknownSlots) {
         this.status = status;
         this.live = live;
@@ -68,12 +65,12 @@ public final class NodeStatus {
         return status.self().node();
     }
 
-    /** The life of the node's directory. */
+    /** Returns the identity that the node's directory received when it was formatted. */
     public Incarnation incarnation() {
         return status.self().incarnation();
     }
 
-    /** Number of this start of the directory, from 1. */
+    /** Returns how often a node has started on this directory, including this start. */
     public long boot() {
         return status.boot();
     }
@@ -82,51 +79,46 @@ public final class NodeStatus {
         return Role.valueOf(status.replica().role().name());
     }
 
-    /** The founding this node adopted, or {@link FoundingId#NONE}. */
+    /** Returns the founding that this node has adopted, or {@link FoundingId#NONE}. */
     public FoundingId founding() {
         return status.replica().founding();
     }
 
     /**
-     * While founding: the nodes that were not heard from, or did not adopt the founding yet. Without a vote: the voters that
-     * are asked, until one has answered.
+     * Returns the nodes that have not answered or adopted the founding yet. A node without a vote lists the voters that
+     * it asks, until one answers.
      */
     public List<NodeId> waitingFor() {
         return status.replica().waitingFor();
     }
 
-    /** The highest ballot this node promised, or {@link Ballot#NONE}. */
+    /** Returns the highest ballot that this node has promised, or {@link Ballot#NONE}. */
     public Ballot promised() {
         return status.replica().promised();
     }
 
-    /** The leader this node follows, or itself; empty if it knows none. */
+    /** Returns the leader, which may be this node, or empty if none is known. */
     public Optional<NodeId> leader() {
         Ballot leader = status.replica().leader();
         return leader.isNone() ? Optional.empty() : Optional.of(leader.owner().node());
     }
 
-    /** The ballot of that leader, or {@link Ballot#NONE}. */
+    /** Returns the leader's ballot, or {@link Ballot#NONE}. */
     public Ballot leaderBallot() {
         return status.replica().leader();
     }
 
-    /** Every slot up to here is known chosen; 0 for none. */
+    /** Returns the slot up to which this node knows all slots as chosen (the commit index), or 0. */
     public long knownChosen() {
         return status.replica().knownChosen();
     }
 
-    /**
-     * How many slots the others are known to have chosen beyond {@link #knownChosen()}; 0 if this node knows all it heard of.
-     */
+    /** Returns how many slots after {@link #knownChosen()} other members have reported as chosen. */
     public long lagSlots() {
         return Math.max(0, status.replica().highestHeard() - knownChosen());
     }
 
-    /**
-     * How far each learner of the membership is, in the order of their ids, as this voter heard it; empty if there are none, or
-     * if this node has no vote.
-     */
+    /** Returns the progress of each learner, ordered by id. The list is empty on a node without a vote. */
     public List<LearnerStatus> learners() {
         List<LearnerStatus> learners = new ArrayList<>();
         for (ReplicaStatus.LearnerProgress each : status.replica().learners()) {
@@ -139,32 +131,32 @@ public final class NodeStatus {
         return learners;
     }
 
-    /** Every slot up to here is applied to this node's state machine; 0 for none. */
+    /** Returns the last slot that this node has applied, or 0. */
     public long applied() {
         return status.applied();
     }
 
-    /** Everything at or below is in this node's snapshots, and not in its log; 0 for nothing. */
+    /** Returns the last slot that was trimmed from the log and exists only in snapshots, or 0. */
     public long floor() {
         return status.floor();
     }
 
-    /** Slot of this node's newest snapshot; 0 if it has none. */
+    /** Returns the slot of this node's newest snapshot, or 0. */
     public long snapshotSlot() {
         return status.snapshots().slot();
     }
 
-    /** Size of that snapshot. */
+    /** Returns the size of the newest snapshot. */
     public long snapshotBytes() {
         return status.snapshots().bytes();
     }
 
-    /** Whether a snapshot is being taken. */
+    /** Returns whether the node is taking a snapshot. */
     public boolean isTakingSnapshot() {
         return status.snapshots().taking();
     }
 
-    /** The snapshot that is on its way to this node; empty if none is. */
+    /** Returns the progress of the snapshot that this node is fetching, if there is one. */
     public Optional<SnapshotProgress> snapshotProgress() {
         SnapshotReport report = status.snapshots();
         return report.fetching().isNone()
@@ -178,67 +170,66 @@ public final class NodeStatus {
     }
 
     /**
-     * Longest time between two heartbeats of the leader that this node heard within the last ten seconds, in milliseconds, or
-     * since the last one; 0 at the leader. An election is near when it comes near the election timeout.
+     * Returns the longest gap between the leader's heartbeats in the last ten seconds, including the current gap. The
+     * leader returns 0. A value near the election timeout means that an election is likely.
      */
     public long heartbeatGapMillis() {
         return status.heartbeatGapMillis();
     }
 
-    /** How many of the leader's heartbeats came more than one interval late, since this node's start. */
+    /** Returns how many heartbeats have arrived more than one interval late since this node started. */
     public long heartbeatsLate() {
         return status.heartbeatsLate();
     }
 
-    /** The highest slot this node voted in, or {@link #knownChosen()}. */
+    /** Returns the highest slot in which this node has voted, but at least {@link #knownChosen()}. */
     public long highestVote() {
         return status.replica().highestVote();
     }
 
-    /** Slots open at this leader; 0 elsewhere. */
+    /** Returns the number of slots in flight, or 0 if this node does not lead. */
     public int inFlightSlots() {
         return status.replica().inFlightSlots();
     }
 
-    /** Bytes of commands that wait at this leader for a slot; 0 elsewhere. */
+    /** Returns the total size of the commands that wait for a slot, or 0 if this node does not lead. */
     public long pendingBytes() {
         return status.replica().pendingBytes();
     }
 
-    /** Commands submitted here that are not applied yet. */
+    /** Returns the number of local commands that are not applied yet. */
     public int submittedCommands() {
         return status.submittedCommands();
     }
 
-    /** Their size, in bytes. */
+    /** Returns the total size of the local commands that are not applied yet. */
     public long submittedBytes() {
         return status.submittedBytes();
     }
 
-    /** Whether the disk is well, so that this node may lead. */
+    /** Returns whether the disk is healthy enough for this node to lead. */
     public boolean isFitToLead() {
         return status.disk().fitToLead();
     }
 
-    /** Whether the disk has room for promises, votes and values; without it the node takes no part. */
+    /** Returns whether the journal can store promises, votes and values. If not, the node pauses. */
     public boolean mayVote() {
         return status.disk().mayVote();
     }
 
-    /** What is wrong with the disk, as in {@code disk slow: oldest write 812 ms}; empty if it is well. */
+    /** Returns the problems of the disk, such as {@code disk slow: oldest write 812 ms}. */
     public List<String> diskReasons() {
         return status.disk().reasons();
     }
 
-    /** Age of the oldest write that is not forced to the disk yet, in milliseconds; 0 if there is none. */
+    /** Returns the age of the oldest write that is not forced to disk yet, or 0. */
     public long oldestUnforcedMillis() {
         return status.oldestUnforcedMillis();
     }
 
     /**
-     * Every place found in this node's log that is not as it was written, the oldest first, with the slots that are unknown by
-     * it and those that were refilled since; empty if all is well. At most the first 1,000 places found at the start, and
-     * as many found since.
+     * Returns the damage found in this node's log, oldest first. Each finding lists its unknown and repaired slots. The
+     * list holds at most 1,000 findings from startup and 1,000 later ones.
      */
     public List<JournalFinding> journalDamage() {
         return damage.stream()
@@ -246,43 +237,42 @@ public final class NodeStatus {
                 .toList();
     }
 
-    /** The slots that this node knows nothing certain of now, because its log is damaged; ascending. */
+    /** Returns the slots whose content this node has lost to log damage, in ascending order. */
     public List<SlotRange> unknownSlots() {
         return unknownSlots;
     }
 
     /**
-     * The lowest slot that was lost to damage and holds this node up; empty if none does. At or below {@link #knownChosen()}
-     * its value is known chosen, and the node asks the others for it before it applies anything above. Above, so many
-     * members do not know what they voted for in it that nobody may propose anything there. If it stays, the same slot is
-     * damaged everywhere that counts: the cluster stops there, and puts no other value in its place.
+     * Returns the lowest damaged slot that stalls this node, if there is one.
+     *
+     * <p>If the slot is at or below {@link #knownChosen()}, the node fetches its value before it applies later slots.
+     * Otherwise too many members have lost their vote in that slot, and no leader may propose a value for it. If no
+     * intact copy exists, the cluster stalls at this slot instead of replacing its value.
      */
     public OptionalLong heldUpAt() {
         long slot = status.replica().unknownSlot();
         return slot == 0 ? OptionalLong.empty() : OptionalLong.of(slot);
     }
 
-    /**
-     * Where this node's state differs from another member's, and no majority tells which of the two is wrong; empty if nowhere.
-     */
+    /** Describes a difference from another member in log, digest or results that has not stopped this node. */
     public Optional<String> divergence() {
         return Optional.ofNullable(status.divergence()).map(each -> each + ", and no majority tells which is wrong");
     }
 
-    /** Whether the node is ready: see {@link PaxosNode#awaitReady}. */
+    /** Returns whether the node is ready. See {@link PaxosNode#awaitReady}. */
     public boolean isReady() {
         return live && status.ready();
     }
 
     /**
-     * The last member that said that this node is not of its founding; empty if none did. Then this node's directory was
-     * lost or formatted anew; it can follow without a vote: see {@link NodeBuilder#rejoin}.
+     * Returns the last member that refused this node as not part of its founding. Either this node was never a member,
+     * or its directory was lost or formatted again. For the second case, see {@link NodeBuilder#rejoin}.
      */
     public Optional<NodeId> refusedBy() {
         return Optional.ofNullable(status.refusedBy()).map(MemberId::node);
     }
 
-    /** Frames from other nodes that were dropped since the start, by reason, as in {@code other_founding}. */
+    /** Returns the number of received frames dropped since the start, by reason, such as {@code other_founding}. */
     public Map<String, Long> droppedFrames() {
         Map<String, Long> byName = new TreeMap<>();
         status.dropped().forEach((reason, count) -> byName.put(reason.name().toLowerCase(Locale.ROOT), count));
@@ -303,7 +293,7 @@ public final class NodeStatus {
                         : ", damaged places in the log " + damage.size() + ", unknown slots " + unknownSlots)
                 + (lagSlots() == 0 ? "" : ", " + lagSlots() + " slots behind")
                 + (learners().isEmpty() ? "" : ", learners " + learners())
-                + (heldUpAt().isEmpty() ? "" : ", held up at slot " + heldUpAt().getAsLong())
+                + (heldUpAt().isEmpty() ? "" : ", stalled at slot " + heldUpAt().getAsLong())
                 + (diskReasons().isEmpty() ? "" : ", " + String.join(", ", diskReasons()))
                 + ", dropped frames " + droppedFrames();
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A read of the host application's: its reader, what that saw, and the future of whoever asked. */
+/** One read of a local caller. Runs the reader and completes the future with its result. */
 final class OneRead<R extends @Nullable Object> implements Read.Reader {
 
     private final Supplier<R> reader;
@@ -17,12 +17,7 @@ final class OneRead<R extends @Nullable Object> implements Read.Reader {
     private final CompletableFuture<ReadResult<R>> future = new CompletableFuture<>();
     private @Nullable ReaderResult<R> latest;
 
-    /**
-     * What the reader did last.
-     *
-     * @param value what it returned
-     * @param thrown or threw
-     */
+    /** The value that one run of the reader returned, or the exception that it threw. */
     private record ReaderResult<R extends @Nullable Object>(
             R value, @Nullable Exception thrown) {}
 
@@ -36,7 +31,7 @@ final class OneRead<R extends @Nullable Object> implements Read.Reader {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // a value that was not read is not looked at
+    @SuppressWarnings("NullAway") // After an exception, the null value is never used.
     public void read() {
         try {
             latest = new ReaderResult<>(reader.get(), null);

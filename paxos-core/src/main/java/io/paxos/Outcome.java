@@ -7,8 +7,8 @@ import io.paxos.model.SessionId;
 import java.util.Optional;
 
 /**
- * How a command ended, as far as is known: {@link PaxosNode#execute}. Each says honestly whether the command took effect; no
- * command ever takes effect twice under one of them.
+ * The outcome of a command, as {@link PaxosNode#execute} reports it. In every case, the command takes effect at most
+ * once.
  */
 public sealed interface Outcome {
 
@@ -47,12 +47,12 @@ public sealed interface Outcome {
     }
 
     /**
-     * It took effect, once.
+     * The command took effect.
      *
-     * @param result what the state machine returned; owned by the caller
-     * @param position where in the log: read at or behind it to read your write, or use it as a fencing token
+     * @param result the result of the state machine. The caller owns the array
+     * @param position the place in the log. Use it for {@link ReadLevel#atLeast(Position)} or as a fencing token
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+    @SuppressWarnings("ArrayRecordComponent") // Outcomes are not compared.
     record Done(byte[] result, Position position) implements Outcome {
 
         @Override
@@ -62,43 +62,43 @@ public sealed interface Outcome {
     }
 
     /**
-     * It took effect, once; its result is kept no longer.
+     * The command took effect, but its result is no longer stored.
      *
-     * @param position where, if that is kept
+     * @param position the place in the log, if it is still known
      */
     record DoneResultGone(Optional<Position> position) implements Outcome {}
 
     /**
-     * It was not applied, and never will be: it may be submitted again.
+     * The command was not applied and never will be. It is safe to submit it again.
      *
-     * @param reason why
-     * @param detail a sentence
+     * @param reason the kind of refusal
+     * @param detail a human-readable explanation
      */
     record Refused(Reason reason, String detail) implements Outcome {}
 
     /**
-     * It left this node, and nobody knows yet. It may have been applied, may still be, or may never be.
+     * The command may have been sent, and no result has arrived. It may take effect or may already have.
      *
-     * @param token asks again, with {@link PaxosNode#ask}; empty if the node failed before it could tell
-     * @param detail a sentence
+     * @param token the argument for {@link PaxosNode#ask}. Empty if the node failed before it could provide one
+     * @param detail a human-readable explanation
      */
     record Unknown(Optional<CommandToken> token, String detail) implements Outcome {}
 
-    /** Why a command was refused. */
+    /** The reason for a refusal. */
     enum Reason {
-        /** No leader took it within its deadline. */
+        /** No leader accepted the command before its timeout. */
         NO_LEADER,
-        /** Too many commands are on their way. */
+        /** Too many commands are in flight. */
         OVERLOADED,
-        /** It is larger than a command may be. */
+        /** The command exceeds the maximum size. */
         TOO_LARGE,
-        /** The node was closed. */
+        /** The node or client was closed. */
         CLOSED,
-        /** The node had stopped for good before. */
+        /** The node had already stopped permanently. */
         FAILED,
         /** The session of a remote client had expired before the command reached the log. */
         SESSION_EXPIRED,
-        /** Asked about later: it had not been applied when its node started again, so that no copy of it ever will be. */
+        /** The command's node restarted before the command was applied. Only {@code ask} reports this reason. */
         LOST,
         /** {@link StateMachine#validate} refused the command. */
         INVALID

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-/** Too many commands, or too many bytes, are on their way through this node already; try again later. */
+/**
+ * Too many commands, reads or callbacks are in progress. Try again later. {@link PaxosNode#submit(byte[],
+ * java.time.Duration)} shows how to limit a loop.
+ */
 public final class OverloadedException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
@@ -10,7 +13,7 @@ public final class OverloadedException extends PaxosException {
         super(message);
     }
 
-    /** False: the command was not taken. */
+    /** Returns false, because the request was not accepted. */
     @Override
     public boolean mayHaveBeenApplied() {
         return false;

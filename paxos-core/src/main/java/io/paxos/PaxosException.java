@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-/**
- * What can go wrong with a command, as one small family. Each member says honestly whether the command may have taken
- * effect: only "never sent" is a definite failure.
- */
+/** The base class of the failures of nodes and clients. Check {@link #mayHaveBeenApplied()} before a retry. */
 public abstract class PaxosException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -19,9 +16,6 @@ public abstract class PaxosException extends RuntimeException {
         super(message, cause);
     }
 
-    /**
-     * Whether the command may have been applied, or may still be. If false, it was not and never will be, so that it
-     * can be submitted again without taking effect twice.
-     */
+    /** Returns whether the command may have taken effect, or still may. If not, it is safe to submit it again. */
     public abstract boolean mayHaveBeenApplied();
 }

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a replicated log, with the host application's {@link StateMachine} beside it. Every method may be called
- * from any thread, virtual ones included.
+ * One member of a replicated log, with the application's {@link StateMachine}. Any thread may call any method,
+ * including virtual threads.
  *
  * <pre>{@code
  * PaxosNode node = PaxosNode.builder()
@@ -31,9 +31,11 @@ import org.jspecify.annotations.Nullable;
  * byte[] result = node.submitAndWait(command, Duration.ofSeconds(5));
  * }</pre>
  *
- * <p>Life: {@link NodeBuilder#start}, then any number of submissions, then {@link #close}. A node is not started again; build
- * another one on the same directory. Its threads are daemon threads: the host application decides how long the JVM
- * lives.
+ * <p>A node runs from {@link NodeBuilder#start} until it is closed or fails. To restart it, build a new node on the
+ * same directory. Its threads are daemon threads, so the process ends when {@code main} returns. Call
+ * {@link #awaitEnd()} to prevent that.
+ *
+ * <p>Callbacks of its futures may block. See {@link NodeBuilder#completionExecutor}.
  */
 public final class PaxosNode implements AutoCloseable {
 
@@ -60,40 +62,60 @@ public final class PaxosNode implements AutoCloseable {
                         new Queries(machine, queries, receiver, settlement)));
     }
 
-    /** Begins the configuration of a node. */
+    /** Returns a builder for a node. */
     public static NodeBuilder builder() {
         return new NodeBuilder();
     }
 
     /**
-     * Formats a directory for one member: gives it the cluster's name, the node's id, and a fresh incarnation. Done once
-     * in the life of a member. A directory that was lost must not be formatted again to take its place: the others
-     * refuse its votes, because it has forgotten what it promised.
+     * Formats the directory of a member. It receives the cluster's name, the node's id and a new incarnation.
      *
-     * @param directory absent, or without a journal; files that are no part of one, such as {@code lost+found}, stay
-     * @throws NodeStartException if it holds a journal or the remains of one, or cannot be written
+     * <p>Format a voter only once. If its directory is lost, the others refuse its votes, because it has forgotten its
+     * promises. See {@link NodeBuilder#rejoin}.
+     *
+     * @param directory a directory that is missing or has no journal. Unrelated files such as {@code lost+found} stay
+     * @throws NodeStartException if the directory holds any part of a journal, or cannot be written
      */
     public static void format(Path directory, ClusterId cluster, NodeId node) {
         NodeStart.format(directory, cluster, node);
     }
 
-    /** {@link #submit(byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
+    /**
+     * Calls {@link #submit(byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. That method shows
+     * how to limit a loop with a semaphore.
+     */
     public CompletableFuture<byte[]> submit(byte[] command) {
         return submit(command, configuration.submitTimeout());
     }
 
     /**
-     * Submits a command, here or on any other node: a follower forwards it to the leader. It waits for a leader within
-     * the timeout, and takes effect once, in the order in which this node's commands were submitted.
+     * Submits a command without blocking. Any node accepts commands and forwards them to the leader. If there is no
+     * leader, the command waits until its timeout. A node's commands take effect at most once, in the order of
+     * submission.
      *
-     * <p>The future completes on the {@link NodeBuilder#completionExecutor}, with the state machine's result, or with a
-     * {@link PaxosException}: {@link NoLeaderException}, {@link OverloadedException}, {@link CommandTooLargeException},
-     * {@link UnknownOutcomeException}, {@link NodeClosedException}, {@link NodeFailedException}. It always completes;
-     * what is refused at once is complete when the method returns.
-     * Cancelling it does not withdraw the command.
+     * <p>The future always completes, on the {@link NodeBuilder#completionExecutor}. After an immediate refusal, it is
+     * already complete when this method returns. Cancelling it does not withdraw the command.
      *
-     * @param command copied before the method returns
-     * @param timeout above zero; when it has passed, the future completes with what is known then
+     * <p>The node refuses commands beyond {@link NodeBuilder#submittedCommandsMax} or
+     * {@link NodeBuilder#submittedBytesMax}. A plain loop reaches these limits quickly, so limit it with a semaphore:
+     *
+     * <pre>{@code
+     * Semaphore permits = new Semaphore(1_000); // Use fewer for commands above 16 kB.
+     * for (byte[] command : commands) {
+     *     permits.acquire();
+     *     node.submit(command, timeout).whenComplete((result, failure) -> {
+     *         permits.release();
+     *         handle(result, failure);
+     *     });
+     * }
+     * }</pre>
+     *
+     * @param command the node copies it and checks it with {@link StateMachine#validate} on the calling thread
+     * @param timeout 1 ms to 1 day
+     * @return the result of the state machine. The future can fail with {@link NoLeaderException},
+     *     {@link OverloadedException}, {@link CommandTooLargeException}, {@link InvalidCommandException},
+     *     {@link UnknownOutcomeException}, {@link ResultGoneException}, {@link NodeClosedException} or
+     *     {@link NodeFailedException}
      */
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
         return submissions.submit(command, timeout);
@@ -105,35 +127,48 @@ public final class PaxosNode implements AutoCloseable {
     }
 
     /**
-     * As {@link #submit(byte[], Duration)}, with the outcome as a value: the future never fails. It is also the way to learn
-     * where in the log the command took effect.
+     * Submits a command like {@link #submit(byte[], Duration)}, but returns the outcome as a value. The future never
+     * fails. The outcome includes the command's position in the log.
+     *
+     * <p>Limit a loop with a semaphore, or the node refuses most commands as {@link Outcome.Reason#OVERLOADED}:
+     *
+     * <pre>{@code
+     * Semaphore permits = new Semaphore(1_000);
+     * for (byte[] command : commands) {
+     *     permits.acquire();
+     *     node.execute(command, timeout).thenAccept(outcome -> {
+     *         permits.release();
+     *         handle(outcome);
+     *     });
+     * }
+     * }</pre>
      */
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
         return submissions.execute(command, timeout);
     }
 
     /**
-     * Asks again what became of a command whose outcome was unknown. Waits within the timeout while this node itself still
-     * sends the command; of other commands it tells what the session table says, as far as the log is applied here. A command
-     * of an earlier start of a node is known to be lost as soon as the node's next session is open.
+     * Looks up a command whose outcome was unknown. If this node is still sending the command, it waits until the
+     * timeout. Otherwise it answers from the session table, as far as it has applied the log. After a restart, a node's
+     * unapplied commands count as lost once its new session is open.
      *
-     * @param token of a command that was submitted through any node
-     * @return never fails; {@link Outcome.Unknown} again if nothing more is known
+     * @param token the token of a command that was submitted through any node
+     * @return a future that never fails. It holds {@link Outcome.Unknown} if the outcome is still unknown
      */
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         return submissions.ask(token, timeout);
     }
 
-    /** The way in for a server of remote clients. */
+    /** Returns the interface for a server of remote clients. */
     public ClientGateway clients() {
         return gateway;
     }
 
     /**
-     * Submits a command and waits for its result. An interrupted caller gets its interrupt status back, and an
-     * {@link UnknownOutcomeException} or what else is known.
+     * Submits a command and waits for its result. An interrupted caller gets an {@link UnknownOutcomeException} and
+     * keeps its interrupt status.
      *
-     * @throws PaxosException as {@link #submit(byte[], Duration)}
+     * @throws PaxosException for the reasons that {@link #submit(byte[], Duration)} lists
      */
     public byte[] submitAndWait(byte[] command, Duration timeout) {
         beforeWaiting();
@@ -183,24 +218,22 @@ public final class PaxosNode implements AutoCloseable {
 
     // ---- reads ----------------------------------------------------------------------------------------------
 
-    /** {@link #read(ReadLevel, Supplier, Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
+    /** Calls {@link #read(ReadLevel, Supplier, Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
     public <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(ReadLevel level, Supplier<R> reader) {
         return read(level, reader, configuration.submitTimeout());
     }
 
     /**
-     * Reads the state machine of this node, whether it leads or not, as soon as that shows what the level promises. Nothing is
-     * written to the log.
+     * Reads this node's state machine as soon as its state satisfies the level. Any node can read, and nothing is
+     * written to the log. It is always safe to repeat a read.
      *
-     * <p>The future completes on the {@link NodeBuilder#completionExecutor}, with what the reader returned, or with what it
-     * threw, or with a {@link PaxosException}: {@link NoLeaderException}, {@link ReadTimedOutException}, {@link
-     * OverloadedException}, {@link NodeClosedException}, {@link NodeFailedException}. It always completes. A read has no
-     * effect, so it may always be asked for again.
+     * <p>The future always completes, on the {@link NodeBuilder#completionExecutor}. It can fail with the reader's
+     * exception, or with {@link NoLeaderException}, {@link ReadTimedOutException}, {@link OverloadedException},
+     * {@link NodeClosedException} or {@link NodeFailedException}.
      *
-     * @param reader runs on the apply thread, between slots, and nothing is applied meanwhile: it
-     *     should copy what it needs and be gone. It runs once, as a rule; again, if a lease was over when it had read. An
-     *     {@link Error} out of it stops the node, as out of {@code apply}
-     * @param timeout above zero; how long it may wait
+     * @param reader runs on the apply thread between two slots, so it should copy its data and return. It runs again if
+     *     a lease expired during the read. If it throws an {@link Error}, the node stops
+     * @param timeout 1 ms to 1 day
      */
     public <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(
             ReadLevel level, Supplier<R> reader, Duration timeout) {
@@ -211,15 +244,15 @@ public final class PaxosNode implements AutoCloseable {
         return read.future();
     }
 
-    /** {@link #query(ReadLevel, byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
+    /** Calls {@link #query(ReadLevel, byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
         return query(level, query, configuration.submitTimeout());
     }
 
     /**
-     * As {@link #read(ReadLevel, Supplier, Duration)}, with {@link StateMachine#query} for the reader.
+     * Calls {@link #read(ReadLevel, Supplier, Duration)} with {@link StateMachine#query} as the reader.
      *
-     * @param query copied before the method returns
+     * @param query the node copies it before this method returns
      */
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         byte[] copy = query.clone();
@@ -239,15 +272,15 @@ public final class PaxosNode implements AutoCloseable {
         return await(query(level, query, timeout));
     }
 
-    // ---- life -----------------------------------------------------------------------------------------------
+    // ---- lifecycle and administration -------------------------------------------------------------------------------
 
     /**
-     * Waits until the node is ready: it knows a leader, its own session is open, and everything it knows chosen has been
-     * handed to the state machine. The very first start of a cluster needs all founding voters.
+     * Waits until the node is ready. A ready node knows a leader and has opened its session. It has also passed all
+     * known chosen slots to the state machine. The first start of a cluster needs all voters.
      *
-     * @throws NoLeaderException if it is not ready in time, or the caller was interrupted; the message says what is missing
-     * @throws NodeClosedException if it was closed
-     * @throws NodeFailedException if it failed
+     * @throws NoLeaderException after the timeout or an interrupt. The message states what is missing
+     * @throws NodeClosedException if the node was closed
+     * @throws NodeFailedException if the node has failed
      */
     public void awaitReady(Duration timeout) {
         boolean interrupted = false;
@@ -285,31 +318,31 @@ public final class PaxosNode implements AutoCloseable {
     }
 
     /**
-     * Takes a snapshot now, or waits for the one that is being taken. The log is trimmed behind the one before it.
+     * Takes a snapshot, or joins the one in progress. The node then trims the log up to the previous snapshot.
      *
-     * @return completes with the snapshot's slot when it is durable and was read back, or with the {@link
-     *     UnsupportedOperationException} of a state machine that takes none, the {@link IOException} of a disk that would not
-     *     have it, or an {@link IllegalStateException} if nothing was applied yet or the node has ended
+     * @return the snapshot's slot, once the snapshot is durable and verified, and {@link #status()} shows it. The
+     *     future can fail with an exception of the state machine, or an {@link IOException} of the disk. The node
+     *     continues in both cases. An {@link IllegalStateException} means that it has applied nothing yet or has
+     *     stopped
      */
     public CompletableFuture<Long> snapshot() {
         return runtime.snapshot();
     }
 
-    /** {@link #transferLeadership(NodeId)} to the member that is best prepared. */
+    /** Transfers leadership to the most suitable voter. See {@link #transferLeadership(NodeId)}. */
     public CompletableFuture<NodeId> transferLeadership() {
         return runtime.transferLeadership(null);
     }
 
     /**
-     * Hands leadership over, if this node leads: it takes no more commands, waits until those under way are chosen, and asks the
-     * target to stand. Commands submitted meanwhile, here or elsewhere, wait for the new leader, so they take the longer for
-     * it, and none is lost.
+     * Transfers leadership from this node to another voter. The node finishes its slots in flight, and then asks the
+     * target to start an election. New commands wait for the new leader, and none is lost.
      *
-     * @param target another voter, which was heard lately and knows its disk to be well
-     * @return completes, on the {@link NodeBuilder#completionExecutor}, with the node that leads then, as a rule the target; or
-     *     with an {@link IllegalStateException} if this node does not lead, or nobody took over. It always completes, within
-     *     two election timeouts
-     * @throws IllegalArgumentException if the target is this node, or no voter
+     * @param target another voter that is reachable and has a healthy disk
+     * @return the new leader, which is usually the target. The future fails with an {@link IllegalStateException} if
+     *     this node does not lead or no node takes over. It completes within two election timeouts, on the
+     *     {@link NodeBuilder#completionExecutor}
+     * @throws IllegalArgumentException if the target is this node or not a voter
      */
     public CompletableFuture<NodeId> transferLeadership(NodeId target) {
         if (target.equals(configuration.node())
@@ -325,29 +358,29 @@ public final class PaxosNode implements AutoCloseable {
         return runtime.end() == null ? status().leader() : Optional.empty();
     }
 
-    /** What the node says of itself; never blocks, answers also after close or failure. */
+    /** Returns the latest status. Never blocks, and also works after the node has stopped. */
     public NodeStatus status() {
         return new NodeStatus(runtime.status(), runtime.end() == null, runtime.damage(), runtime.unknownSlots());
     }
 
-    /** Whether the node works; never blocks and asks no other node. */
+    /** Returns the node's health. Never blocks and contacts no other node. */
     public NodeHealth health() {
         var end = runtime.end();
         return end == null ? NodeHealth.of(status()) : NodeHealth.ended(Settlement.stoppedBy(end));
     }
 
     /**
-     * Stops the node within a few seconds; it can be started again from its directory. A leader hands over first, for at
-     * most one election timeout, so that the others need not wait for an election. Commands that never left it fail
-     * with {@link NodeClosedException}, the others with {@link UnknownOutcomeException}. The transport is closed too; a
-     * completion executor of the host's is not. Idempotent.
+     * Stops the node within a few seconds and closes its transport. Further calls have no effect.
+     *
+     * <p>A leader first transfers leadership, for at most one election timeout. Commands that were never sent fail with
+     * {@link NodeClosedException}. Other open commands fail with {@link UnknownOutcomeException}.
      */
     @Override
     public void close() {
         runtime.close();
     }
 
-    /** {@link NodeBuilder#start()}. */
+    /** Implements {@link NodeBuilder#start()}. */
     static PaxosNode start(NodeConfiguration configuration) {
         return new PaxosNode(configuration, NodeStart.of(configuration));
     }

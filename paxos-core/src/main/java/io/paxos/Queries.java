@@ -6,21 +6,21 @@ import io.paxos.driver.ReadFailure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Questions to the state machine by a remote client, which are one read to the node, and who is told the answers. */
+/** Executes several queries of a remote client as one read, and passes the answers to its receiver. */
 final class Queries implements Read.Reader {
 
-    /** Once the answers of a call have so many bytes, no more of its queries are asked. */
+    /** When the answers reach this total size, the remaining queries are refused. */
     static final long ANSWER_BYTES_MAX = 16L << 20;
 
-    private static final String TOO_MUCH = "the answers to queries that came with it have more than " + ANSWER_BYTES_MAX
-            + " bytes; it was not asked, ask again";
+    private static final String ANSWERS_TOO_LARGE = "earlier answers of the same batch reached " + ANSWER_BYTES_MAX
+            + " bytes; this query did not run, so send it again";
 
     private final StateMachine machine;
     private final List<byte[]> queries;
     private final ReadReceiver receiver;
     private final Settlement settlement;
 
-    /** What the machine answers to each, a {@code byte[]}, or what it threw; null for those that it was not asked. */
+    /** For each query: its answer as {@code byte[]}, its exception, or null if it did not run. */
     private final @Nullable Object[] answers;
 
     Queries(StateMachine machine, List<byte[]> queries, ReadReceiver receiver, Settlement settlement) {
@@ -31,7 +31,7 @@ final class Queries implements Read.Reader {
         this.answers = new Object[queries.size()];
     }
 
-    /** What the machine says, which must be something. */
+    /** Runs a query and checks that the answer is not null. */
     static byte[] answer(StateMachine machine, byte[] query) {
         byte[] answer = machine.query(query);
         if (answer == null) {
@@ -49,7 +49,7 @@ final class Queries implements Read.Reader {
                 continue;
             }
             try {
-                // A copy: it may be asked again, and the machine may keep what it is given.
+                // Pass a copy, because the state machine owns its argument and the read may run again.
                 byte[] answer = answer(machine, queries.get(i).clone());
                 bytes += answer.length;
                 answers[i] = answer;
@@ -70,7 +70,7 @@ final class Queries implements Read.Reader {
             if (answers[i] instanceof byte[] result) {
                 receiver.answered(i, result, slot, ageMillis);
             } else if (answers[i] == null) {
-                receiver.refused(i, ReadRefusal.OVERLOADED, TOO_MUCH);
+                receiver.refused(i, ReadRefusal.OVERLOADED, ANSWERS_TOO_LARGE);
             } else {
                 receiver.refused(i, ReadRefusal.THREW, String.valueOf(answers[i]));
             }

@@ -2,26 +2,26 @@
 package io.paxos;
 
 /**
- * Hears how a remote client's queries ended: exactly one call for each, in their order, one call after another, on a thread
- * of the node; it must return at once and throw nothing.
+ * Receives the answers to a remote client's queries. The node makes exactly one call per query, in order and one at a
+ * time. The methods must not block or throw, because they run on the node's threads.
  */
 public interface ReadReceiver {
 
     /**
-     * The state machine answered.
+     * Receives the answer to a query.
      *
-     * @param query which of the queries, from 0
-     * @param result what its query returned; owned by the receiver
-     * @param slot the state that was read had this slot applied, and nothing behind it
-     * @param ageMillis how old that state may be as far as the node knows; -1 if it does not know, 0 for reads that are not old
+     * @param query the index of the query, from 0
+     * @param result the answer. The receiver owns the array
+     * @param slot the last slot that was applied when the query ran
+     * @param ageMillis the estimated age of the state; 0 for linearizable and leased reads, and -1 if unknown
      */
     void answered(int query, byte[] result, long slot, long ageMillis);
 
     /**
-     * There is no answer.
+     * Receives the refusal of a query.
      *
-     * @param query which of the queries, from 0
-     * @param detail a sentence
+     * @param query the index of the query, from 0
+     * @param detail a human-readable explanation
      */
     void refused(int query, ReadRefusal reason, String detail);
 }

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-/** Why a read got no answer. A read has no effect, so it may always be asked for again. */
+/** The reason why a read has no answer. It is always safe to repeat a read. */
 public enum ReadRefusal {
-    /** No leader confirmed within the deadline that what would be read is not old. */
+    /** No leader confirmed the read before its timeout. */
     NO_LEADER,
-    /** What has to be read was not applied here within the deadline. */
+    /** The node did not apply the required slot before the timeout. */
     TIMED_OUT,
-    /** Too many reads wait on this node, or their answers are too long together. */
+    /** Too many reads wait on this node, or their answers are too large in total. */
     OVERLOADED,
     /** The node is closed. */
     CLOSED,
-    /** The node stopped for good. */
+    /** The node has stopped permanently. */
     FAILED,
-    /** The state machine threw from its query; most likely it answers none, or not this one. */
+    /** {@link StateMachine#query} threw an exception. */
     THREW,
-    /** The query or its answer is longer than a frame between client and node may be; to ask again is no use. */
+    /** The query or its answer does not fit into a frame between client and node. A retry fails too. */
     TOO_LARGE
 }

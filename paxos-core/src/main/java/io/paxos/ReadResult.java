@@ -7,15 +7,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a read saw.
+ * The result of a read.
  *
- * @param value what the reader returned
- * @param slot the state that was read had this slot applied, and nothing behind it. {@link ReadLevel#atLeast(long)} with it
- *     never sees less, on any node
- * @param age how old that state may be <em>as far as the node knows</em>: so long ago a leader that said it had a quorum knew
- *     no more than what was read. Messages on their way, and a leader that does not know yet that it was replaced, are not in
- *     it. Zero for {@code LINEARIZABLE} and {@code LEASED}; empty if no such leader has been heard yet
- * @param <R> what the reader returns
+ * @param value the value that the reader returned
+ * @param slot the last slot that was applied when the reader ran. A read at {@link ReadLevel#atLeast(long)} with this
+ *     slot sees the same or a newer state, on any node
+ * @param age an <em>estimate</em> of staleness: the time since a leader with a quorum last reported no newer slot. It
+ *     ignores network delay, and a leader may have been replaced without knowing it. Zero for {@code LINEARIZABLE} and
+ *     {@code LEASED}. Empty before the first such report
+ * @param <R> the type of the value
  */
 public record ReadResult<R extends @Nullable Object>(R value, long slot, Optional<Duration> age) {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-/** What a read has to see was not applied on this node within its deadline, or the state machine was busy for so long. */
+/** A read timed out, because the node had not applied the required slot or the state machine was busy. */
 public final class ReadTimedOutException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
@@ -10,7 +10,7 @@ public final class ReadTimedOutException extends PaxosException {
         super(message);
     }
 
-    /** False: a read has no effect. */
+    /** Returns false, because a read has no effect. */
     @Override
     public boolean mayHaveBeenApplied() {
         return false;

@@ -2,8 +2,8 @@
 package io.paxos;
 
 /**
- * The command was applied, once, and its result is kept no longer: a snapshot took the place of the log before this node had
- * applied it, and the bounded table of results in it had let go of this one.
+ * The command took effect, but its result is no longer stored. For example, the node skipped the command by installing
+ * a snapshot, and snapshots keep only recent results.
  */
 public final class ResultGoneException extends PaxosException {
 
@@ -13,7 +13,7 @@ public final class ResultGoneException extends PaxosException {
         super("the command was applied, but its result is no longer stored");
     }
 
-    /** True: it was. */
+    /** Returns true, because the command was applied. */
     @Override
     public boolean mayHaveBeenApplied() {
         return true;

@@ -124,6 +124,6 @@ final class Settlement {
     }
 
     private static NodeFailedException failureOf(Outcome.Failed failed, boolean accepted) {
-        return new NodeFailedException("the node stopped for good: " + failed.reason(), failed.cause(), accepted);
+        return new NodeFailedException("the node stopped permanently: " + failed.reason(), failed.cause(), accepted);
     }
 }

@@ -5,20 +5,22 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * A state machine's state at one slot, captured by {@link StateMachine#snapshot}.
+ * The state of a state machine at one slot, as {@link StateMachine#snapshot} captured it.
  *
- * <p><b>Thread.</b> {@link #writeTo} is called at most once, on a thread of the node, while {@code apply} goes on: it must
- * write what the state was when it was captured. A copy of the state will do, or a persistent (copy-on-write) structure
- * where a copy is too dear.
+ * <p>The node calls {@link #writeTo} at most once, on its snapshot thread, while {@code apply} continues. Later
+ * commands must not change the captured state. Use a copy, or a copy-on-write structure if a copy is too expensive.
  */
 @FunctionalInterface
 public interface Snapshot {
 
     /**
-     * Writes the whole state; {@link StateMachine#restore} reads it back, on this member or another one. No length or
-     * checksum is needed: the library frames and verifies what is written.
+     * Writes the whole state, so that {@link StateMachine#restore} can read it on any member. The library adds lengths
+     * and checksums.
      *
-     * @throws IOException passed on from {@code out}. The snapshot is abandoned then, and the log kept; the node goes on
+     * <p>After any exception, the node logs it, discards the snapshot, keeps its log and continues. Only an
+     * {@link OutOfMemoryError} stops the node.
+     *
+     * @throws IOException if the output fails
      */
     void writeTo(DataOutput out) throws IOException;
 }

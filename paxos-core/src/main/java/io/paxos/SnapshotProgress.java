@@ -4,12 +4,12 @@ package io.paxos;
 import io.paxos.model.NodeId;
 
 /**
- * A snapshot on its way to a node that fell behind the log of the others.
+ * The progress of a snapshot that a node fetches, because the other members have trimmed the log that it needs.
  *
- * @param from who sends it
- * @param slot everything at or below is in it
- * @param bytes its size
- * @param storedBytes how much of it is stored here
- * @param bytesPerSecond at which rate, since the transfer began or went on
+ * @param from the sending member
+ * @param slot the last slot that the snapshot covers
+ * @param bytes the size of the snapshot
+ * @param storedBytes the number of bytes that this node has stored
+ * @param bytesPerSecond the average rate since the transfer began or resumed
  */
 public record SnapshotProgress(NodeId from, long slot, long bytes, long storedBytes, long bytesPerSecond) {}

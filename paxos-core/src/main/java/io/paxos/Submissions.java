@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Commands of the host application on their way in, and what it is told of them. */
+/** Checks and copies the commands of local callers, and creates their futures. */
 final class Submissions {
 
     private final NodeConfiguration configuration;
@@ -61,7 +61,7 @@ final class Submissions {
         CompletableFuture<Outcome> future = new CompletableFuture<>();
         runtime.ask(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
             Outcome answer = settlement.outcomeOf(outcome, true);
-            // That this node stops says nothing of the command.
+            // If this node stops during the lookup, the command itself may still have been applied.
             boolean unknown = answer instanceof Outcome.Unknown
                     || (answer instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.LOST);
             future.complete(

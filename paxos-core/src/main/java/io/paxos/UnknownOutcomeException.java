@@ -4,9 +4,11 @@ package io.paxos;
 import io.paxos.model.SessionId;
 
 /**
- * The command was sent, and its outcome was not learnt within its deadline or before the node closed. It may have been
- * applied, may still be, or may never be. It takes effect at most once all the same: the node goes on sending it under
- * the same sequence number for as long as it runs, and no replica applies that number twice.
+ * The command was sent, but no result arrived before the timeout or the end of the node. It may take effect or may
+ * already have.
+ *
+ * <p>It takes effect at most once. The node resends it with the same sequence number, and no replica applies a number
+ * twice.
  */
 public final class UnknownOutcomeException extends PaxosException {
 
@@ -25,22 +27,22 @@ public final class UnknownOutcomeException extends PaxosException {
         this.sequence = sequence;
     }
 
-    /** The session of the command; with boot and sequence it names the command in the whole log. */
+    /** Returns the command's session, or {@link SessionId#NONE} if it is unknown. See {@link CommandToken}. */
     public SessionId session() {
         return session;
     }
 
-    /** The boot of the session's owner. */
+    /** Returns the boot number of the session's owner, or 0 if it is unknown. */
     public long boot() {
         return boot;
     }
 
-    /** The command's sequence number within the session, from 2; 0 if the caller was interrupted before it could be known. */
+    /** Returns the command's sequence number, from 2. Returns 0 if it is unknown, as after an interrupt. */
     public long sequence() {
         return sequence;
     }
 
-    /** True: nobody knows yet. */
+    /** Returns true, because the outcome is unknown. */
     @Override
     public boolean mayHaveBeenApplied() {
         return true;

@@ -170,7 +170,7 @@ class PaxosNodeTest {
             cluster.stop(third.number());
             eventually("the third is missed", () -> refusal(
                             cluster.node(cluster.leader()).transferLeadership(third))
-                    .contains("was not heard"));
+                    .contains("is unreachable"));
             cluster.node(other).submitAndWait(bytes("still there"), PATIENCE);
             PaxosNode closed = cluster.node(leader);
             cluster.stop(leader);

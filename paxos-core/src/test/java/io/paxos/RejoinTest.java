@@ -151,7 +151,7 @@ class RejoinTest {
         NodeBuilder builder =
                 new LocalCluster(directory, 1).builder(1).rejoin(true).stateMachine(new LocalCluster.Remembering());
         assertEquals(
-                "rejoin: true, but n1 is the only voter: there is nobody to follow",
+                "rejoin: true, but n1 is the only voter, so no other member can provide the log",
                 assertThrows(IllegalArgumentException.class, builder::build).getMessage());
     }
 

@@ -16,19 +16,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What whoever carries out {@link SnapshotPorts} does to the files; when, on which thread, and whom it tells is its own
- * affair. The reading methods may be called by any thread, all others by one at a time.
+ * The file operations behind {@link SnapshotPorts}. The caller chooses the thread and reports the results. Any thread
+ * may read. The other methods allow one thread at a time.
  */
 public final class SnapshotFiles {
 
     /**
-     * A piece for another member.
+     * A part of a snapshot for another member.
      *
-     * @param id which snapshot it is of; {@link SnapshotId#NONE} if that one is not there
+     * @param id the snapshot, or {@link SnapshotId#NONE} if this member does not have it
      */
     public record Piece(SnapshotId id, Value bytes) {
 
-        /** There is no such snapshot here. */
+        /** The answer for a snapshot that this member does not have. */
         public static final Piece NONE = new Piece(SnapshotId.NONE, Value.of(new byte[0]));
     }
 
@@ -44,22 +44,22 @@ public final class SnapshotFiles {
         return store;
     }
 
-    /** The newest snapshot there is, or {@link SnapshotId#NONE}. */
+    /** Returns the newest snapshot, or {@link SnapshotId#NONE}. */
     public SnapshotId newest() {
         List<SnapshotId> kept = store.kept();
         return kept.isEmpty() ? SnapshotId.NONE : kept.get(kept.size() - 1);
     }
 
-    /** Writes what was captured as fast as it goes. */
+    /** Writes a captured state without pauses. */
     public SnapshotId write(Founding founding, Capture capture) throws IOException {
         return write(founding, capture, Pace.NONE);
     }
 
     /**
-     * Writes what was captured and makes it durable.
+     * Writes a captured state and makes it durable. After a failure, deletes the partial file and leaves the other
+     * snapshots unchanged.
      *
-     * @param pace how fast
-     * @throws IOException if that failed; what was written is gone then, and the others are as they were
+     * @param pace limits the speed of writing
      */
     public SnapshotId write(Founding founding, Capture capture, Pace pace) throws IOException {
         SnapshotMeta meta = new SnapshotMeta(
@@ -70,7 +70,7 @@ public final class SnapshotFiles {
         }
     }
 
-    /** Reads a piece; {@link Piece#NONE} if the snapshot is not there. */
+    /** Reads a piece. Returns {@link Piece#NONE} if the snapshot does not exist. */
     public Piece read(SnapshotRead read) throws IOException {
         List<SnapshotId> kept = store.kept();
         SnapshotId wanted = read.wanted().isNone() ? newest() : read.wanted();
@@ -81,7 +81,7 @@ public final class SnapshotFiles {
         return new Piece(wanted, Value.of(length == 0 ? new byte[0] : store.bytes(wanted, read.offset(), length)));
     }
 
-    /** Keeps that one however many newer ones there are, and no longer the one before; none if it is not there. */
+    /** Protects the snapshot from deletion, if it exists, and releases the previously protected one. */
     public void hold(SnapshotId id) {
         SnapshotId before = held;
         held = store.hold(id) ? id : SnapshotId.NONE;
@@ -91,11 +91,11 @@ public final class SnapshotFiles {
     }
 
     /**
-     * Restores the state machine from a snapshot, unless that is not newer than what is applied. On the apply thread.
+     * Restores the state machine if the snapshot is newer than the applied state. Runs on the apply thread.
      *
-     * @param founding of which it must be; null if it came from a member of this node's founding just now
-     * @throws IOException if the snapshot cannot be read, is of another founding, or the state machine leaves bytes of it
-     *     unread: then it has not restored all of its state. Nothing may be applied afterwards
+     * @param founding the expected founding, or null if a member of this node's founding has just sent the snapshot
+     * @throws IOException if the snapshot is unreadable, belongs to another founding, or is not read to its end. The
+     *     state may be incomplete, so the node must apply nothing afterwards
      */
     public InstallReport restore(SnapshotId id, @Nullable FoundingId founding, ApplySequence sequence)
             throws IOException {
@@ -116,7 +116,7 @@ public final class SnapshotFiles {
         }
     }
 
-    /** Begins to receive, or goes on; returns up to where it is stored. The one before is wanted no more. */
+    /** Starts or resumes receiving a snapshot, and ends any other transfer. Returns the number of stored bytes. */
     public long receive(SnapshotId id) throws IOException {
         stopReceiving();
         IncomingSnapshot begun = store.receive(id);
@@ -124,7 +124,7 @@ public final class SnapshotFiles {
         return begun.offset();
     }
 
-    /** Stores a piece; returns false if that snapshot is not being received any more. */
+    /** Stores a piece. Returns false if the transfer of that snapshot has ended. */
     public boolean store(SnapshotId id, long offset, Value piece) throws IOException {
         IncomingSnapshot into = incoming;
         if (into == null || !into.id().equals(id)) {
@@ -134,7 +134,7 @@ public final class SnapshotFiles {
         return true;
     }
 
-    /** Verifies the whole and makes it durable; returns false if that snapshot is not being received any more. */
+    /** Verifies the received snapshot and makes it durable. Returns false if its transfer has ended. */
     public boolean finish(SnapshotId id) throws IOException {
         IncomingSnapshot whole = incoming;
         if (whole == null || !whole.id().equals(id)) {
@@ -145,7 +145,7 @@ public final class SnapshotFiles {
         return true;
     }
 
-    /** What is here of it stays, to go on with. */
+    /** Closes the incoming snapshot. Its file stays, so that the transfer can resume. */
     public void stopReceiving() {
         IncomingSnapshot begun = incoming;
         if (begun != null) {

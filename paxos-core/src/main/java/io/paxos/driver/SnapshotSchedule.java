@@ -5,15 +5,17 @@ import io.paxos.model.SnapshotId;
 import java.util.SplittableRandom;
 
 /**
- * When this member takes a snapshot, and how much of the log it lets go of then.
+ * Decides when this member takes a snapshot, and how far it trims the log.
  *
  * <pre>
- *   counting ── enough bytes or slots, or asked for ──▶ taking ── durable, or failed ──▶ counting
+ *   counting ── enough bytes or slots, or a request ──▶ taking ── durable or failed ──▶ counting
  * </pre>
  *
- * <p>The floor is the older one of the two snapshots that are kept: should the newer one be damaged, the older one and the
- * log behind it still give the state. While another member fetches a snapshot, that one is kept and the floor stays below it, up
- * to a bound: else it would never get one whole, or be behind the log again the moment it is done (hazard R7).
+ * <p>The floor is the older of the two retained snapshots. If the newer one is damaged, the older one and the log still
+ * give the state.
+ *
+ * <p>While another member fetches a snapshot, this member retains that snapshot and the later log, up to a limit.
+ * Otherwise the fetch might never finish, or be outdated when it does.
  */
 final class SnapshotSchedule {
 
@@ -54,12 +56,12 @@ final class SnapshotSchedule {
         bytesSinceServed += moreBytes;
     }
 
-    /** Whether one is due now. If so it is taken for begun. */
+    /** Begins a snapshot if one is due. Returns whether it did. */
     boolean begin() {
         return (bytes >= bytesDue || slots >= slotsDue) && beginNow();
     }
 
-    /** Begins one, unless one is being taken; false too if the application takes none. */
+    /** Begins a snapshot. Returns false if one is in progress or snapshots are disabled. */
     boolean beginNow() {
         if (taking || !supported) {
             return false;
@@ -77,13 +79,13 @@ final class SnapshotSchedule {
         newestBytes = size;
     }
 
-    /** It failed; the next one is taken when it is due. */
+    /** Ends a failed attempt. The argument false disables further attempts. */
     void notTaken(boolean everSupported) {
         taking = false;
         supported = everSupported;
     }
 
-    /** A state came from elsewhere: what was counted is in it. */
+    /** Resets the counters, because an installed snapshot covers everything that they counted. */
     void installed(long slot, long size) {
         bytes = 0;
         slots = 0;
@@ -91,7 +93,7 @@ final class SnapshotSchedule {
         newestBytes = size;
     }
 
-    /** A member was sent a piece of a snapshot. Of several that are fetched the oldest counts: its transfer began first. */
+    /** Records that a piece was sent. Among several fetched snapshots, the oldest one is retained. */
     void serves(SnapshotId id, long nowMillis) {
         if (!id.equals(served)) {
             if (id.slot() > served.slot() && !held(nowMillis).isNone()) {
@@ -104,8 +106,8 @@ final class SnapshotSchedule {
     }
 
     /**
-     * A member asks for the log from that slot on. Behind the snapshot that is kept it may have just installed that one; past a newer
-     * one it needs only what that keeps.
+     * Records that a member reads the log from the given slot. If the member may have just installed the retained
+     * snapshot, extends the retention. Once the member has passed a newer snapshot, it no longer needs the retention.
      */
     void catchesUp(long first, long nowMillis) {
         SnapshotId held = held(nowMillis);
@@ -114,14 +116,14 @@ final class SnapshotSchedule {
         }
     }
 
-    /** The snapshot that another member is in the middle of, and that is worth its log still; or {@link SnapshotId#NONE}. */
+    /** Returns the snapshot that is retained for another member, or {@link SnapshotId#NONE}. */
     SnapshotId held(long nowMillis) {
         boolean wanted =
                 nowMillis - servedMillis <= FETCHED_LATELY_MILLIS && bytesSinceServed <= options.retainedBytesMax();
         return wanted ? served : SnapshotId.NONE;
     }
 
-    /** The floor to be in force, of the one that the snapshots allow. */
+    /** Limits the allowed floor to the slot of the retained snapshot. */
     long floorWithin(long allowed, long nowMillis) {
         SnapshotId held = held(nowMillis);
         return held.isNone() ? allowed : Math.min(allowed, held.slot());
@@ -131,7 +133,7 @@ final class SnapshotSchedule {
         return taking;
     }
 
-    /** Slot of the newest snapshot here; 0 for none. */
+    /** Returns the slot of the newest snapshot, or 0. */
     long newest() {
         return newest;
     }

@@ -2,10 +2,10 @@
 package io.paxos.model;
 
 /**
- * A command's place in the log: the slot, and its index within the batch of that slot. Totally ordered, unique.
+ * The place of a command in the log. Positions are unique and totally ordered.
  *
- * @param slot from 1
- * @param index from 0
+ * @param slot the slot, from 1
+ * @param index the index within the slot's batch, from 0
  */
 public record Position(long slot, int index) implements Comparable<Position> {
 

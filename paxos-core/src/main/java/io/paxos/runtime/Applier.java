@@ -16,38 +16,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies what was chosen, in the order in which the core handed it on, and does what has its place between slots: captures,
- * installs, reads, attachments. One thing at a time, under a lock.
+ * Applies chosen slots in order, and runs the tasks between them: snapshots, reads and session attachments. A lock lets
+ * one thread at a time use the state machine.
  *
- * <p>It has a thread of its own, for a state machine may take its time. But to hand a command over and to be handed its result costs more
- * than many an {@code apply}. So one that says that it is quick ({@link io.paxos.StateMachine#appliesQuickly}) is also called by
- * whoever turned the core, after the turn and outside it.
+ * <p>The apply thread normally does this work, because a state machine may be slow. For a fast one, two thread switches
+ * cost more than {@code apply}. With {@link io.paxos.StateMachine#appliesQuickly}, the thread that ran the core
+ * therefore applies small batches itself, after the iteration.
  *
  * <pre>
- *   turn ── quick, little, nothing but slots waits ──▶ applied by the thread that turned
- *     └──── otherwise ─────────────────────────────▶ queued ──▶ applied by the apply thread
+ *   iteration ── fast state machine, small batch, only slots ──▶ applied by the same (borrowed) thread
+ *       └─────── otherwise ──▶ queued ─────────────────────────▶ applied by the apply thread
  * </pre>
  *
- * <p>Nothing is left lying: who cannot get in knows that somebody applies, and who applies looks again when it has let go. A
- * machine that is caught being slow is lent no thread until it has been quick again for a while.
+ * <p>No task is missed, because a thread checks the queue again after it releases the lock. If the state machine proves
+ * slow, only the apply thread calls it until it is fast again.
  */
 final class Applier {
 
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
-    /** Slots applied between two reports, so that the first results do not wait for the last slot. */
+    /** Maximum number of slots per report, so that the first results do not wait for the last slot. */
     private static final int SLOTS_PER_REPORT = 64;
 
-    /** More than that at once is worth a thread's waking. */
+    /** Maximum size of a batch on a borrowed thread. A larger batch justifies a thread switch. */
     private static final long LENT_BYTES_MAX = 16 << 10;
 
-    /** Rounds that a lent thread makes at most before it goes about its own business again. */
+    /** Maximum number of consecutive batches on a borrowed thread. */
     private static final int LENT_ROUNDS_MAX = 4;
 
-    /** A lent thread that was kept for so long is not kept for another round. */
+    /** If a batch takes this long, the borrowed thread applies no further batch. */
     private static final long LONG_ENOUGH_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Some hundred commands that take no longer are quick; so is a short pause of the collector. */
+    /** Maximum duration of a fast batch. It allows for a few hundred commands or a short garbage collection. */
     static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final BatchQueue<ApplyWork> work = new BatchQueue<>();
@@ -59,23 +59,23 @@ final class Applier {
     private final StopSignal stop;
     private final NodeClock clock;
 
-    /** Whether the state machine says that it is. */
+    /** Whether the state machine declares that it is fast. */
     private final boolean quick;
 
-    /** Whether it has been of late. */
+    /** Whether recent batches were fast. */
     private volatile boolean provesQuick = true;
 
-    /** Whoever applies. */
+    /** Guarded by the apply lock. */
     private final Quickness quickness = Quickness.believed(QUICK_NANOS);
 
     private boolean complained;
 
-    /** As of the last slot applied. */
+    /** The agreed time of the last applied slot. */
     private volatile long agreedTimeMillis;
 
     private volatile int sessionCount;
 
-    /** @param quick whether threads that have other things to do may call the state machine */
+    /** @param quick whether borrowed threads may call the state machine */
     Applier(
             String node,
             ApplySequence sequence,
@@ -96,7 +96,7 @@ final class Applier {
 
     // ---- any thread ------------------------------------------------------------------------------------------------
 
-    /** Something that has its place behind what waits now. */
+    /** Queues a task after all waiting work. */
     void put(ApplyWork next) {
         work.put(next);
     }
@@ -109,19 +109,19 @@ final class Applier {
         return sessionCount;
     }
 
-    /** Whether the calling thread applies just now, and so must not wait for what is applied. */
+    /** Returns whether the calling thread holds the apply lock. Such a thread must not wait for a result. */
     boolean isHeldByCurrentThread() {
         return applying.isHeldByCurrentThread();
     }
 
-    /** Wakes the thread for good. */
+    /** Closes the queue, so that the apply thread sees the stop signal. */
     void close() {
         work.close();
     }
 
-    // ---- whoever turns the core ------------------------------------------------------------------------------------
+    // ---- the thread that runs the core ------------------------------------------------------------------------------
 
-    /** Takes what a turn produced; {@link #applyLent} comes after the turn. */
+    /** Queues the output of an iteration. The caller must call {@link #applyLent} afterwards. */
     void goOnWith(List<ApplyWork> more) {
         if (quick && isLight(more)) {
             work.putAllQuietly(more);
@@ -130,10 +130,10 @@ final class Applier {
         }
     }
 
-    /** After a turn, outside the core: applies what waits, if this thread may, or sees to it that the apply thread does. */
+    /** Applies waiting slots on this thread, or wakes the apply thread. The caller must not hold the core lock. */
     void applyLent() {
         if (!quick || applying.isHeldByCurrentThread()) {
-            return; // nothing was put without waking; or called from within, and who applies looks again
+            return; // The apply thread was woken, or the outer call checks the queue again.
         }
         for (int i = 0; i < LENT_ROUNDS_MAX && provesQuick; i++) {
             if (stop.isRequested() || work.isEmpty() || !applying.tryLock()) {
@@ -148,7 +148,7 @@ final class Applier {
         }
     }
 
-    /** With the lock, which it gives back. Returns false if the apply thread should go on. */
+    /** Applies one batch and releases the lock. Returns false if the apply thread should take over. */
     private boolean applyRound() {
         try {
             List<ApplyWork> batch = work.pollIf(Applier::isLight);
@@ -156,7 +156,7 @@ final class Applier {
             run(batch, true);
             return !batch.isEmpty() && System.nanoTime() - began < LONG_ENOUGH_NANOS;
         } catch (Throwable thrown) {
-            stop.fail("apply of " + node, thrown); // before the lock is free: nothing is applied behind it
+            stop.fail("apply of " + node, thrown); // Stop before unlocking, so that no later slot is applied.
             return false;
         } finally {
             applying.unlock();
@@ -181,7 +181,7 @@ final class Applier {
 
     // ---- the apply thread ------------------------------------------------------------------------------------------
 
-    /** The body of the thread. It ends when nobody applies any more. */
+    /** The body of the apply thread. When it returns, no thread uses the state machine any more. */
     void run() throws IOException {
         try {
             while (!stop.isRequested()) {
@@ -190,22 +190,22 @@ final class Applier {
                 try {
                     run(work.poll(), false);
                 } catch (Throwable thrown) {
-                    stop.fail("apply of " + node, thrown); // before the lock is free
+                    stop.fail("apply of " + node, thrown); // Stop before unlocking, so that no later slot is applied.
                     throw thrown;
                 } finally {
                     applying.unlock();
                 }
             }
         } finally {
-            applying.lock(); // for good
+            applying.lock(); // The lock is never released.
         }
     }
 
     // ---- with the lock ---------------------------------------------------------------------------------------------
 
-    private void run(List<ApplyWork> batch, boolean onLentThread) throws IOException {
+    private void run(List<ApplyWork> batch, boolean borrowed) throws IOException {
         List<Proposal> slots = new ArrayList<>();
-        boolean measured = onLentThread || (quick && !batch.isEmpty() && isLight(batch)); // lent: looked at when taken
+        boolean measured = borrowed || (quick && !batch.isEmpty() && isLight(batch));
         for (ApplyWork next : batch) {
             if (stop.isRequested()) {
                 return;
@@ -214,12 +214,12 @@ final class Applier {
                 slots.addAll(more.chosen());
                 continue;
             }
-            apply(slots, measured, onLentThread);
+            apply(slots, measured, borrowed);
             slots.clear();
             between(next);
             NodeThreads.clearInterrupt();
         }
-        apply(slots, measured, onLentThread);
+        apply(slots, measured, borrowed);
     }
 
     private void between(ApplyWork next) throws IOException {
@@ -239,7 +239,7 @@ final class Applier {
         }
     }
 
-    private void apply(List<Proposal> slots, boolean measured, boolean onLentThread) {
+    private void apply(List<Proposal> slots, boolean measured, boolean borrowed) {
         for (int from = 0; from < slots.size() && !stop.isRequested(); from += SLOTS_PER_REPORT) {
             int to = Math.min(slots.size(), from + SLOTS_PER_REPORT);
             long began = measured ? System.nanoTime() : 0;
@@ -249,9 +249,8 @@ final class Applier {
                 took(System.nanoTime() - began);
             }
             publishProgress();
-            // Who turned the core before it came here looks at the inbox when it leaves: it needs no turn within the
-            // apply.
-            if (report.isWaitedFor() && !onLentThread) {
+            // A borrowed thread checks the inbox when it returns, so it need not run the core from here.
+            if (report.isWaitedFor() && !borrowed) {
                 inbox.putAndTurn(driver -> driver.applied(report));
             } else {
                 inbox.putQuietly(driver -> driver.applied(report));
@@ -270,8 +269,8 @@ final class Applier {
         if (!provesQuick && !complained) {
             complained = true;
             LOG.warn(
-                    "{}: the state machine says that it applies quickly, and took {} ms for a few commands; until it has been"
-                            + " quick for a while it is called on the apply thread",
+                    "{}: the state machine declares appliesQuickly(), but took {} ms for a small batch; it runs on the"
+                            + " apply thread until it is fast again",
                     node,
                     TimeUnit.NANOSECONDS.toMillis(nanos));
         }

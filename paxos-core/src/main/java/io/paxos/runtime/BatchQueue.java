@@ -8,9 +8,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * What one thread takes in, and any thread puts there. The taker gets everything that is there at once, in order, and is
- * woken once a batch: a put wakes it only if it waits. No monitor is held, so that a virtual thread that puts is never
- * pinned.
+ * A queue with many producers and one consumer, which takes all items at once. A producer signals the consumer only if
+ * it waits. The queue uses no monitor, so it never pins a virtual thread.
  */
 final class BatchQueue<T> {
 
@@ -21,7 +20,7 @@ final class BatchQueue<T> {
     private boolean woken;
     private boolean closed;
 
-    /** Adds an item; after {@link #close} it is kept, but nobody takes it. */
+    /** Adds an item and wakes the consumer. After {@link #close}, the consumer may never take it. */
     void put(T item) {
         lock.lock();
         try {
@@ -32,7 +31,7 @@ final class BatchQueue<T> {
         }
     }
 
-    /** Adds the items, in order. */
+    /** Adds the items in order and wakes the consumer. */
     void putAll(List<T> more) {
         if (more.isEmpty()) {
             return;
@@ -46,7 +45,7 @@ final class BatchQueue<T> {
         }
     }
 
-    /** Adds the items, in order, without waking the taker: for who will see to them. */
+    /** Adds the items in order without waking the consumer. The caller must ensure that they are processed. */
     void putAllQuietly(List<T> more) {
         lock.lock();
         try {
@@ -56,7 +55,7 @@ final class BatchQueue<T> {
         }
     }
 
-    /** Adds an item without waking the taker. */
+    /** Adds an item without waking the consumer. */
     void putQuietly(T item) {
         lock.lock();
         try {
@@ -66,7 +65,7 @@ final class BatchQueue<T> {
         }
     }
 
-    /** Wakes the taker, also if there is nothing for it; one that does not wait just now will not the next time. */
+    /** Ends the consumer's current or next {@link #await}, even if the queue is empty. */
     void wakeTaker() {
         lock.lock();
         try {
@@ -84,7 +83,7 @@ final class BatchQueue<T> {
         }
     }
 
-    /** Waits up to that long until there is something, or the taker is woken; returns at once if the queue is closed. */
+    /** Waits for an item, a wake-up, the timeout or {@link #close}. */
     void await(long nanosMax) {
         lock.lock();
         try {
@@ -93,8 +92,8 @@ final class BatchQueue<T> {
                 waiting = true;
                 left = filled.awaitNanos(left);
             }
-        } catch (InterruptedException nobodyMayInterrupt) {
-            // The flag is cleared by this: a later force in a thread that carries it would close the file.
+        } catch (InterruptedException ignored) {
+            // Leave the status cleared, because file operations on an interrupted thread close the file.
         } finally {
             waiting = false;
             woken = false;
@@ -102,7 +101,7 @@ final class BatchQueue<T> {
         }
     }
 
-    /** Takes all there is, perhaps nothing, without waiting. */
+    /** Takes all items without waiting. The result may be empty. */
     List<T> poll() {
         lock.lock();
         try {
@@ -112,7 +111,7 @@ final class BatchQueue<T> {
         }
     }
 
-    /** Takes all there is, without waiting, if it is as wanted; else nothing. */
+    /** Takes all items if they satisfy the condition together, and otherwise none. Does not wait. */
     List<T> pollIf(Predicate<List<T>> wanted) {
         lock.lock();
         try {
@@ -122,7 +121,7 @@ final class BatchQueue<T> {
         }
     }
 
-    /** Waits until there is something, or the queue is closed, and takes all there is; empty only after close. */
+    /** Waits for an item and takes all items. Returns an empty list only after {@link #close}. */
     List<T> takeAll() {
         lock.lock();
         try {
@@ -139,7 +138,7 @@ final class BatchQueue<T> {
 
     private List<T> swap() {
         List<T> taken = items;
-        items = new ArrayList<>(taken.size()); // the next time may well bring as much
+        items = new ArrayList<>(taken.size()); // The next batch probably has a similar size.
         return taken;
     }
 
@@ -152,7 +151,7 @@ final class BatchQueue<T> {
         }
     }
 
-    /** Wakes the taker for good. */
+    /** Ends the current wait of the consumer and all later ones. */
     void close() {
         lock.lock();
         try {

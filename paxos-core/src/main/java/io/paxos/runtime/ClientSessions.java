@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sessions of remote clients that are attached to a node, and the way of their commands to the core. What becomes of them
- * goes from whoever applies straight to whoever serves the client; what the core refuses, from the core's. Any thread.
+ * Holds the sessions of remote clients that are attached to this node, and passes their commands to the core. Results
+ * reach a receiver on the applying thread, and refusals on the thread that runs the core. Thread-safe.
  */
 public final class ClientSessions {
 
@@ -36,10 +36,10 @@ public final class ClientSessions {
     private final Map<SessionId, Attached> attached = new ConcurrentHashMap<>();
     private final List<Consumer<NodeId>> watchers = new CopyOnWriteArrayList<>();
 
-    /** Attachments reach the applier in the order in which they replace each other here. */
+    /** Ensures that the apply thread sees attachments in the same order as the map. */
     private final ReentrantLock order = new ReentrantLock();
 
-    /** Commands that the core has not taken in yet. */
+    /** Total size of the commands that wait for the core. */
     private final AtomicLong waitingBytes = new AtomicLong();
 
     private volatile NodeId leader = NodeId.NONE;
@@ -53,7 +53,7 @@ public final class ClientSessions {
         this.waitingBytesMax = waitingBytesMax;
     }
 
-    /** Attaches a receiver, in the place of an earlier one. */
+    /** Attaches a receiver to a session and ends the previous one. */
     public void attach(SessionId session, long boot, SessionReceiver receiver) {
         Attached fresh = new Attached(session, receiver);
         order.lock();
@@ -61,7 +61,7 @@ public final class ClientSessions {
             Attached before = attached.put(session, fresh);
             applier.put(new ApplyWork.Attach(session, boot, fresh));
             if (before != null) {
-                before.ended("the session was attached anew on this node");
+                before.ended("the session was attached again on this node");
             }
         } finally {
             order.unlock();
@@ -71,22 +71,22 @@ public final class ClientSessions {
         }
     }
 
-    /** Detaches it, if it is attached. */
+    /** Detaches the receiver if it is the current one. */
     public void detach(SessionId session, SessionReceiver receiver) {
         order.lock();
         try {
-            Attached there = attached.get(session);
-            if (there != null && there.receiver == receiver) {
-                there.silent = true;
+            Attached current = attached.get(session);
+            if (current != null && current.receiver == receiver) {
+                current.detached = true;
                 attached.remove(session);
-                applier.put(new ApplyWork.Detach(session, there));
+                applier.put(new ApplyWork.Detach(session, current));
             }
         } finally {
             order.unlock();
         }
     }
 
-    /** Sends commands on their way; false, with nothing taken, if there is no room or the node stops. */
+    /** Queues commands for the core. If the node is overloaded or stopping, queues none and returns false. */
     public boolean submit(List<Command> commands) {
         if (stop.isRequested()) {
             return false;
@@ -107,18 +107,18 @@ public final class ClientSessions {
         return true;
     }
 
-    /** The node that leads, or {@link NodeId#NONE}. */
+    /** Returns the leader, or {@link NodeId#NONE}. */
     public NodeId leader() {
         return leader;
     }
 
-    /** Tells it of changes of {@link #leader}, on the thread that turns the core; what is returned ends that. */
+    /** Registers a watcher, which runs with the core lock held. Returns an action that removes it. */
     public Runnable watchLeader(Consumer<NodeId> watcher) {
         watchers.add(watcher);
         return () -> watchers.remove(watcher);
     }
 
-    /** Agreed time as of the last slot applied. */
+    /** Returns the agreed time of the last applied slot. */
     public long agreedTimeMillis() {
         return applier.agreedTimeMillis();
     }
@@ -128,12 +128,12 @@ public final class ClientSessions {
         return applier.sessionCount();
     }
 
-    // ---- whoever turns the core ------------------------------------------------------------------------------------
+    // ---- the thread that runs the core ------------------------------------------------------------------------------
 
     void refused(Notice.CommandsRefused refused) {
-        Attached whose = attached.get(refused.session());
-        if (whose != null) {
-            whose.refused(
+        Attached target = attached.get(refused.session());
+        if (target != null) {
+            target.refused(
                     refused.firstSequence(),
                     refused.reason() == RefusalReason.OVERLOADED
                             ? SessionReceiver.Refusal.OVERLOADED
@@ -154,12 +154,12 @@ public final class ClientSessions {
             watcher.accept(now);
             return true;
         } catch (RuntimeException thrown) {
-            LOG.warn("{}: who watches the leader for clients threw, and is told no more", node, thrown);
+            LOG.warn("{}: removed a leader watcher, because it threw an exception", node, thrown);
             return false;
         }
     }
 
-    /** The node has ended: tells everybody who is attached. */
+    /** Notifies all receivers that the node has stopped. */
     void end() {
         ended = true;
         for (Attached each : List.copyOf(attached.values())) {
@@ -169,53 +169,53 @@ public final class ClientSessions {
         }
     }
 
-    /** A receiver whose exceptions are its own affair: one that throws is told nothing more. */
+    /** Protects the node from a receiver's exceptions. A receiver that throws is detached. */
     private final class Attached implements SessionReceiver {
         private final SessionId session;
         private final SessionReceiver receiver;
-        private volatile boolean silent;
+        private volatile boolean detached;
 
         Attached(SessionId session, SessionReceiver receiver) {
             this.session = session;
             this.receiver = receiver;
         }
 
-        private void tell(Consumer<SessionReceiver> what) {
-            if (silent) {
+        private void tell(Consumer<SessionReceiver> call) {
+            if (detached) {
                 return;
             }
             try {
-                what.accept(receiver);
+                call.accept(receiver);
             } catch (RuntimeException thrown) {
-                LOG.warn("{}: who serves session {} threw, and is told no more", node, session, thrown);
+                LOG.warn("{}: detached session {}, because its receiver threw an exception", node, session, thrown);
                 detach(session, receiver);
             }
         }
 
         @Override
         public void attached(long due, List<SessionResult> cached) {
-            tell(told -> told.attached(due, cached));
+            tell(target -> target.attached(due, cached));
         }
 
         @Override
         public void results(List<SessionResult> results) {
-            tell(told -> told.results(results));
+            tell(target -> target.results(results));
         }
 
         @Override
         public void gap(long due) {
-            tell(told -> told.gap(due));
+            tell(target -> target.gap(due));
         }
 
         @Override
         public void refused(long firstSequence, Refusal reason) {
-            tell(told -> told.refused(firstSequence, reason));
+            tell(target -> target.refused(firstSequence, reason));
         }
 
         @Override
         public void ended(String reason) {
-            tell(told -> told.ended(reason));
-            silent = true;
+            tell(target -> target.ended(reason));
+            detached = true;
         }
     }
 }

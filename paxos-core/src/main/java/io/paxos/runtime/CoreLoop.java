@@ -27,9 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Turns the driver. A turn takes everything that arrived, steps, hands records, chosen slots and reads to the threads they
- * are for, and flushes the transport once. The core's own thread sees to it that time passes; in between, whoever brought
- * something in turns ({@link Turnstile}).
+ * Runs the driver in iterations. An iteration processes all waiting inputs and flushes the transport once. It passes
+ * records, chosen slots and reads to their threads.
+ *
+ * <p>The core thread runs an iteration on every tick. Between ticks, a thread that delivers an input may run one
+ * itself. See {@link Turnstile}.
  */
 final class CoreLoop implements DriverPorts {
 
@@ -81,18 +83,18 @@ final class CoreLoop implements DriverPorts {
         this.tickNanos = TimeUnit.MILLISECONDS.toNanos(tickMillis);
     }
 
-    /** Where threads come in that turn this driver. */
+    /** Creates the lock through which threads run this driver. */
     Turnstile turnstile(Driver driver, Publication publication) {
         return new Turnstile(inbox, stop, mayWait -> turn(driver, publication, mayWait), this::afterTurn);
     }
 
-    /** The vote first: others wait for it. */
+    /** Writes before it applies, because other members wait for the vote. */
     private void afterTurn() throws IOException {
         journal.appendReserved();
         applier.applyLent();
     }
 
-    /** The body of the core's thread: returns when the node stops, and then has told every caller it knows of. */
+    /** The body of the core thread. After a regular close, it completes the driver's open requests. */
     void run(Driver driver, Turnstile turnstile) {
         try {
             inbox.turnedBy(turnstile);
@@ -101,7 +103,7 @@ final class CoreLoop implements DriverPorts {
                 turnstile.enter();
             }
         } catch (Throwable thrown) {
-            // Before anybody is told how commands stand: they may have been applied.
+            // Record the failure first, so that no open command is reported as never sent.
             stop.fail("core", thrown);
         }
         turnstile.closeForGood();
@@ -112,7 +114,7 @@ final class CoreLoop implements DriverPorts {
 
     private void turn(Driver driver, Publication publication, boolean mayWait) {
         List<FrameInbox.Input> inputs = inbox.poll();
-        long nowMillis = clock.nowMillis(); // after the inputs were taken: what they say was so before
+        long nowMillis = clock.nowMillis(); // Read the clock last, so that no input is newer than this time.
         driver.beginTurn(nowMillis);
         for (FrameInbox.Input input : inputs) {
             if (stop.isRequested()) {
@@ -121,7 +123,7 @@ final class CoreLoop implements DriverPorts {
             input.give(driver);
         }
         driver.endTurn();
-        // A leader's own force is no one's wait: two others are enough. So it need not hold up any thread.
+        // Do not block a thread on the leader's own fsync, because the followers can form a quorum.
         handOver(mayWait && !driver.isLeading());
         long dropped = inbox.takeDropped();
         if (dropped > 0) {
@@ -136,14 +138,14 @@ final class CoreLoop implements DriverPorts {
         }
     }
 
-    /** How many turns have ended; for any thread that wonders whether the core is alive. */
+    /** Returns the number of completed iterations. Any thread may use it to check the core's progress. */
     long turns() {
         return turns.get();
     }
 
     /**
-     * What the turn produced, in one piece each. The journal's thread first: it is woken while the frames are on their way, and a
-     * leader's own force is no later than its followers' then.
+     * Passes on the output of an iteration, in one batch per receiver. The journal comes first, so that the leader's
+     * fsync overlaps with sending.
      */
     private void handOver(boolean mayWait) {
         if (!writes.isEmpty()) {
@@ -160,7 +162,7 @@ final class CoreLoop implements DriverPorts {
             work.clear();
         }
         if (!toInstall.isNone()) {
-            keeper.finish(toInstall, applier::put); // behind the slots of the same turn
+            keeper.finish(toInstall, applier::put); // The install must follow the slots of this iteration.
             toInstall = SnapshotId.NONE;
         }
     }
@@ -179,7 +181,7 @@ final class CoreLoop implements DriverPorts {
 
     @Override
     public void send(NodeId to, Frame frame) {
-        // A node that has failed says nothing more, not even what it had decided to say.
+        // A stopping node sends nothing, not even frames that it has already prepared.
         if (!stop.isRequested()) {
             transport.send(to, frame);
             unflushed = true;
@@ -238,7 +240,7 @@ final class CoreLoop implements DriverPorts {
         stop.fail(reason);
     }
 
-    /** A capture keeps its place among the slots of the turn; everything else is done elsewhere, whenever. */
+    /** Forwards snapshot work to other threads. A capture keeps its place among the slots of the iteration. */
     private final class Snapshots implements SnapshotPorts {
         @Override
         public void take(Founding founding) {

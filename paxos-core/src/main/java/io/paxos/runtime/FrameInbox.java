@@ -11,12 +11,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits for the core: frames, bounded in bytes and dropped when there is no room, because the protocol repeats what
- * matters; and completions and submissions, which are never dropped and are bounded where they begin.
+ * The queue of inputs for the core. Thread-safe.
+ *
+ * <p>Frames beyond a byte limit are dropped, because the protocol repeats important messages. Other inputs are never
+ * dropped. Their producers limit them.
  */
 final class FrameInbox implements Transport.Receiver {
 
-    /** Something for the driver. */
+    /** An action that runs on the driver during an iteration. */
     @FunctionalInterface
     interface Input {
         void give(Driver driver);
@@ -29,26 +31,24 @@ final class FrameInbox implements Transport.Receiver {
     private final StopSignal stop;
     private final boolean mayKeepReceiving;
 
-    /** How the core is turned by who brings something in; nobody does before it is there. */
+    /** Null until the core thread has started. Until then, producers only queue their inputs. */
     private volatile @Nullable Turnstile turnstile;
 
-    /**
-     * @param mayKeepReceiving whether threads that bring frames in may be kept until a force has ended
-     */
+    /** @param mayKeepReceiving whether the transport's threads may wait for an fsync */
     FrameInbox(long bytesMax, boolean mayKeepReceiving, StopSignal stop) {
         this.bytesMax = bytesMax;
         this.mayKeepReceiving = mayKeepReceiving;
         this.stop = stop;
     }
 
-    /** From now on, who brings something in may turn the core. */
+    /** Allows producers to run the core. */
     void turnedBy(Turnstile turnstile) {
         this.turnstile = turnstile;
     }
 
     /**
-     * Takes a frame in, or drops it. One that is longer than the bound is taken when nothing else waits: a page of values
-     * with its headers may be, and were it dropped each time, its receiver could never catch up. Any thread; never throws.
+     * Queues or drops a frame, and never throws. If no other frame waits, accepts even a frame above the limit. A full
+     * page with its headers can exceed the limit, and the node needs it to catch up.
      */
     @Override
     public void receive(Frame frame) {
@@ -58,7 +58,7 @@ final class FrameInbox implements Transport.Receiver {
         }
     }
 
-    /** Takes in what arrived together, and turns the core if it is at rest. */
+    /** Queues frames that arrived together, and runs the core if it is idle. */
     @Override
     public void receive(List<Frame> frames) {
         for (int i = 0; i < frames.size(); i++) {
@@ -100,8 +100,8 @@ final class FrameInbox implements Transport.Receiver {
     }
 
     /**
-     * For threads of callers: the core's thread is woken, so that many that come one after another are one turn. One that calls
-     * from within a turn, in what was chained to a result, turns again itself.
+     * Queues an input and wakes the core thread, so that consecutive inputs can share an iteration. A caller inside an
+     * iteration wakes no thread, because it checks the queue again itself.
      */
     void put(Input input) {
         Turnstile in = turnstile;
@@ -112,13 +112,13 @@ final class FrameInbox implements Transport.Receiver {
         }
     }
 
-    /** For threads that have brought all they have: the core is turned by this one if it is at rest. */
+    /** Queues an input and runs the core if it is idle. Use it for the last input that a thread has. */
     void putAndTurn(Input input) {
         queue.putQuietly(input);
         turn(false);
     }
 
-    /** For what can wait until the core turns anyway, which it does every few milliseconds. */
+    /** Queues an input that can wait for the next tick. */
     void putQuietly(Input input) {
         queue.putQuietly(input);
     }
@@ -132,12 +132,12 @@ final class FrameInbox implements Transport.Receiver {
         }
     }
 
-    /** Waits up to that long until there is something. */
+    /** Waits for an input, a wake-up or the timeout. */
     void await(long nanosMax) {
         queue.await(nanosMax);
     }
 
-    /** Takes all there is. */
+    /** Takes all inputs without waiting. */
     List<Input> poll() {
         return queue.poll();
     }
@@ -146,12 +146,12 @@ final class FrameInbox implements Transport.Receiver {
         return queue.isEmpty();
     }
 
-    /** Wakes the core's own thread, if it waits. */
+    /** Wakes the core thread. */
     void wakeCore() {
         queue.wakeTaker();
     }
 
-    /** How many frames were dropped since the last call. */
+    /** Returns the number of frames dropped since the last call. */
     long takeDropped() {
         return dropped.get() == 0 ? 0 : dropped.getAndSet(0);
     }

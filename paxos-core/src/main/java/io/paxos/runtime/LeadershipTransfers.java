@@ -8,14 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Those who asked this node to hand leadership over, and are told how it ended.
+ * Tracks the callers of {@code transferLeadership} and completes their futures.
  *
  * <pre>
- *   ASKED ── taken: a higher ballot was promised ──▶ TAKEN ── this node follows another leader ──▶ told who leads
- *     └──── not taken, nobody fit, not leading ───────┴────── none within an election timeout ───▶ told why not
+ *   REQUESTED ── a higher ballot is promised ──▶ TAKEN ── another leader appears ──▶ completed with that leader
+ *       └─ declined, no target, not leading ──────┴───── election timeout ────────▶ failed with the reason
  * </pre>
  *
- * <p>Asked on any thread; everything else happens on the core's, but for the end of the node.
+ * <p>Any thread may call {@link #ask} and {@link #end}. The other methods require the core lock.
  */
 final class LeadershipTransfers {
 
@@ -25,20 +25,20 @@ final class LeadershipTransfers {
     private boolean taken;
     private long takenMillis;
 
-    /** @param timeoutMillis how long it may take, once the leadership is given up, until the new leader is heard */
+    /** @param timeoutMillis the maximum wait for the new leader after this node has resigned */
     LeadershipTransfers(Callbacks callbacks, long timeoutMillis) {
         this.callers = new WaitingCallers<>(callbacks);
         this.timeoutMillis = timeoutMillis;
     }
 
-    /** Somebody asks. */
+    /** Requests a transfer. If the target is null, the core selects one. */
     CompletableFuture<NodeId> ask(@Nullable NodeId target, FrameInbox inbox, StopSignal stop) {
-        CompletableFuture<NodeId> asked = callers.add();
+        CompletableFuture<NodeId> future = callers.add();
         inbox.put(driver -> driver.handOver(target));
         if (stop.isRequested()) {
             end();
         }
-        return asked;
+        return future;
     }
 
     void notice(Notice notice, long nowMillis) {
@@ -59,31 +59,29 @@ final class LeadershipTransfers {
                 taken = true;
                 takenMillis = nowMillis;
             }
-            case NOT_TAKEN ->
-                refuse("leadership was offered to " + ended.target() + ", which did not take it in time; resigned");
+            case NOT_TAKEN -> refuse(ended.target() + " did not take over in time; this node has resigned");
             case NOBODY_FIT ->
                 refuse(
                         ended.target().equals(NodeId.NONE)
-                                ? "no other member that could lead was heard lately"
-                                : ended.target()
-                                        + " was not heard lately, is behind, or says that its disk is not well");
+                                ? "no other member is reachable and able to lead"
+                                : ended.target() + " is unreachable, lags behind, or reports an unhealthy disk");
             case NOT_LEADING -> {
-                if (!taken) { // else this node led a moment ago, and who leads now is about to be known
+                if (!taken) { // Otherwise an earlier transfer is about to complete this request too.
                     refuse("this node does not lead");
                 }
             }
         }
     }
 
-    /** Time passes. */
+    /** Fails the requests if the new leader is overdue. */
     void turned(long nowMillis) {
         if (taken && nowMillis - takenMillis > timeoutMillis) {
             taken = false;
-            refuse("leadership was given up, and no new leader was heard within " + timeoutMillis + " ms");
+            refuse("this node resigned, but no new leader appeared within " + timeoutMillis + " ms");
         }
     }
 
-    /** The node ends. Any thread. */
+    /** Fails the requests because the node stops. */
     void end() {
         callers.abort(new IllegalStateException("no transfer: the node has ended"));
     }

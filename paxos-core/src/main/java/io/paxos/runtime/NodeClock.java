@@ -3,7 +3,7 @@ package io.paxos.runtime;
 
 import java.util.concurrent.TimeUnit;
 
-/** The clock of the turns: monotonic, in whole milliseconds, with the start of the node for its origin. Any thread. */
+/** A monotonic clock that counts milliseconds from the start of the node. Thread-safe. */
 final class NodeClock {
 
     private final long originNanos = System.nanoTime();

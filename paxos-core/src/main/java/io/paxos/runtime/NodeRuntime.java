@@ -39,24 +39,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One running node: its threads, and how they start and end. Every method may be called from any thread.
+ * Assembles a node, starts its threads and accepts the requests of callers. Thread-safe.
  *
  * <pre>
- *   RUNNING ── close() ─────────────────────▶ CLOSED   callers: never left, or unknown
- *      │
- *      └─── anything thrown on a thread ────▶ FAILED   callers: failed; the listener is told once
- *           of the node, or a reason to stop
+ *   RUNNING ── close() ───────────────────▶ CLOSED   open commands: never sent, or unknown
+ *      └────── a thread throws, or the ───▶ FAILED   open commands: failed; the listener is notified once
+ *              core requests a stop
  * </pre>
  *
- * <p>Either way the thread {@code paxos-<node>-stop}, which was started with the others so that it needs no memory now,
- * takes everything down: no frame leaves from the moment the stop is requested.
+ * <p>In both cases the node sends no further frame, and {@link NodeShutdown} ends its threads.
  */
 public final class NodeRuntime {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
     private final NodeParts parts;
-    private final DurableState remembered;
+    private final DurableState recovered;
     private final String node;
     private final StopSignal stop = new StopSignal();
     private final SubmissionWindow window;
@@ -75,26 +73,26 @@ public final class NodeRuntime {
     private final NodeShutdown shutdown;
 
     /**
-     * Assembles a node, and restores the state machine from the newest snapshot; nothing runs yet.
+     * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
      *
-     * @throws IOException if a snapshot that was good a moment ago could not be read, or the state machine would not have it
+     * @throws IOException if a verified snapshot cannot be read, or the state machine rejects it
      */
     public NodeRuntime(NodeParts parts) throws IOException {
         this.parts = parts;
-        this.remembered = parts.journal().recovered();
-        this.node = remembered.self().node().toString();
+        this.recovered = parts.journal().recovered();
+        this.node = recovered.self().node().toString();
         this.window = new SubmissionWindow(parts.submittedCommandsMax(), parts.submittedBytesMax());
         int resultsMax = parts.submittedCommandsMax() + parts.readsMax();
         this.callbacks = new Callbacks(node, parts.completionExecutor(), resultsMax, parts.listener(), stop);
         this.submissions = new OpenSubmissions(callbacks);
         this.reads = new OpenReads(parts.readsMax(), callbacks);
         this.inbox = new FrameInbox(parts.inboxBytesMax(), parts.transport().lendsThreads(), stop);
-        SessionId session = SessionId.ofNode(remembered.self());
-        ApplySequence sequence = new ApplySequence(parts.application(), session, remembered.boot());
+        SessionId session = SessionId.ofNode(recovered.self());
+        ApplySequence sequence = new ApplySequence(parts.application(), session, recovered.boot());
         this.keeper = new SnapshotKeeper(
                 node, parts.snapshots(), callbacks, inbox, stop, new DutyCycle(parts.snapshotWritePercentMax(), stop));
-        StartingState found = StartingState.find(parts.snapshots(), remembered);
-        Restored restored = Restoring.into(sequence, node, found, keeper.files(), remembered);
+        StartingState found = StartingState.find(parts.snapshots(), recovered);
+        Restored restored = Restoring.into(sequence, node, found, keeper.files(), recovered);
         NodeClock clock = new NodeClock();
         JournalWriter writer = new JournalWriter(parts.journal(), inbox, stop);
         this.applier = new Applier(node, sequence, parts.application().isQuick(), keeper, inbox, stop, clock);
@@ -102,7 +100,7 @@ public final class NodeRuntime {
 
         SecureRandom random = new SecureRandom();
         Replica replica = new Replica(
-                remembered,
+                recovered,
                 parts.plan(),
                 new FoundingId(random.nextLong(), random.nextLong()),
                 parts.options().timing(),
@@ -127,7 +125,7 @@ public final class NodeRuntime {
                 callbacks,
                 clock,
                 tickMillis);
-        Driver driver = new Driver(replica, remembered, restored, parts.options(), window, loop, random.nextLong());
+        Driver driver = new Driver(replica, recovered, restored, parts.options(), window, loop, random.nextLong());
         driver.snapshots().partlyHere(found.partly());
         this.publication = new Publication(driver.status(), tickMillis);
         this.turnstile = loop.turnstile(driver, publication);
@@ -146,24 +144,24 @@ public final class NodeRuntime {
     /**
      * Opens the transport and starts the threads.
      *
-     * @throws IOException if the transport could not be opened; the node has ended then, and its journal is closed
+     * @throws IOException if the transport cannot be opened. The node has then stopped and closed its journal
      */
     public void start() throws IOException {
         LOG.info(
                 "{}: starts boot {} of {}, with slots up to {} known chosen",
                 node,
-                remembered.boot(),
-                remembered.self(),
-                remembered.knownChosen());
+                recovered.boot(),
+                recovered.self(),
+                recovered.knownChosen());
         boolean started = false;
         try {
             threads.get(ThreadRole.STOP).start();
-            parts.transport().start(new Introduction(parts.cluster(), remembered.self(), remembered.boot()), inbox);
+            parts.transport().start(new Introduction(parts.cluster(), recovered.self(), recovered.boot()), inbox);
             threads.get(ThreadRole.JOURNAL).start();
             threads.get(ThreadRole.APPLY).start();
             threads.get(ThreadRole.READ).start();
             threads.get(ThreadRole.SNAPSHOT).start();
-            threads.get(ThreadRole.CORE).start(); // last: from then on any thread may turn, and apply
+            threads.get(ThreadRole.CORE).start(); // Start it last, because it lets other threads run the core.
             started = true;
         } finally {
             if (!started) {
@@ -172,7 +170,7 @@ public final class NodeRuntime {
         }
     }
 
-    /** Ends a node that did not start; here, if even the thread that would do so could not be had. */
+    /** Shuts down after a failed start. Uses the calling thread if the stop thread did not start. */
     private void endUnstarted() {
         stop.close();
         if (threads.get(ThreadRole.STOP).getState() == Thread.State.NEW) {
@@ -181,15 +179,14 @@ public final class NodeRuntime {
         close();
     }
 
-    // ---- what callers ask for -------------------------------------------------------------------------------
+    // ---- requests ---------------------------------------------------------------------------------------------------
 
     /**
      * Submits a command.
      *
-     * @param payload owned by the node from now on
-     * @param timeoutMillis how long the caller waits
-     * @param completion told once how it ended, on the completion executor; not if this returns an outcome
-     * @return why the command was not taken, or null if it was
+     * @param payload the node takes ownership of the array
+     * @param completion receives the outcome of an accepted command once, on the completion executor
+     * @return the refusal, or null if the node accepted the command
      */
     public @Nullable Outcome submit(byte[] payload, long timeoutMillis, Submission.Completion completion) {
         StopSignal.Stop before = stop.reason();
@@ -208,10 +205,9 @@ public final class NodeRuntime {
     /**
      * Reads the state machine.
      *
-     * @param slot for a read that must see a slot, else 0
-     * @param timeoutMillis how long the caller waits
-     * @param onExecutor whether what the reader is told runs code of the host's, and so on the completion executor
-     * @param reader told once how it ended
+     * @param slot the slot that the read must see, or 0
+     * @param onExecutor whether the reader completes a future, and therefore needs the completion executor
+     * @param reader receives exactly one answer or failure
      */
     public void read(Read.Kind kind, long slot, long timeoutMillis, boolean onExecutor, Read.Reader reader) {
         StopSignal.Stop before = stop.reason();
@@ -221,24 +217,19 @@ public final class NodeRuntime {
         }
         OpenReads.Ticket ticket = reads.open(reader, onExecutor);
         if (ticket == null) {
-            String full =
-                    parts.readsMax() + " reads wait on this node already, or its results wait for the thread that tells"
-                            + " them; try again later";
+            String full = "too many reads (readsMax is " + parts.readsMax()
+                    + ") or callbacks are in progress; try again later";
             reader.failed(new ReadFailure(ReadFailure.Kind.OVERLOADED, full, null));
             return;
         }
         inbox.put(driver -> driver.read(new Read(kind, slot, timeoutMillis, ticket)));
         StopSignal.Stop after = stop.reason();
-        if (after != null) { // else whoever stops the node will find the ticket
+        if (after != null) { // A later shutdown finds the ticket by itself.
             ticket.failed(after.readFailure());
         }
     }
 
-    /**
-     * Takes a snapshot, unless one is being taken.
-     *
-     * @return completes, on the completion executor, with the slot of the snapshot when it is durable
-     */
+    /** Takes a snapshot, or joins the one in progress. The future holds its slot once it is durable. */
     public CompletableFuture<Long> snapshot() {
         CompletableFuture<Long> taken = keeper.next();
         inbox.put(driver -> {
@@ -253,24 +244,23 @@ public final class NodeRuntime {
     }
 
     /**
-     * Asks the core to hand leadership over.
+     * Transfers leadership. The future holds the new leader.
      *
-     * @param target to whom, or null for whoever is best prepared
-     * @return completes, on the completion executor, with the member that leads then
+     * @param target the successor, or null for the most suitable voter
      */
     public CompletableFuture<NodeId> transferLeadership(@Nullable NodeId target) {
         return transfers.ask(target, inbox, stop);
     }
 
     /**
-     * Asks again what became of a command of which nobody knew.
+     * Looks up a command whose outcome was unknown.
      *
-     * @param completion told once, on the completion executor, what is known by the end of the time
+     * @param completion receives one outcome by the timeout, on the completion executor
      */
     public void ask(SessionId session, long boot, long sequence, long timeoutMillis, Submission.Completion completion) {
         OpenSubmissions.Ticket ticket = submissions.open(completion);
         Outcome unknown = new Outcome.Unknown(session, boot, sequence, false);
-        boolean own = session.equals(SessionId.ofNode(remembered.self())) && boot == remembered.boot();
+        boolean own = session.equals(SessionId.ofNode(recovered.self())) && boot == recovered.boot();
         inbox.put(driver -> {
             if (!own || !driver.ask(sequence, timeoutMillis, ticket)) {
                 long lookup = driver.lookUp(timeoutMillis, ticket, unknown);
@@ -293,33 +283,33 @@ public final class NodeRuntime {
         };
     }
 
-    /** The sessions of remote clients. */
+    /** Returns the sessions of remote clients. */
     public ClientSessions clients() {
         return clients;
     }
 
-    /** What the core last said of itself. */
+    /** Returns the latest published status. */
     public DriverStatus status() {
         return publication.status();
     }
 
-    /** What the journal found to be not as it was written; the oldest first. */
+    /** Returns the damage that the journal has found, oldest first. */
     public List<JournalDamage> damage() {
         return parts.journal().damage();
     }
 
-    /** The slots that are unknown here by it, now; ascending. */
+    /** Returns the slots that are currently unknown because of damage, in ascending order. */
     public List<SlotRange> unknownSlots() {
         return parts.journal().unknown();
     }
 
-    /** Why the node runs no more, as an outcome for commands submitted now; null while it runs. */
+    /** Returns why the node has stopped, as the outcome for new commands. Returns null while it runs. */
     public @Nullable Outcome end() {
         StopSignal.Stop reason = stop.reason();
         return reason == null ? null : reason.outcome();
     }
 
-    /** Waits until the node is ready, has ended, or the time is over; returns whether it is ready. */
+    /** Waits for readiness, a stop or the timeout. Returns whether the node is ready. */
     public boolean awaitReady(long millis) throws InterruptedException {
         return publication.awaitReady(millis) && !stop.isRequested();
     }
@@ -343,8 +333,8 @@ public final class NodeRuntime {
     }
 
     /**
-     * Stops the node and waits for its end, within bounds; from a thread of the node itself it does not wait. A leader
-     * hands over first.
+     * Transfers leadership, stops the node, and waits a limited time for the shutdown. A caller inside the node only
+     * requests the stop, because it would wait for itself.
      */
     public void close() {
         if (isInsideNode()) {
@@ -356,15 +346,12 @@ public final class NodeRuntime {
         shutdown.awaitCompletion();
     }
 
-    /**
-     * If this node leads and another one can be reached, asks the core to hand over, and waits for another leader, for
-     * one election timeout at most.
-     */
+    /** Transfers leadership if this node leads and can reach another voter. Waits at most one election timeout. */
     private void handOver() {
         long deadline = System.nanoTime()
                 + MILLISECONDS.toNanos(parts.options().timing().electionTimeoutMaxMillis());
         boolean another = parts.plan().voters().stream()
-                .anyMatch(voter -> !voter.equals(remembered.self().node())
+                .anyMatch(voter -> !voter.equals(recovered.self().node())
                         && parts.transport().isReachable(voter));
         if (stop.isRequested() || !isLedHere(publication.status()) || !another) {
             return;
@@ -384,7 +371,7 @@ public final class NodeRuntime {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException notBegun) {
-            LOG.debug("{}: closes without handing over", node, notBegun);
+            LOG.debug("{}: closes without transferring leadership", node, notBegun);
         }
     }
 

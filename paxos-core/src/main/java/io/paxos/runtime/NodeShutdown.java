@@ -101,7 +101,7 @@ final class NodeShutdown {
             // Notify the application first, because closing the transport or the journal may hang.
             attempt(() -> requests.submissions().completeAll(reason.outcome()));
             attempt(() -> requests.reads().failAll(reason.readFailure()));
-            attempt(() -> LOG.error("{}: stopped for good: {}", node, reason.reason(), reason.cause()));
+            attempt(() -> LOG.error("{}: stopped permanently: {}", node, reason.reason(), reason.cause()));
             attempt(() -> callbacks.failed(reason.reason(), reason.cause()));
         }
         attempt(parts.transport()::close);

@@ -8,12 +8,12 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads of a node. Whatever one of them throws ends the node (hazard V7); none is ever interrupted, because an
- * interrupt closes the file that the thread is in.
+ * The threads of a node. If one of them throws, the node stops. The library never interrupts them, because an interrupt
+ * closes the file that a thread is using.
  */
 final class NodeThreads {
 
-    /** The body of a thread; returns when the node stops. */
+    /** The body of a thread. It returns when the node stops. */
     @FunctionalInterface
     interface Body {
         void run() throws Exception;
@@ -43,7 +43,7 @@ final class NodeThreads {
         this.stop = stop;
     }
 
-    /** Makes a thread {@code paxos-<node>-<role>}, to be started later. */
+    /** Creates the thread {@code paxos-<node>-<role>} without starting it. */
     void add(ThreadRole role, Body body) {
         String name = role.name().toLowerCase(Locale.ROOT);
         Thread thread = new NodeThread(
@@ -73,12 +73,12 @@ final class NodeThreads {
         }
     }
 
-    /** Whether the caller is one of them, and so must not wait for them. */
+    /** Returns whether the caller is one of these threads. */
     boolean isCurrent() {
         return threads.containsValue(Thread.currentThread());
     }
 
-    /** Waits until the thread has ended or the deadline has passed; returns whether it has ended. */
+    /** Waits for the end of a thread until the deadline. Returns whether the thread has ended. */
     boolean awaitEnd(ThreadRole role, long deadlineNanos) {
         Thread thread = get(role);
         boolean interrupted = false;

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every read whose caller was not told yet, at most so many; one that reads for several counts as so many. Normally the apply
- * thread or the core tells them; when the node fails, whoever stops it does, whatever became of those.
+ * Tracks and limits unanswered reads. Each query of a batch counts as one read. The shutdown fails the remaining reads,
+ * even if the core or the apply thread is stuck. Thread-safe.
  */
 final class OpenReads {
 
@@ -27,10 +27,10 @@ final class OpenReads {
     }
 
     /**
-     * Takes one in.
+     * Registers a read.
      *
-     * @param onExecutor whether what tells the caller runs code of the host's, and so on its executor
-     * @return null if too many are open, or callers are not told fast enough
+     * @param onExecutor whether the reader completes a future, and therefore needs the completion executor
+     * @return null if too many reads or callbacks are in progress
      */
     @Nullable
     Ticket open(Read.Reader reader, boolean onExecutor) {
@@ -47,14 +47,14 @@ final class OpenReads {
         return ticket;
     }
 
-    /** Tells all that are left. */
+    /** Fails all open reads. */
     void failAll(ReadFailure failure) {
         for (Ticket ticket : List.copyOf(open)) {
             ticket.failed(failure);
         }
     }
 
-    /** One caller, told once. */
+    /** Ensures that a read completes exactly once. */
     final class Ticket implements Read.Reader {
 
         private final Read.Reader reader;
@@ -70,7 +70,7 @@ final class OpenReads {
 
         @Override
         public void read() {
-            if (!told.get()) { // else nobody waits for it any more
+            if (!told.get()) { // Skip a read that has already failed.
                 reader.read();
             }
         }
@@ -90,14 +90,14 @@ final class OpenReads {
             tell(() -> reader.failed(failure));
         }
 
-        private void tell(Runnable telling) {
+        private void tell(Runnable completion) {
             if (told.compareAndSet(false, true)) {
                 open.remove(this);
                 count.addAndGet(-weight);
                 if (onExecutor) {
-                    callbacks.run(telling);
+                    callbacks.run(completion);
                 } else {
-                    telling.run();
+                    completion.run();
                 }
             }
         }

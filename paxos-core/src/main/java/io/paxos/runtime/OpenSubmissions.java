@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Every submission whose caller was not told yet. Normally the core tells them; when the node fails, whoever stops it
- * does, whatever became of the core.
+ * Tracks the commands whose callers still wait. The shutdown completes the remaining ones, even if the core is stuck.
+ * Thread-safe.
  */
 final class OpenSubmissions {
 
@@ -27,14 +27,14 @@ final class OpenSubmissions {
         return ticket;
     }
 
-    /** Tells all that are left. */
+    /** Completes all open commands with the same outcome. */
     void completeAll(Outcome outcome) {
         for (Ticket ticket : List.copyOf(open)) {
             ticket.complete(outcome);
         }
     }
 
-    /** One caller, told once. */
+    /** Ensures that a command completes exactly once. */
     final class Ticket implements Submission.Completion {
 
         private final Submission.Completion completion;

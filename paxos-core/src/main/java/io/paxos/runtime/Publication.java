@@ -8,10 +8,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
-/**
- * What the core last said of itself, for any thread to read without asking the core; and the place to wait for it to say
- * what one wants to hear.
- */
+/** Publishes the core's latest status to all threads, and lets them wait for a particular status. */
 final class Publication {
 
     private final long everyMillis;
@@ -21,7 +18,7 @@ final class Publication {
     private long publishedMillis = Long.MIN_VALUE;
     private boolean ended;
 
-    /** Read without the lock, to leave it alone while nobody waits. */
+    /** The number of waiting threads. While it is 0, publishing needs no lock. */
     private final AtomicInteger waiting = new AtomicInteger();
 
     Publication(DriverStatus first, long everyMillis) {
@@ -29,7 +26,7 @@ final class Publication {
         this.everyMillis = everyMillis;
     }
 
-    /** Whether a new status is due: after a tick, or at once when the node becomes ready or stops being so. */
+    /** Returns whether a tick has passed or readiness has changed since the last status. */
     boolean isDue(long nowMillis, boolean ready) {
         return publishedMillis == Long.MIN_VALUE
                 || nowMillis - publishedMillis >= everyMillis
@@ -53,7 +50,7 @@ final class Publication {
         }
     }
 
-    /** The node stops: nobody needs to wait any more. */
+    /** Ends all current and later waits, because the node stops. */
     void end() {
         lock.lock();
         try {
@@ -68,12 +65,12 @@ final class Publication {
         return status;
     }
 
-    /** Waits until the node is ready, has ended, or the time is over; returns whether it is ready. */
+    /** Waits for readiness, a stop or the timeout. Returns whether the node is ready. */
     boolean awaitReady(long millis) throws InterruptedException {
         return await(DriverStatus::ready, millis);
     }
 
-    /** Waits until a status is published for which that holds, the node has ended, or the time is over. */
+    /** Waits for a matching status. Returns false after a stop or the timeout. */
     boolean await(Predicate<DriverStatus> wanted, long millis) throws InterruptedException {
         long left = TimeUnit.MILLISECONDS.toNanos(millis);
         lock.lockInterruptibly();

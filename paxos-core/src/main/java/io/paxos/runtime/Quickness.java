@@ -2,8 +2,8 @@
 package io.paxos.runtime;
 
 /**
- * Whether something that a thread would wait for is quick these days, a disk's forces say: most of late took a fraction of a millisecond. It takes
- * many quick ones to earn that name, and one that hangs to lose it.
+ * Tracks whether an operation, such as an fsync, has been fast recently. The operation needs many fast samples to count
+ * as fast. One very slow sample reverses that. Not thread-safe.
  */
 final class Quickness {
 
@@ -18,17 +18,17 @@ final class Quickness {
         this.score = score;
     }
 
-    /** Of something that has to show it first. */
+    /** Creates a tracker that initially considers the operation slow. */
     static Quickness unknown(long quickNanos) {
         return new Quickness(quickNanos, 0);
     }
 
-    /** Of something that is believed until it shows the contrary. */
+    /** Creates a tracker that initially considers the operation fast. */
     static Quickness believed(long quickNanos) {
         return new Quickness(quickNanos, MOST);
     }
 
-    /** It took so long. Once slow weighs as much as the quick ones that it took the time of. */
+    /** Records a duration. A sample that takes n times the limit cancels n fast samples. */
     void took(long nanos) {
         score = nanos <= quickNanos ? Math.min(MOST, score + 1) : Math.max(0, score - nanos / quickNanos);
     }

@@ -10,7 +10,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The state at a start, and what the log says of it: {@link StartingState} decides. */
+/** Restores the snapshot that {@link StartingState} selected at startup, and logs the progress. */
 final class Restoring {
 
     private static final Logger LOG = LoggerFactory.getLogger(Restoring.class);
@@ -20,11 +20,10 @@ final class Restoring {
     static Restored into(
             ApplySequence sequence, String node, StartingState found, SnapshotFiles files, DurableState remembered)
             throws IOException {
-        found.damaged()
-                .forEach(damaged -> LOG.warn("{}: a snapshot is damaged and not used: {}", node, damaged.reason()));
+        found.damaged().forEach(damaged -> LOG.warn("{}: ignoring a damaged snapshot: {}", node, damaged.reason()));
         if (found.isLost()) {
             LOG.warn(
-                    "{}: the log begins behind slot {}, and no snapshot here reaches it: the state comes from another member",
+                    "{}: no snapshot covers the trimmed log up to slot {}; fetching the state from another member",
                     node,
                     remembered.floor());
         }

@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the snapshots of one node, and stores those that it receives, on a thread of its own: neither apply nor the core
- * waits for it. A snapshot that cannot be written is a nuisance, not the end of the node: the log is kept then.
+ * Writes this node's snapshots and stores received ones. It has its own thread, so neither the core nor the state
+ * machine waits for it. If a snapshot fails, the node keeps its log and continues.
  */
 final class SnapshotKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotKeeper.class);
 
-    /** One thing to be done. */
+    /** A file operation for a background thread. */
     @FunctionalInterface
     interface Task {
         void run() throws IOException;
@@ -42,7 +42,7 @@ final class SnapshotKeeper {
     /** The last {@link UnsupportedOperationException} that was logged, as text. Only the apply thread uses it. */
     private String loggedUnsupported = "";
 
-    /** @param pace for the snapshots it writes; those that it receives come at the pace at which they are fetched */
+    /** @param pace throttles this node's own snapshots. The fetch rate limits received ones */
     SnapshotKeeper(
             String node, SnapshotStore store, Callbacks callbacks, FrameInbox inbox, StopSignal stop, DutyCycle pace) {
         this.node = node;
@@ -53,7 +53,7 @@ final class SnapshotKeeper {
         this.pace = pace;
     }
 
-    /** The thread's body. */
+    /** The body of the snapshot thread. */
     void run() throws IOException {
         try {
             List<Task> batch = tasks.takeAll();
@@ -71,7 +71,7 @@ final class SnapshotKeeper {
         }
     }
 
-    /** Wakes the thread for good; who waits for a snapshot is told that none comes. */
+    /** Closes the queue and fails the callers that wait for a snapshot. */
     void close() {
         tasks.close();
         none();
@@ -79,7 +79,7 @@ final class SnapshotKeeper {
 
     // ---- writing --------------------------------------------------------------------------------------------
 
-    /** Completes with the slot of the next snapshot that is durable. */
+    /** Returns a future for the slot of the next durable snapshot. */
     CompletableFuture<Long> next() {
         return callers.add();
     }
@@ -175,7 +175,7 @@ final class SnapshotKeeper {
 
     // ---- serving --------------------------------------------------------------------------------------------
 
-    /** Reads a piece for another member; on whatever thread reads. */
+    /** Reads a piece for another member on the calling thread. */
     void serve(SnapshotRead read) {
         SnapshotFiles.Piece piece = SnapshotFiles.Piece.NONE;
         try {
@@ -187,7 +187,7 @@ final class SnapshotKeeper {
         inbox.put(driver -> driver.snapshots().read(read, found.id(), found.bytes()));
     }
 
-    /** Keeps the snapshot that another member is in the middle of, and no longer the one before. */
+    /** Retains the snapshot that another member is fetching, and releases the previously retained one. */
     void hold(SnapshotId id) {
         tasks.put(() -> files.hold(id));
     }
@@ -197,7 +197,7 @@ final class SnapshotKeeper {
     void receive(SnapshotId id) {
         storing(id, () -> {
             long offset = files.receive(id);
-            LOG.info("{}: receives snapshot {}, from byte {} on", node, id, offset);
+            LOG.info("{}: receives snapshot {}, starting at byte {}", node, id, offset);
             inbox.put(driver -> driver.snapshots().stored(id, offset));
         });
     }
@@ -210,12 +210,12 @@ final class SnapshotKeeper {
         });
     }
 
-    /** Lets go of the files of what is being received. */
+    /** Closes the file of the incoming snapshot. */
     void stopReceiving() {
         tasks.put(files::stopReceiving);
     }
 
-    /** Verifies what was received and makes it durable, then goes on to the apply thread. */
+    /** Verifies the received snapshot, makes it durable, and queues its installation for the apply thread. */
     void finish(SnapshotId id, Consumer<ApplyWork> apply) {
         storing(id, () -> {
             if (files.finish(id)) {
@@ -230,7 +230,7 @@ final class SnapshotKeeper {
                 task.run();
             } catch (IOException failed) {
                 files.stopReceiving();
-                LOG.warn("{}: snapshot {} could not be received; it is fetched anew: {}", node, id, failed.toString());
+                LOG.warn("{}: snapshot {} could not be received; fetching it again: {}", node, id, failed.toString());
                 inbox.put(driver -> driver.snapshots().notStored(id));
             }
         });

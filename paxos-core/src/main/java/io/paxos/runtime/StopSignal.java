@@ -9,21 +9,22 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says that a node must end, why, and when it has ended. The first reason holds. Setting it must work with no memory
- * left, so it allocates as little as it can.
+ * Signals that a node must stop, and later that it has stopped. The first reason wins. A stop request works even if the
+ * heap is exhausted. Thread-safe.
  */
 final class StopSignal {
 
-    /** Why the node ends. */
+    /** Distinguishes a regular close from a failure. */
     enum Kind {
         CLOSED,
         FAILED
     }
 
     /**
-     * @param kind closed on purpose, or failed
+     * The reason for a stop.
+     *
      * @param reason a sentence for the operator
-     * @param cause what was thrown, if anything was
+     * @param cause the exception, if there was one
      */
     record Stop(Kind kind, String reason, @Nullable Throwable cause) {
 
@@ -34,7 +35,7 @@ final class StopSignal {
         ReadFailure readFailure() {
             return kind == Kind.CLOSED
                     ? new ReadFailure(ReadFailure.Kind.CLOSED, reason, null)
-                    : new ReadFailure(ReadFailure.Kind.FAILED, "the node stopped for good: " + reason, cause);
+                    : new ReadFailure(ReadFailure.Kind.FAILED, "the node stopped permanently: " + reason, cause);
         }
     }
 
@@ -49,7 +50,7 @@ final class StopSignal {
         request(CLOSED);
     }
 
-    /** The node fails. Any thread; never throws. */
+    /** Stops the node because of an exception in the given role. Never throws. */
     void fail(String role, Throwable cause) {
         Stop failure;
         try {
@@ -62,7 +63,7 @@ final class StopSignal {
         request(failure);
     }
 
-    /** The node fails for a reason of its own. */
+    /** Stops the node because of a failure without an exception. */
     void fail(String reason) {
         request(new Stop(Kind.FAILED, reason, null));
     }
@@ -76,13 +77,13 @@ final class StopSignal {
         return stop.get() != null;
     }
 
-    /** Whether the node was closed on purpose: nothing is known to be broken. */
+    /** Returns whether the node was closed without an earlier failure. */
     boolean isOrderly() {
         Stop reason = stop.get();
         return reason != null && reason.kind() == Kind.CLOSED;
     }
 
-    /** Why, or null while the node runs. */
+    /** Returns the reason for the stop, or null while the node runs. */
     @Nullable
     Stop reason() {
         return stop.get();

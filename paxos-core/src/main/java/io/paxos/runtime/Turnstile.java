@@ -4,32 +4,32 @@ package io.paxos.runtime;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets one thread at a time turn the core: its own, or whichever has just brought something in and finds the core at rest.
- * The second saves two hand-overs between threads on the way of a command through each node, and on a machine with few
- * processors these cost more than the work itself.
+ * Lets one thread at a time run the core. This is the core thread, or a borrowed thread that has just delivered an
+ * input. Borrowing saves two thread switches per command and node. With few processors, these cost more than the work
+ * itself.
  *
- * <p>Nothing that was brought in is left lying: who cannot get in knows that somebody turns, and who turns looks again when
- * it has let go. A thread that was lent for this is not kept for long: after a few turns the core's own thread goes on.
+ * <p>No input is missed, because a thread checks the inbox again after it releases the lock. After a few iterations, a
+ * borrowed thread leaves the remaining work to the core thread.
  *
- * <p>The core's thread alone comes in as time passes. A core that is stuck in any thread is stuck for all (hazard V7).
+ * <p>Only the core thread runs the core on ticks. If any thread is stuck in the core, the whole node is stalled.
  */
 final class Turnstile {
 
-    /** Turns that a lent thread makes at most before it goes about its own business again. */
+    /** Maximum number of consecutive iterations on a borrowed thread. */
     private static final int LENT_TURNS_MAX = 4;
 
-    /** One turn of the core. */
+    /** One iteration of the core. */
     @FunctionalInterface
     interface Turn {
         /**
-         * Takes what waits for the core, and works on it.
+         * Processes all waiting inputs.
          *
-         * @param mayWait whether the thread may wait for the disk after the turn
+         * @param mayWait whether the thread may wait for the disk after the iteration
          */
         void turn(boolean mayWait) throws Exception;
     }
 
-    /** What the thread that made a turn does after it, outside; it may leave something in the inbox. */
+    /** Runs after each iteration, without the lock. It may add inputs to the inbox. */
     @FunctionalInterface
     interface After {
         void run() throws Exception;
@@ -48,16 +48,16 @@ final class Turnstile {
         this.after = after;
     }
 
-    /** The core's own thread: turns, as soon as nobody else does. */
+    /** Waits for the lock and runs one iteration. Only the core thread calls this method. */
     void enter() {
         turning.lock();
         turnAndLeave(false);
     }
 
-    /** Another thread, which has put something into the inbox: turns if nobody does. */
+    /** Runs the core on the calling thread, unless another thread is running it. */
     void offer(boolean mayWait) {
         if (turning.isHeldByCurrentThread()) {
-            return; // called from within the turn: who makes it looks again
+            return; // The outer call checks the inbox again.
         }
         for (int i = 0; i < LENT_TURNS_MAX; i++) {
             if (stop.isRequested() || inbox.isEmpty() || !turning.tryLock()) {
@@ -70,10 +70,10 @@ final class Turnstile {
         }
     }
 
-    /** A core that threw is turned no more: the node has to know before the next thread can come in. */
+    /** Runs an iteration and unlocks. After an exception, stops the node first, so that the core never runs again. */
     private void turnAndLeave(boolean mayWait) {
         try {
-            if (!stop.isRequested()) { // asked inside: whoever was in before may have thrown
+            if (!stop.isRequested()) { // Check with the lock held, because the previous iteration may have failed.
                 turn.turn(mayWait);
             }
         } catch (Throwable thrown) {
@@ -89,12 +89,12 @@ final class Turnstile {
         }
     }
 
-    /** Whether the calling thread turns the core just now, and so must not wait for it. */
+    /** Returns whether the calling thread runs the core. Such a thread must not wait for the core. */
     boolean isHeldByCurrentThread() {
         return turning.isHeldByCurrentThread();
     }
 
-    /** Lets nobody in any more; returns when whoever is in has left. */
+    /** Waits for the current iteration and prevents other threads from starting another. */
     void closeForGood() {
         turning.lock();
     }

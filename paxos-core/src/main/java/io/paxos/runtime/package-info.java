@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Threads, a clock and files that turn the driver. Nobody but {@code io.paxos} comes in here.
+ * Runs the driver with real threads, a clock and files. Only the package {@code io.paxos} uses this one.
  *
  * <pre>
- *   paxos-n1-core      turns the driver as time passes and for callers; who brings something in may turn it, too
- *   paxos-n1-journal   takes every record that queued up, appends them with one force, reports the last one
- *   paxos-n1-apply     applies, and does what has its place between slots; who turned may apply a quick machine, too
- *   paxos-n1-read      reads pages of chosen values, for members that catch up and for the replay at start
- *   paxos-n1-snapshot  writes snapshots, and stores those that are received
- *   paxos-n1-stop      sleeps until the node is closed or fails, then takes everything down
+ *   paxos-n1-core       runs the driver on each tick and for local callers; other threads may run it too
+ *   paxos-n1-journal    appends all waiting records with one fsync
+ *   paxos-n1-apply      applies slots, and runs reads and captures between them
+ *   paxos-n1-read       reads the log and snapshots, for other members and for the replay at startup
+ *   paxos-n1-snapshot   writes snapshots and stores received ones
+ *   paxos-n1-stop       watches the core, and shuts the node down after a close or failure
+ *   paxos-n1-callbacks  completes futures; started on demand, with a watchdog that replaces it if it blocks
+ *   paxos-n1-events     notifies the listener; started on demand
  * </pre>
  *
- * <p>What must never happen: a {@code Throwable} that ends one thread while the others go on looking alive (hazard V7);
- * an interrupt of a thread of ours, which would close the file it is in.
+ * <p>In: frames, commands and reads. Out: frames, file writes, calls of the state machine, and results.
+ *
+ * <p>What must never happen: one thread dies while the node still appears healthy, or an interrupt closes a file.
  */
 @NullMarked
 package io.paxos.runtime;
