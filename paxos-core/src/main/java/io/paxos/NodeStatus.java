@@ -256,7 +256,7 @@ public final class NodeStatus {
 
     /** Describes a difference from another member in log, digest or results that has not stopped this node. */
     public Optional<String> divergence() {
-        return Optional.ofNullable(status.divergence()).map(each -> each + ", and no majority tells which is wrong");
+        return Optional.ofNullable(status.divergence()).map(Object::toString);
     }
 
     /** Returns whether the node is ready. See {@link PaxosNode#awaitReady}. */

@@ -226,7 +226,7 @@ final class Applier {
         if (next instanceof ApplyWork.Take capture) {
             capture(capture);
         } else if (next instanceof ApplyWork.Install install) {
-            restore(install);
+            ShortageRetry.run(stop, () -> restore(install));
         } else if (next instanceof ApplyWork.Attach attach) {
             sequence.attach(attach.session(), attach.boot(), attach.receiver());
         } else if (next instanceof ApplyWork.Detach detach) {
