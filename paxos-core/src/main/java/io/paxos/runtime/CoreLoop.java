@@ -48,9 +48,9 @@ final class CoreLoop implements DriverPorts {
     private final long tickNanos;
     private final NodeClock clock;
 
-    private final List<JournalWriter.Write> writes = new ArrayList<>();
-    private final List<ApplyWork> work = new ArrayList<>();
-    private final List<Proposal> chosen = new ArrayList<>();
+    private List<JournalWriter.Write> writes = new ArrayList<>();
+    private List<ApplyWork> work = new ArrayList<>();
+    private List<Proposal> chosen = new ArrayList<>();
     private SnapshotId toInstall = SnapshotId.NONE;
     private final SnapshotPorts snapshots = new Snapshots();
     private boolean unflushed;
@@ -149,8 +149,8 @@ final class CoreLoop implements DriverPorts {
      */
     private void handOver(boolean mayWait) {
         if (!writes.isEmpty()) {
-            journal.append(List.copyOf(writes), mayWait);
-            writes.clear();
+            journal.append(writes, mayWait);
+            writes = new ArrayList<>(writes.size());
         }
         if (unflushed && !stop.isRequested()) {
             unflushed = false;
@@ -158,8 +158,8 @@ final class CoreLoop implements DriverPorts {
         }
         endSlots();
         if (!work.isEmpty()) {
-            applier.goOnWith(List.copyOf(work));
-            work.clear();
+            applier.goOnWith(work);
+            work = new ArrayList<>(work.size());
         }
         if (!toInstall.isNone()) {
             keeper.finish(toInstall, applier::put); // The install must follow the slots of this iteration.
@@ -169,8 +169,8 @@ final class CoreLoop implements DriverPorts {
 
     private void endSlots() {
         if (!chosen.isEmpty()) {
-            work.add(new ApplyWork.Slots(List.copyOf(chosen)));
-            chosen.clear();
+            work.add(new ApplyWork.Slots(chosen));
+            chosen = new ArrayList<>(chosen.size());
         }
     }
 
