@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import static io.paxos.Eventually.eventually;
 import static io.paxos.LocalCluster.PATIENCE;
 import static io.paxos.LocalCluster.bytes;
 import static io.paxos.LocalCluster.text;
@@ -21,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,6 +113,32 @@ class BlockingCallbacksTest {
                 IllegalStateException.class,
                 assertThrows(ExecutionException.class, node.transferLeadership()::get)
                         .getCause());
+    }
+
+    /** Starts more than 2,000 threads. */
+    @Test
+    @Tag("thorough")
+    void moreWaitingCallbacksThanThreadsCauseRefusalsAndNoDeadlock() throws Exception {
+        PaxosNode node = startWith("default");
+        Duration timeout = Duration.ofMinutes(5);
+        List<CompletableFuture<Outcome>> nested = new ArrayList<>();
+        for (int i = 0; i < 3_000; i++) {
+            nested.add(node.submit(bytes("a"), timeout)
+                    .thenApply(a -> node.execute(a, timeout).join()));
+        }
+        chained.complete(null);
+        int refused = 0;
+        for (CompletableFuture<Outcome> future : nested) {
+            if (future.get() instanceof Outcome.Refused refusal) {
+                assertEquals(Outcome.Reason.OVERLOADED, refusal.reason());
+                refused++;
+            }
+        }
+        assertTrue(refused > 0);
+        assertEquals(6_000 - refused, machine.applied.size());
+        eventually(
+                "the node accepts commands again",
+                () -> node.execute(bytes("b")).join() instanceof Outcome.Done);
     }
 
     @Test

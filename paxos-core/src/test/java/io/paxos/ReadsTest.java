@@ -282,68 +282,6 @@ class ReadsTest {
         }
     }
 
-    /** While a continuation blocks the completion thread, the queue of results stays bounded. */
-    @Test
-    void whileCallersAreNotToldNoMoreIsTaken() throws Exception {
-        CountDownLatch chained = new CountDownLatch(1);
-        CountDownLatch goOn = new CountDownLatch(1);
-        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
-            PaxosNode node = cluster.start(
-                    1, cluster.builder(1).submittedCommandsMax(3).readsMax(2).stateMachine(entry -> {
-                        assertTrue(await(chained, 30_000));
-                        return entry.command();
-                    }));
-            node.awaitReady(PATIENCE);
-            CountDownLatch blocked = new CountDownLatch(1);
-            CompletableFuture<Void> first = node.submit(bytes("a")).thenRun(() -> {
-                blocked.countDown();
-                await(goOn, 60_000);
-            });
-            chained.countDown();
-            // Until the continuation blocks, reads complete normally and the node accepts any number of them.
-            assertTrue(await(blocked, 30_000));
-            // A request frees its place in the window just before its result is queued. So the node can accept a queue
-            // that is one short of full, one window of requests between these two steps, and one window in flight.
-            int window = 3 + 2;
-            List<CompletableFuture<?>> taken = new ArrayList<>();
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
-            int refused = 0;
-            while (refused < 20) { // a single refusal may only mean that the window is full
-                boolean isTaken = isTaken(node.submit(bytes("b")), taken);
-                isTaken |= isTaken(node.read(ReadLevel.LOCAL, () -> 1), taken);
-                refused = isTaken ? 0 : refused + 1;
-                assertTrue(taken.size() < 3 * window, "taken: " + taken.size());
-                assertTrue(System.nanoTime() < deadline, "taken: " + taken.size());
-                assertFalse(await(goOn, 5));
-            }
-            goOn.countDown();
-            first.get(30, TimeUnit.SECONDS);
-            for (CompletableFuture<?> each : taken) {
-                Object unused = each.get(30, TimeUnit.SECONDS);
-            }
-            assertTrue(isTaken(node.submit(bytes("c")), taken));
-        } finally {
-            chained.countDown();
-            goOn.countDown();
-        }
-    }
-
-    private static boolean isTaken(CompletableFuture<?> asked, List<CompletableFuture<?>> taken) {
-        boolean isTaken = !asked.isCompletedExceptionally();
-        if (isTaken) {
-            taken.add(asked);
-        }
-        return isTaken;
-    }
-
-    private static boolean await(CountDownLatch latch, long millis) {
-        try {
-            return latch.await(millis, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException gone) {
-            throw new IllegalStateException(gone);
-        }
-    }
-
     @Test
     void whatAReaderThrowsReachesItsCallerAndTheNodeGoesOn() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
