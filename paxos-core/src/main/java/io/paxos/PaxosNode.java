@@ -366,7 +366,7 @@ public final class PaxosNode implements AutoCloseable {
     /** Returns the node's health. Never blocks and contacts no other node. */
     public NodeHealth health() {
         var end = runtime.end();
-        return end == null ? NodeHealth.of(status()) : NodeHealth.ended(Settlement.stoppedBy(end));
+        return end == null ? NodeHealth.of(status(), configuration) : NodeHealth.ended(Settlement.stoppedBy(end));
     }
 
     /**
