@@ -8,6 +8,7 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Echoes commands and queries, and runs a replaceable hook in each method. */
@@ -16,6 +17,7 @@ final class HookedMachine implements StateMachine {
     final List<String> applied = new CopyOnWriteArrayList<>();
     volatile Runnable onApply = () -> {};
     volatile Runnable onValidate = () -> {};
+    volatile Runnable onDigest = () -> {};
     volatile Runnable onQuery = () -> {};
     volatile Runnable onSnapshot = () -> {};
     volatile Runnable onWrite = () -> {};
@@ -50,6 +52,12 @@ final class HookedMachine implements StateMachine {
     @Override
     public void validate(byte[] command) {
         onValidate.run();
+    }
+
+    @Override
+    public OptionalLong digest() {
+        onDigest.run();
+        return OptionalLong.empty();
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,6 +115,21 @@ class StateMachineFailuresTest {
         PaxosNode restarted = cluster.start(1, machine.builder(cluster, 1));
         assertTrue(Thread.interrupted(), "the caller of start() keeps its interrupt status");
         assertEquals("b", text(restarted.submitAndWait(bytes("b"), PATIENCE)));
+    }
+
+    @Test
+    void aFailingDigestDoesNotStopTheNode() {
+        AtomicInteger calls = new AtomicInteger();
+        machine.onDigest = () -> {
+            calls.incrementAndGet();
+            throw new IllegalStateException("a bug");
+        };
+        PaxosNode node = start(builder -> builder.batchCommandsMax(1));
+        for (int i = 0; i < 256; i++) {
+            var unused = node.submit(bytes("a"), PATIENCE);
+        }
+        assertEquals("b", text(node.submitAndWait(bytes("b"), PATIENCE)));
+        assertEquals(1, calls.get());
     }
 
     @Test

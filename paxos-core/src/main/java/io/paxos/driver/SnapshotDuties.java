@@ -17,11 +17,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a driver does about snapshots: takes them when they are due, lets go of the log behind them, serves them, and
- * fetches one when it has fallen behind everybody's log. The core is told two things only: that everything up to a slot is in
- * this member's snapshots, and that the state was replaced.
+ * Coordinates the snapshots of a driver. It takes them when they are due, trims the log, and serves them to other
+ * members. It fetches one if the others have trimmed the log that this member needs.
  *
- * <p>Owned by the driver's thread; the public methods are called within a turn.
+ * <p>The core learns only two facts: that snapshots cover the log up to a slot, and that the state was replaced.
+ *
+ * <p>Not thread-safe. Call the public methods during an iteration of the driver, unless they state otherwise.
  */
 public final class SnapshotDuties {
 
@@ -41,7 +42,7 @@ public final class SnapshotDuties {
     private final SnapshotFetch fetch;
     private final long coreBeganAt;
 
-    /** Everything at or below is in snapshots, and not in the journal. */
+    /** The last slot that was trimmed from the journal and exists only in snapshots. */
     private long floor;
 
     private SnapshotId held = SnapshotId.NONE;
@@ -77,7 +78,7 @@ public final class SnapshotDuties {
             schedule.installed(restored.slot(), restored.bytes());
         }
         if (restored.slot() < floor) {
-            feed.suspend(); // it has no state to go on from
+            feed.suspend(); // The log cannot be applied until a snapshot provides the earlier state.
         }
         Founding adopted = remembered.founding();
         if (adopted != null) {
@@ -86,23 +87,22 @@ public final class SnapshotDuties {
     }
 
     /**
-     * A part of that snapshot is in this directory from an earlier start: if one is needed, members are asked for that one
-     * first. Before the first turn.
+     * Records a partial snapshot from an earlier start, so that a fetch can resume it. Call before the first iteration.
      */
     public void partlyHere(SnapshotId id) {
         fetch.partlyHere(id);
     }
 
-    // ---- turns ----------------------------------------------------------------------------------------------
+    // ---- iterations -----------------------------------------------------------------------------------------
 
     void timeIs(long millis) {
         nowMillis = millis;
     }
 
-    /** The first turn: the core does not know yet what the state machine was restored from. */
+    /** Reports the restored state to the core, in the first iteration. */
     void begin() {
         boolean knowsMore = restored.slot() > coreBeganAt;
-        boolean knowsTheTime = restored.slot() > 0 && restored.slot() == floor; // no slot with a stamp may be left
+        boolean knowsTheTime = restored.slot() > 0 && restored.slot() == floor; // The log may have no timestamp left.
         if (knowsMore || knowsTheTime) {
             replaced(restored);
         } else if (restored.slot() < floor) {
@@ -118,7 +118,7 @@ public final class SnapshotDuties {
         holdServed();
     }
 
-    /** The members are known. */
+    /** Records the founding, whose members can provide snapshots. */
     void adopted(Founding by) {
         founding = by;
         List<NodeId> others = new ArrayList<>();
@@ -132,7 +132,7 @@ public final class SnapshotDuties {
         fetch.leader(leader);
     }
 
-    /** Before the feed is told. */
+    /** Counts applied slots. Call it before the feed receives the same report. */
     void applied(AppliedReport report) {
         schedule.applied(report.slot() - feed.applied(), report.bytes());
         fetch.applied(report.slot());
@@ -145,9 +145,9 @@ public final class SnapshotDuties {
     // ---- taking ---------------------------------------------------------------------------------------------
 
     /**
-     * The host wants a snapshot now.
+     * Begins a snapshot on request, unless one is in progress.
      *
-     * @return whether one is being taken now; false if the application takes none
+     * @return false if the founding is incomplete or snapshots are disabled
      */
     public boolean takeNow() {
         if (founding != null && schedule.beginNow()) {
@@ -165,10 +165,9 @@ public final class SnapshotDuties {
     }
 
     /**
-     * A snapshot of this member is durable, and was read back.
+     * Records a durable, verified snapshot and trims the log.
      *
-     * @param id which
-     * @param allowedFloor the slot of the oldest one that is kept; 0 if the log from its start is still needed
+     * @param allowedFloor the slot of the oldest retained snapshot, or 0 if the whole log is still needed
      */
     public void taken(SnapshotId id, long allowedFloor) {
         schedule.taken(id.slot(), id.bytes());
@@ -180,9 +179,9 @@ public final class SnapshotDuties {
     }
 
     /**
-     * A snapshot could not be taken. The log is kept, and the next one is tried when it is due.
+     * Records an attempt that produced no snapshot. The log is kept.
      *
-     * @param supported whether the application takes any
+     * @param supported true to try again when the next snapshot is due, false to disable snapshots
      */
     public void notTaken(boolean supported) {
         schedule.notTaken(supported);
@@ -190,7 +189,7 @@ public final class SnapshotDuties {
 
     // ---- serving --------------------------------------------------------------------------------------------
 
-    /** Whether a read for it is under way now; else it will have to come again. */
+    /** Starts a read for the request. Returns false if the request is dropped, so that its sender must retry. */
     boolean onRequest(NodeId from, SnapshotRequest request) {
         SnapshotRead read = serving.read(from, request);
         if (read != null) {
@@ -200,9 +199,9 @@ public final class SnapshotDuties {
     }
 
     /**
-     * The answer to a read for another member.
+     * Sends a piece that was read for another member.
      *
-     * @param id which snapshot, or {@link SnapshotId#NONE} if that one is not there
+     * @param id the snapshot, or {@link SnapshotId#NONE} if it does not exist
      */
     public void read(SnapshotRead read, SnapshotId id, Value piece) {
         SnapshotServing.Answer answer = serving.answer(read, id, piece);
@@ -215,12 +214,12 @@ public final class SnapshotDuties {
         }
     }
 
-    /** Another member is read the log from that slot on. */
+    /** Records that another member reads the log from the given slot. */
     void catchesUp(long first) {
         schedule.catchesUp(first, nowMillis);
     }
 
-    /** While a member is in the middle of a snapshot, newer ones must not take it away (hazard R7). */
+    /** Retains the snapshot that a member is fetching, even if newer ones replace it. */
     private void holdServed() {
         SnapshotId now = schedule.held(nowMillis);
         if (!now.equals(held)) {
@@ -235,7 +234,7 @@ public final class SnapshotDuties {
         fetch.onPiece(from, piece, nowMillis);
     }
 
-    /** A snapshot that is being received is stored up to that offset. */
+    /** Records that the incoming snapshot is stored up to the offset. */
     public void stored(SnapshotId id, long offset) {
         fetch.stored(id, offset, nowMillis);
         if (fetch.isInstalling()) {
@@ -243,7 +242,7 @@ public final class SnapshotDuties {
         }
     }
 
-    /** A snapshot that is being received could not be stored, or is not what it should have been. */
+    /** Records that the incoming snapshot could not be stored or failed verification. */
     public void notStored(SnapshotId id) {
         if (fetch.isInstalling() && feed.applied() >= floor) {
             feed.resume();
@@ -251,7 +250,7 @@ public final class SnapshotDuties {
         fetch.notStored(id, nowMillis);
     }
 
-    /** The apply side is done with a snapshot that was received. */
+    /** Continues after the apply thread has installed or skipped a received snapshot. */
     public void installed(InstallReport report) {
         fetch.installed(report.id());
         if (report.older()) {
@@ -276,7 +275,7 @@ public final class SnapshotDuties {
         core.stepAndDrain(new Event.SnapshotInstalled(by.slot(), by.agreedTimeMillis()));
     }
 
-    // ---- what it says of itself -----------------------------------------------------------------------------
+    // ---- status ---------------------------------------------------------------------------------------------
 
     long floor() {
         return floor;
