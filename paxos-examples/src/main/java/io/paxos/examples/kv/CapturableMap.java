@@ -4,19 +4,20 @@ package io.paxos.examples.kv;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map from bytes to bytes in the order of the unsigned keys, whose contents of one moment can be had in constant time and
- * read on another thread while the map goes on changing.
+ * A map from bytes to bytes, sorted by unsigned keys. A capture takes constant time, and another thread can read it
+ * while the map changes.
  *
- * <p>It is a balanced tree (Adelson-Velsky and Landis, 1962) whose nodes know the generation they were made in. A capture is
- * the root, and the beginning of a new generation: nodes of an earlier one belong to the captures as well and are never
- * changed again; who would change one changes a copy, and copies of the nodes on the way to it, once a generation. So what a
- * capture costs is paid bit by bit: some twenty small nodes for the first change near a key, and the values that were
- * replaced or deleted since, until the capture is done with. At worst that is all of what was captured, once.
+ * <p>The map is an AVL tree, so no choice of keys makes it slow. Each node records the generation that created it. A
+ * capture keeps the root and starts a new generation. Older nodes are immutable, so a change copies them along its
+ * path, once per generation. A capture retains replaced nodes and values until it is read. At worst, this doubles the
+ * memory.
  *
- * <p>One thread; {@link Contents} belong to another one.
+ * <p>One thread owns the map. Another thread may own its {@link Contents}.
  */
 final class CapturableMap {
 
@@ -39,20 +40,20 @@ final class CapturableMap {
         }
     }
 
-    /** What is done with an entry; the arrays may only be read. */
+    /** Receives entries. It must not change the arrays. */
     @FunctionalInterface
     interface Visitor {
         void visit(byte[] key, byte[] value) throws IOException;
     }
 
-    /** Where the entries of a map come from, in the order of their keys. */
+    /** Supplies entries in key order. */
     interface Source {
         byte[] nextKey() throws IOException;
 
         byte[] nextValue() throws IOException;
     }
 
-    /** What was in the map at one moment; read once, by one thread, from then on forgotten. */
+    /** A capture of the map. One thread can read it, once. */
     static final class Contents {
         private final int size;
         private @Nullable Node root;
@@ -66,11 +67,11 @@ final class CapturableMap {
             return size;
         }
 
-        /** Every entry, in the order of the keys; the second time there are none. */
+        /** Visits all entries in key order. A second call visits none. */
         void forEach(Visitor visitor) throws IOException {
             ArrayDeque<Node> above = new ArrayDeque<>();
             Node next = root;
-            root = null; // what was visited and was replaced in the map need not be kept to the end
+            root = null; // lets the garbage collector free visited nodes
             while (next != null || !above.isEmpty()) {
                 while (next != null) {
                     above.push(next);
@@ -87,7 +88,7 @@ final class CapturableMap {
     private int size;
     private long generation;
 
-    /** The value that the operation under way replaces or removes. */
+    /** The value that the current operation replaces or removes. */
     private byte @Nullable [] former;
 
     int size() {
@@ -106,14 +107,14 @@ final class CapturableMap {
         return null;
     }
 
-    /** The value that was there before; null if there was none. */
+    /** Returns the previous value, or null. */
     byte @Nullable [] put(byte[] key, byte[] value) {
         former = null;
         root = with(root, key, value);
         return former;
     }
 
-    /** The value that was there; null if there was none. */
+    /** Returns the removed value, or null. */
     byte @Nullable [] remove(byte[] key) {
         former = get(key);
         if (former != null) {
@@ -123,31 +124,56 @@ final class CapturableMap {
         return former;
     }
 
-    /** What is in it now. */
+    /** Visits the entries in key order until the visitor returns false. Returns whether it accepted all of them. */
+    boolean visitWhile(BiPredicate<byte[], byte[]> visitor) {
+        return visitWhile(root, visitor);
+    }
+
+    private static boolean visitWhile(@Nullable Node node, BiPredicate<byte[], byte[]> visitor) {
+        return node == null
+                || (visitWhile(node.left, visitor)
+                        && visitor.test(node.key, node.value)
+                        && visitWhile(node.right, visitor));
+    }
+
+    /** Visits all entries in key order. */
+    void forEach(BiConsumer<byte[], byte[]> visitor) {
+        visitWhile((key, value) -> {
+            visitor.accept(key, value);
+            return true;
+        });
+    }
+
+    void clear() {
+        root = null;
+        size = 0;
+    }
+
+    /** Captures the current entries in constant time. */
     Contents capture() {
         generation++;
         return new Contents(root, size);
     }
 
     /**
-     * Replaces everything.
+     * Replaces all entries.
      *
-     * @throws IOException if the keys do not ascend, or the source fails; the map is as it was then
+     * @throws IOException if the keys do not ascend or the source fails; the map is then unchanged
      */
     void restore(int entries, Source source) throws IOException {
-        Node restored = new Building(source).tree(entries);
+        Node restored = new TreeBuilder(source).tree(entries);
         root = restored;
         size = entries;
     }
 
     // ---- the tree ---------------------------------------------------------------------------------------------
 
-    /** Takes ascending entries and puts each into its place at once. */
-    private final class Building {
+    /** Builds a balanced tree from ascending entries in linear time. */
+    private final class TreeBuilder {
         private final Source source;
         private byte @Nullable [] last;
 
-        Building(Source source) {
+        TreeBuilder(Source source) {
             this.source = source;
         }
 
@@ -175,7 +201,7 @@ final class CapturableMap {
         return node == null ? 0 : node.height;
     }
 
-    /** The node itself, or a copy if captures share it. */
+    /** Returns the node, or a copy if a capture shares it. */
     private Node own(Node node) {
         if (node.generation == generation) {
             return node;
@@ -207,7 +233,7 @@ final class CapturableMap {
         return balanced(mine);
     }
 
-    /** The tree without a key that is in it. */
+    /** Returns the tree without the key, which must exist. */
     private @Nullable Node without(@Nullable Node node, byte[] key) {
         if (node == null) {
             throw new IllegalStateException("the key is not in the tree");
@@ -248,26 +274,26 @@ final class CapturableMap {
         return balanced(mine);
     }
 
-    /** Whose sides differ in height by two at most, made into one whose sides differ by one at most. */
+    /** Rebalances a node whose subtrees differ in height by at most two. */
     private Node balanced(Node mine) {
         int lean = heightOf(mine.left) - heightOf(mine.right);
         if (lean > 1 && mine.left != null) {
             Node left = own(mine.left);
-            mine.left = heightOf(left.left) < heightOf(left.right) ? turnedLeft(left) : left;
-            return turnedRight(mine);
+            mine.left = heightOf(left.left) < heightOf(left.right) ? rotateLeft(left) : left;
+            return rotateRight(mine);
         }
         if (lean < -1 && mine.right != null) {
             Node right = own(mine.right);
-            mine.right = heightOf(right.right) < heightOf(right.left) ? turnedRight(right) : right;
-            return turnedLeft(mine);
+            mine.right = heightOf(right.right) < heightOf(right.left) ? rotateRight(right) : right;
+            return rotateLeft(mine);
         }
         mine.measure();
         return mine;
     }
 
-    private Node turnedRight(Node mine) {
+    private Node rotateRight(Node mine) {
         if (mine.left == null) {
-            throw new IllegalStateException("nothing to turn up from the left");
+            throw new IllegalStateException("the node has no left child");
         }
         Node top = own(mine.left);
         mine.left = top.right;
@@ -277,9 +303,9 @@ final class CapturableMap {
         return top;
     }
 
-    private Node turnedLeft(Node mine) {
+    private Node rotateLeft(Node mine) {
         if (mine.right == null) {
-            throw new IllegalStateException("nothing to turn up from the right");
+            throw new IllegalStateException("the node has no right child");
         }
         Node top = own(mine.right);
         mine.right = top.left;

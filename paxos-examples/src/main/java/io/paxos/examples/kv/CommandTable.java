@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.kv.OptionParser.keyword;
+import static io.paxos.examples.kv.OptionParser.text;
+
 import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.OptionParser.TimeFormat;
 import io.paxos.examples.kv.resp.Decimal;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
@@ -12,193 +16,252 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each command name means: an operation for the log, a read, or an answer at once. Arity and limits are checked here, before
- * anything is submitted; errors read as Redis words them. Immutable, any thread.
+ * Translates a request into an {@link Action}, and checks its arity and limits. The translation has no side effects, so
+ * a transaction or {@code ONCE} can still refuse the action. The table is immutable and thread-safe.
  */
 final class CommandTable {
 
     /** What to do with a request. */
     sealed interface Action {
 
-        /** Submit it, and answer with what the state machine returns. */
+        /** Submits the command to the log, and replies with its result. */
         record Submit(KvCommand command) implements Action {}
 
-        /** Read, without the log. */
+        /** Reads the store without a log entry. */
         record Read(KvCommand command) implements Action {}
 
-        /** Submit it, unless the client sent it before. */
+        /** Submits the command, unless the client sent it before. */
         record Once(OnceCommand command) implements Action {}
 
-        /** Let another node lead, that one or, if null, any. */
+        /** Transfers leadership to the target, or to any node if it is null. */
         record HandOver(@Nullable NodeId target) implements Action {}
 
-        /** From now on the connection's reads may see whatever the node has applied, or may not. */
+        /** Chooses between local and linearizable reads for the connection. */
         record ReadsLocal(boolean local) implements Action {}
 
-        /**
-         * Answer at once.
-         *
-         * @param reply in RESP2
-         * @param close and then close the connection
-         */
-        @SuppressWarnings("ArrayRecordComponent") // handed on, not compared
+        /** Replies at once, and then closes the connection if {@code close} is set. */
+        @SuppressWarnings("ArrayRecordComponent") // never compared
         record Answer(byte[] reply, boolean close) implements Action {}
+
+        /** Replies with an error that also aborts an open transaction. The text begins with the error code. */
+        record Reject(String error) implements Action {}
+
+        /** Runs on this node alone, and may change the connection. It is not allowed in a transaction. */
+        record Local(Function<ClientOptions, byte[]> reply) implements Action {}
+
+        /** Describes this node or the connection, and changes nothing. */
+        record Describe(Function<ClientOptions, byte[]> reply) implements Action {}
+
+        /** Watches keys for the next transaction. The ticket is set when the log has answered. */
+        record Watch(KvCommand command, AtomicLong ticket) implements Action {}
+
+        /** Submits a transaction. The supplier needs the tickets, so all earlier watches must be complete. */
+        record Commit(Supplier<KvCommand> command, int bytes) implements Action {}
+
+        /** Changes the state of the connection's {@link Transaction}. */
+        enum Control implements Action {
+            MULTI,
+            EXEC,
+            DISCARD,
+            UNWATCH
+        }
     }
 
     /**
-     * One command.
+     * One command. The numbers of arguments exclude its name.
      *
-     * @param argumentsMin without the name
-     * @param argumentsMax without the name
-     * @param keysMax how many of the leading arguments are keys
-     * @param values how many of the arguments after the keys are values
+     * @param layout {@code k} for a key, {@code v} for a value and {@code -} for another argument; a final {@code *}
+     *     repeats the layout
      */
-    private record Entry(int argumentsMin, int argumentsMax, int keysMax, int values, Meaning meaning) {
-        Entry(int argumentsMin, int argumentsMax, int keysMax, Meaning meaning) {
-            this(argumentsMin, argumentsMax, keysMax, 0, meaning);
+    private record Entry(int argumentsMin, int argumentsMax, String layout, Meaning meaning) {
+
+        char kindOf(int argument) {
+            int index = layout.endsWith("*") ? argument % (layout.length() - 1) : argument;
+            return index < layout.length() ? layout.charAt(index) : '-';
         }
     }
 
     private interface Meaning {
-        Action of(List<byte[]> arguments);
+        Action of(List<byte[]> arguments) throws InvalidArgumentException;
+    }
+
+    private interface Translation {
+        KvCommand of(List<byte[]> arguments) throws InvalidArgumentException;
     }
 
     private static final int MANY = Integer.MAX_VALUE;
     private static final byte[] OK = RespReply.status("OK");
-    private static final byte[] SYNTAX_ERROR = RespReply.error("ERR syntax error");
-    private static final byte[] NOT_AN_INTEGER = RespReply.error("ERR value is not an integer or out of range");
-
+    private static final byte[] SYNTAX_ERROR = InvalidArgumentException.syntax().reply();
     private static final Action NOT_ONCE =
-            now(RespReply.error("ERR ONCE takes a command that writes: SET, DEL, INCR, DECR, INCRBY or CAS"));
+            new Action.Reject("ERR ONCE takes one command that writes, such as SET or INCR");
 
     private final Map<String, Entry> entries = new LinkedHashMap<>();
-
     private final int valueBytesMax;
 
     /**
-     * The table of a server.
+     * Creates the table of a server.
      *
-     * @param handshake answers what clients ask on connecting
-     * @param saves answers what is asked about snapshots
-     * @param valueBytesMax longest value that may be set, in bytes
+     * @param handshake answers the commands that clients send when they connect
+     * @param saves answers the commands about snapshots
+     * @param valueBytesMax maximum length of a value, in bytes
      */
     CommandTable(HandshakeCommands handshake, Saves saves, int valueBytesMax) {
         this.valueBytesMax = valueBytesMax;
-        keyCommands();
-        entries.put(
-                "PING",
-                new Entry(0, 1, 0, a -> now(a.isEmpty() ? RespReply.status("PONG") : RespReply.bulk(a.get(0)))));
-        entries.put("ECHO", new Entry(1, 1, 0, a -> now(RespReply.bulk(a.get(0)))));
-        entries.put("QUIT", new Entry(0, MANY, 0, a -> new Action.Answer(OK, true)));
-        entries.put("SELECT", new Entry(1, 1, 0, a -> now(select(a.get(0)))));
-        entries.put("HELLO", new Entry(0, MANY, 0, a -> now(handshake.hello(texts(a)))));
-        entries.put("CLIENT", new Entry(1, MANY, 0, a -> now(handshake.client(texts(a)))));
-        entries.put("CONFIG", new Entry(1, MANY, 0, a -> now(handshake.config(texts(a)))));
-        entries.put("COMMAND", new Entry(0, MANY, 0, a -> now(handshake.command(texts(a), entries.size()))));
-        entries.put("INFO", new Entry(0, MANY, 0, a -> now(handshake.info())));
-        entries.put("READONLY", new Entry(0, 0, 0, a -> new Action.ReadsLocal(true)));
-        entries.put("READWRITE", new Entry(0, 0, 0, a -> new Action.ReadsLocal(false)));
-        entries.put("FAILOVER", new Entry(0, 2, 0, CommandTable::handOver));
-        entries.put("BGSAVE", new Entry(0, 1, 0, a -> now(saves.begin())));
-        entries.put("LASTSAVE", new Entry(0, 0, 0, a -> now(saves.last())));
+        defineStringCommands();
+        defineKeyCommands();
+        for (Action.Control control : Action.Control.values()) {
+            define(control.name(), 0, 0, a -> control);
+        }
+        Meaning watch = a -> new Action.Watch(new KvCommand(Operation.WATCH, a), new AtomicLong(WatchedKeys.NO_TICKET));
+        entries.put("WATCH", new Entry(1, MANY, "k*", watch));
+        define("ONCE", 3, MANY, this::once);
+        define("PING", 0, 1, a -> now(a.isEmpty() ? RespReply.status("PONG") : RespReply.bulk(a.get(0))));
+        define("ECHO", 1, 1, a -> now(RespReply.bulk(a.get(0))));
+        define("QUIT", 0, MANY, a -> new Action.Answer(OK, true));
+        define("SELECT", 1, 1, a -> select(a.get(0)));
+        define("AUTH", 1, MANY, a -> new Action.Reject(HandshakeCommands.NO_PASSWORDS));
+        define("HELLO", 0, MANY, a -> new Action.Local(client -> handshake.hello(texts(a), client)));
+        define("CLIENT", 1, MANY, a -> new Action.Local(client -> handshake.client(texts(a), client)));
+        define("CONFIG", 1, MANY, a -> new Action.Describe(client -> handshake.config(texts(a), client)));
+        define("COMMAND", 0, MANY, a -> now(handshake.command(texts(a), entries.size())));
+        define("INFO", 0, MANY, a -> new Action.Describe(handshake::info));
+        define("READONLY", 0, 0, a -> new Action.ReadsLocal(true));
+        define("READWRITE", 0, 0, a -> new Action.ReadsLocal(false));
+        define("FAILOVER", 0, 2, CommandTable::handOver);
+        define("BGSAVE", 0, 1, a -> new Action.Local(client -> saves.begin()));
+        define("LASTSAVE", 0, 0, a -> new Action.Describe(client -> saves.last()));
     }
 
-    private void keyCommands() {
-        entries.put("GET", new Entry(1, 1, 1, a -> read(Operation.GET, a)));
-        entries.put("SET", new Entry(2, MANY, 1, 1, CommandTable::set));
-        entries.put("DEL", new Entry(1, MANY, MANY, a -> submit(Operation.DEL, a)));
-        entries.put("EXISTS", new Entry(1, MANY, MANY, a -> read(Operation.EXISTS, a)));
-        entries.put("INCR", new Entry(1, 1, 1, a -> new Action.Submit(KvCommand.add(a.get(0), 1))));
-        entries.put("DECR", new Entry(1, 1, 1, a -> new Action.Submit(KvCommand.add(a.get(0), -1))));
-        entries.put("INCRBY", new Entry(2, 2, 1, CommandTable::incrementBy));
-        entries.put("MGET", new Entry(1, MANY, MANY, a -> read(Operation.MGET, a)));
-        entries.put("DBSIZE", new Entry(0, 0, 0, a -> read(Operation.DBSIZE, a)));
-        entries.put("ONCE", new Entry(3, MANY, 0, this::once));
-        entries.put("CAS", new Entry(3, 3, 1, 2, a -> submit(Operation.CAS, a)));
+    private void defineStringCommands() {
+        byte[] valueLimit = KvCommand.bytesOf(valueBytesMax);
+        define("GET", 1, 1, "k", Operation.GET);
+        define("MGET", 1, MANY, "k*", Operation.MGET);
+        define("STRLEN", 1, 1, "k", Operation.STRLEN);
+        define("GETDEL", 1, 1, "k", Operation.GETDEL);
+        define("GETEX", 1, MANY, "k", OptionParser::getAndExpire);
+        define("GETSET", 2, 2, "kv", OptionParser::getAndSet);
+        define("SET", 2, MANY, "kv", OptionParser::set);
+        define("SETNX", 2, 2, "kv", Operation.MSETNX);
+        define("SETEX", 3, 3, "k-v", a -> OptionParser.setExpiring("setex", TimeFormat.EX, a));
+        define("PSETEX", 3, 3, "k-v", a -> OptionParser.setExpiring("psetex", TimeFormat.PX, a));
+        define("MSET", 2, MANY, "kv*", a -> pairs(Operation.MSET, a));
+        define("MSETNX", 2, MANY, "kv*", a -> pairs(Operation.MSETNX, a));
+        define("APPEND", 2, 2, "kv", a -> KvCommand.of(Operation.APPEND, a.get(0), a.get(1), valueLimit));
+        define("CAS", 3, 3, "kvv", Operation.CAS);
+        define("INCR", 1, 1, "k", a -> KvCommand.add(a.get(0), 1));
+        define("DECR", 1, 1, "k", a -> KvCommand.add(a.get(0), -1));
+        define("INCRBY", 2, 2, "k", a -> KvCommand.add(a.get(0), OptionParser.integer(a.get(1))));
+        define("DECRBY", 2, 2, "k", OptionParser::decrementBy);
     }
 
-    /** What a request means; {@code call} is its name and arguments, at most {@link KvCommand#ARGUMENTS_MAX}. */
+    private void defineKeyCommands() {
+        define("DEL", 1, MANY, "k*", Operation.DEL);
+        define("UNLINK", 1, MANY, "k*", Operation.DEL);
+        define("EXISTS", 1, MANY, "k*", Operation.EXISTS);
+        define("TYPE", 1, 1, "k", Operation.TYPE);
+        define("DBSIZE", 0, 0, "", Operation.DBSIZE);
+        define("KEYS", 1, 1, "", a -> KvCommand.of(Operation.KEYS, OptionParser.pattern(a.get(0))));
+        define("SCAN", 1, MANY, "", OptionParser::scan);
+        define("EXPIRE", 2, MANY, "k", a -> OptionParser.expire("expire", TimeFormat.EX, a));
+        define("PEXPIRE", 2, MANY, "k", a -> OptionParser.expire("pexpire", TimeFormat.PX, a));
+        define("EXPIREAT", 2, MANY, "k", a -> OptionParser.expire("expireat", TimeFormat.EXAT, a));
+        define("PEXPIREAT", 2, MANY, "k", a -> OptionParser.expire("pexpireat", TimeFormat.PXAT, a));
+        define("PERSIST", 1, 1, "k", Operation.PERSIST);
+        define("TTL", 1, 1, "k", Operation.TTL);
+        define("PTTL", 1, 1, "k", Operation.PTTL);
+    }
+
+    private void define(String name, int argumentsMin, int argumentsMax, Meaning meaning) {
+        entries.put(name, new Entry(argumentsMin, argumentsMax, "", meaning));
+    }
+
+    private void define(String name, int argumentsMin, int argumentsMax, String layout, Operation operation) {
+        define(name, argumentsMin, argumentsMax, layout, arguments -> new KvCommand(operation, arguments));
+    }
+
+    private void define(String name, int argumentsMin, int argumentsMax, String layout, Translation translation) {
+        entries.put(name, new Entry(argumentsMin, argumentsMax, layout, arguments -> {
+            KvCommand command = translation.of(arguments);
+            return command.operation().isRead() ? new Action.Read(command) : new Action.Submit(command);
+        }));
+    }
+
+    /** Returns the names of all commands. */
+    Set<String> names() {
+        return Set.copyOf(entries.keySet());
+    }
+
+    /** Translates a name and its arguments, at most {@link KvCommand#ARGUMENTS_MAX} in all. */
     Action interpret(List<byte[]> call) {
-        String name = text(call.get(0)).toUpperCase(Locale.ROOT);
+        String name = keyword(call.get(0));
         List<byte[]> arguments = call.subList(1, call.size());
         Entry entry = entries.get(name);
         if (entry == null) {
             return isHttp(name)
                     ? new Action.Answer(RespReply.error("ERR this is not an HTTP server"), true)
-                    : now(unknown(call));
+                    : new Action.Reject(unknown(call));
         }
         if (arguments.size() < entry.argumentsMin || arguments.size() > entry.argumentsMax) {
-            return now(RespReply.error(
-                    "ERR wrong number of arguments for '" + name.toLowerCase(Locale.ROOT) + "' command"));
+            return new Action.Reject(wrongArity(name));
         }
-        int keys = Math.min(entry.keysMax, arguments.size());
-        for (int i = 0; i < keys + entry.values; i++) {
-            String kind = i < keys ? "key" : "value";
-            int limit = i < keys ? KvCommand.KEY_BYTES_MAX : valueBytesMax;
+        for (int i = 0; i < arguments.size(); i++) {
+            char kind = entry.kindOf(i);
+            int limit = kind == 'k' ? KvCommand.KEY_BYTES_MAX : valueBytesMax;
             int length = arguments.get(i).length;
-            if (length > limit) {
-                return now(
-                        RespReply.error("ERR " + kind + " is too large: " + length + " bytes, the limit is " + limit));
+            if (kind != '-' && length > limit) {
+                return new Action.Reject("ERR " + (kind == 'k' ? "key" : "value") + " is too large: " + length
+                        + " bytes, the limit is " + limit);
             }
         }
-        return entry.meaning.of(arguments);
-    }
-
-    private static Action set(List<byte[]> arguments) {
-        Operation operation = Operation.SET;
-        for (byte[] option : arguments.subList(2, arguments.size())) {
-            String name = text(option).toUpperCase(Locale.ROOT);
-            boolean first = operation == Operation.SET;
-            if (name.equals("NX") && (first || operation == Operation.SET_NX)) {
-                operation = Operation.SET_NX;
-            } else if (name.equals("XX") && (first || operation == Operation.SET_XX)) {
-                operation = Operation.SET_XX;
-            } else {
-                return now(
-                        isOtherSetOption(name)
-                                ? RespReply.error("ERR SET option " + name + " is not supported, only NX and XX are")
-                                : SYNTAX_ERROR);
-            }
+        try {
+            return entry.meaning.of(arguments);
+        } catch (InvalidArgumentException e) {
+            return now(e.reply());
         }
-        return submit(operation, arguments.subList(0, 2));
     }
 
-    private static boolean isOtherSetOption(String name) {
-        return List.of("GET", "EX", "PX", "EXAT", "PXAT", "KEEPTTL").contains(name);
+    static String wrongArity(String name) {
+        return "ERR wrong number of arguments for '" + name.toLowerCase(Locale.ROOT) + "' command";
     }
 
-    private static Action incrementBy(List<byte[]> arguments) {
-        OptionalLong delta = Decimal.parse(text(arguments.get(1)));
-        return delta.isPresent()
-                ? new Action.Submit(KvCommand.add(arguments.get(0), delta.getAsLong()))
-                : now(NOT_AN_INTEGER);
+    private static KvCommand pairs(Operation operation, List<byte[]> arguments) throws InvalidArgumentException {
+        if (arguments.size() % 2 != 0) {
+            throw new InvalidArgumentException(wrongArity(operation.name()));
+        }
+        return new KvCommand(operation, arguments);
     }
 
-    /** {@code ONCE client sequence command}: the command as it would be by itself, if it writes. */
+    /** Translates {@code ONCE client sequence command}. */
     private Action once(List<byte[]> arguments) {
         String client = text(arguments.get(0));
         OptionalLong sequence = Decimal.parse(text(arguments.get(1)));
         if (client.isEmpty() || client.length() > OnceCommand.CLIENT_CHARS_MAX) {
-            return now(RespReply.error("ERR client name of " + client.length()
-                    + " bytes is outside the allowed range 1.." + OnceCommand.CLIENT_CHARS_MAX));
+            return new Action.Reject("ERR client name of " + client.length() + " bytes is outside the allowed range 1.."
+                    + OnceCommand.CLIENT_CHARS_MAX);
         }
         if (sequence.isEmpty() || sequence.getAsLong() < 1 || sequence.getAsLong() > OnceCommand.SEQUENCE_MAX) {
-            return now(RespReply.error(
-                    "ERR sequence is not an integer in the allowed range 1.." + OnceCommand.SEQUENCE_MAX));
+            return new Action.Reject(
+                    "ERR sequence is not an integer in the allowed range 1.." + OnceCommand.SEQUENCE_MAX);
         }
         List<byte[]> call = arguments.subList(2, arguments.size());
         Action action = text(call.get(0)).equalsIgnoreCase("ONCE") ? NOT_ONCE : interpret(call);
         if (action instanceof Action.Submit submit) {
             return new Action.Once(new OnceCommand(client, sequence.getAsLong(), submit.command()));
         }
-        boolean error = action instanceof Action.Answer answer && !answer.close() && answer.reply()[0] == '-';
-        return error ? action : NOT_ONCE;
+        if (action instanceof Action.Answer answer && !answer.close() && answer.reply()[0] == '-') {
+            return new Action.Local(options -> answer.reply());
+        }
+        return action instanceof Action.Reject ? action : NOT_ONCE;
     }
 
-    /** {@code FAILOVER [TO node]}, to be sent to the leader. */
+    /** Translates {@code FAILOVER [TO node]}, which only the leader accepts. */
     private static Action handOver(List<byte[]> arguments) {
         if (arguments.isEmpty()) {
             return new Action.HandOver(null);
@@ -209,27 +272,27 @@ final class CommandTable {
         try {
             return new Action.HandOver(NodeId.parse(text(arguments.get(1))));
         } catch (IllegalArgumentException e) {
-            return now(RespReply.error("ERR '" + shortened(arguments.get(1)) + "' is no node: they are n1, n2, ..."));
+            return now(RespReply.error("ERR '" + shortened(arguments.get(1)) + "' is not a node id such as n1"));
         }
     }
 
-    private static byte[] select(byte[] number) {
+    private static Action select(byte[] number) {
         OptionalLong database = Decimal.parse(text(number));
         if (database.isEmpty()) {
-            return RespReply.error("ERR invalid DB index");
+            return new Action.Reject("ERR invalid DB index");
         }
-        return database.getAsLong() == 0 ? OK : RespReply.error("ERR DB index is out of range");
+        return database.getAsLong() == 0 ? now(OK) : new Action.Reject("ERR DB index is out of range");
     }
 
     /**
-     * A web page can make a browser send HTTP to this port, with commands in the body. The request line or a header tells,
-     * and the connection ends before the body is read, as in Redis.
+     * Detects an HTTP request. A web page can make a browser send one to this port, with commands in its body. As in
+     * Redis, the connection closes before the body is read.
      */
     private static boolean isHttp(String name) {
         return name.equals("POST") || name.equals("HOST:");
     }
 
-    private static byte[] unknown(List<byte[]> call) {
+    private static String unknown(List<byte[]> call) {
         StringBuilder error = new StringBuilder("ERR unknown command '")
                 .append(shortened(call.get(0)))
                 .append("', with args beginning with: ");
@@ -239,19 +302,11 @@ final class CommandTable {
             }
             error.append('\'').append(shortened(argument)).append("' ");
         }
-        return RespReply.error(error.toString());
+        return error.toString();
     }
 
     private static String shortened(byte[] bytes) {
         return new String(bytes, 0, Math.min(bytes.length, 128), StandardCharsets.UTF_8);
-    }
-
-    private static Action submit(Operation operation, List<byte[]> arguments) {
-        return new Action.Submit(new KvCommand(operation, arguments));
-    }
-
-    private static Action read(Operation operation, List<byte[]> arguments) {
-        return new Action.Read(new KvCommand(operation, arguments));
     }
 
     private static Action now(byte[] reply) {
@@ -262,10 +317,5 @@ final class CommandTable {
         List<String> texts = new ArrayList<>(arguments.size());
         arguments.forEach(argument -> texts.add(text(argument)));
         return texts;
-    }
-
-    /** Names and options are ASCII; a byte a character, so that nothing is lost and nothing fails. */
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 }

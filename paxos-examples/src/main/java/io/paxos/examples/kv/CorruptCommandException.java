@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-/** Bytes in the log that are no command of this version. The message says which field and why. */
+/** Bytes are not a command of this release. The message names the invalid field. */
 final class CorruptCommandException extends Exception {
     private static final long serialVersionUID = 1;
 

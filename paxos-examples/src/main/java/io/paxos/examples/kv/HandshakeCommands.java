@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.kv.resp.Decimal;
 import io.paxos.examples.kv.resp.RespReply;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,66 +11,99 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/**
- * What clients and tools ask when they connect. Each gets a truthful answer that lets it go on: RESP3 is declined, so that
- * clients fall back to RESP2; the two settings that benchmarks print are answered; there is no table of commands.
- */
+/** Answers the commands that clients and tools send when they connect. */
 final class HandshakeCommands {
 
+    static final String NO_PASSWORDS = "ERR AUTH called, but this server has no users and no passwords";
+
     private static final byte[] OK = RespReply.status("OK");
+
+    /** The number of arguments of {@code CLIENT}, by subcommand. */
+    private static final Map<String, Integer> CLIENT_ARGUMENTS =
+            Map.of("SETNAME", 2, "GETNAME", 1, "ID", 1, "REPLY", 2);
 
     private final String version;
     private final Supplier<String> info;
 
-    /** Settings in Redis's words, true of every node: nothing is answered before it is on disk. */
+    /** The Redis settings that describe every node. A write is on disk before its reply. */
     private static final Map<String, String> SETTINGS =
             new TreeMap<>(Map.of("save", "", "appendonly", "yes", "appendfsync", "always", "databases", "1"));
 
     /**
-     * @param version of this server
-     * @param info the page that {@code INFO} shows, made anew for each request
+     * Creates the commands of a server.
+     *
+     * @param version the server's version
+     * @param info builds the text of {@code INFO} for each request
      */
     HandshakeCommands(String version, Supplier<String> info) {
         this.version = version;
         this.info = info;
     }
 
-    byte[] hello(List<String> arguments) {
-        if (!arguments.isEmpty() && !arguments.get(0).equals("2")) {
-            return arguments.get(0).equals("3")
+    /** Answers {@code HELLO [2|3 [SETNAME name]]}. After an error, the connection is unchanged. */
+    byte[] hello(List<String> arguments, ClientOptions client) {
+        if (!arguments.isEmpty() && !List.of("2", "3").contains(arguments.get(0))) {
+            return Decimal.parse(arguments.get(0)).isPresent()
                     ? RespReply.error("NOPROTO unsupported protocol version")
                     : RespReply.error("ERR Protocol version is not an integer or out of range");
         }
-        for (int i = 1; i < arguments.size(); i++) {
-            String option = arguments.get(i).toUpperCase(Locale.ROOT);
-            if (option.equals("AUTH")) {
-                return RespReply.error("ERR AUTH called, but this server has no users and no passwords");
+        String name = client.name();
+        for (int i = 1; i < arguments.size(); i += 2) {
+            String option = arguments.get(i).toLowerCase(Locale.ROOT);
+            if (option.equals("auth")) {
+                return RespReply.error(NO_PASSWORDS);
             }
-            if (!option.equals("SETNAME") || ++i == arguments.size()) {
-                return RespReply.error("ERR Syntax error in HELLO option '" + option.toLowerCase(Locale.ROOT) + "'");
+            if (!option.equals("setname") || i + 1 == arguments.size()) {
+                return RespReply.error("ERR Syntax error in HELLO option '" + option + "'");
             }
+            name = arguments.get(i + 1);
         }
-        return RespReply.array(List.of(
+        client.setName(name);
+        if (!arguments.isEmpty()) {
+            client.setResp3(arguments.get(0).equals("3"));
+        }
+        return client.map(List.of(
                 RespReply.bulk("server"), RespReply.bulk("paxos-kv"),
                 RespReply.bulk("version"), RespReply.bulk(version),
-                RespReply.bulk("proto"), RespReply.integer(2),
-                RespReply.bulk("id"), RespReply.integer(0),
+                RespReply.bulk("proto"), RespReply.integer(client.isResp3() ? 3 : 2),
+                RespReply.bulk("id"), RespReply.integer(client.id()),
                 RespReply.bulk("mode"), RespReply.bulk("standalone"),
                 RespReply.bulk("role"), RespReply.bulk("master"),
                 RespReply.bulk("modules"), RespReply.array(List.of())));
     }
 
-    byte[] client(List<String> arguments) {
+    byte[] client(List<String> arguments, ClientOptions client) {
         String subcommand = arguments.get(0).toUpperCase(Locale.ROOT);
+        if (arguments.size() != CLIENT_ARGUMENTS.getOrDefault(subcommand, arguments.size())) {
+            return RespReply.error(CommandTable.wrongArity("client|" + subcommand));
+        }
         return switch (subcommand) {
-            case "SETNAME", "SETINFO" -> OK;
-            case "GETNAME" -> RespReply.bulk((byte[]) null);
-            case "ID" -> RespReply.integer(0);
+            case "SETNAME" -> {
+                client.setName(arguments.get(1));
+                yield OK;
+            }
+            case "GETNAME" ->
+                RespReply.bulk(client.name().isEmpty() ? null : client.name().getBytes(StandardCharsets.ISO_8859_1));
+            case "SETINFO" -> OK;
+            case "ID" -> RespReply.integer(client.id());
+            case "REPLY" -> setReplyMode(arguments.get(1), client);
             default -> unknownSubcommand("CLIENT", arguments);
         };
     }
 
-    byte[] config(List<String> arguments) {
+    private static byte[] setReplyMode(String mode, ClientOptions client) {
+        switch (mode.toUpperCase(Locale.ROOT)) {
+            case "ON" -> client.setRepliesOff(false);
+            case "OFF" -> client.setRepliesOff(true);
+            case "SKIP" -> client.skipNextReply();
+            default -> {
+                return InvalidArgumentException.syntax().reply();
+            }
+        }
+        return OK;
+    }
+
+    byte[] config(List<String> arguments, ClientOptions client) {
         if (!arguments.get(0).equalsIgnoreCase("GET")) {
             return unknownSubcommand("CONFIG", arguments);
         }
@@ -82,7 +117,7 @@ final class HandshakeCommands {
                 found.add(RespReply.bulk(setting.getValue()));
             }
         }
-        return RespReply.array(found);
+        return client.map(found);
     }
 
     byte[] command(List<String> arguments, int commands) {
@@ -90,13 +125,13 @@ final class HandshakeCommands {
         return count ? RespReply.integer(commands) : RespReply.array(List.of());
     }
 
-    byte[] info() {
-        return RespReply.bulk(info.get());
+    byte[] info(ClientOptions client) {
+        return client.isResp3() ? RespReply.verbatim(info.get()) : RespReply.bulk(info.get());
     }
 
     private static byte[] unknownSubcommand(String command, List<String> arguments) {
         String shown = arguments.get(0);
-        return RespReply.error("ERR unknown subcommand '" + shown.substring(0, Math.min(shown.length(), 128)) + "' of "
-                + command + ", this server answers only a few");
+        return RespReply.error(
+                "ERR unknown subcommand '" + shown.substring(0, Math.min(shown.length(), 128)) + "' of " + command);
     }
 }

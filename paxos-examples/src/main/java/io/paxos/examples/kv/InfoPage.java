@@ -7,16 +7,20 @@ import io.paxos.NodeHealth;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.SnapshotProgress;
+import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.NodeId;
-import io.paxos.transport.Transport;
+import io.paxos.transport.netty.NettyTransport;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code INFO} shows: {@code name:value} lines under headings, as Redis lays them out. Any thread. */
+/** Builds the reply to {@code INFO}: {@code name:value} lines under headings, as in Redis. Thread-safe. */
 final class InfoPage {
+
+    /** The Redis release whose command options this server follows. Clients choose their commands by it. */
+    private static final String REDIS_VERSION = "7.0.0";
 
     private static final int DAMAGE_SHOWN_MAX = 16;
 
@@ -24,21 +28,23 @@ final class InfoPage {
     private final Supplier<@Nullable PaxosNode> node;
     private final NodeLog log;
     private final LongSupplier storeBytes;
-    private final Transport transport;
+    private final NettyTransport transport;
     private final long startedNanos = System.nanoTime();
 
     /**
-     * @param node null until it is started
-     * @param log asked how much was read
-     * @param storeBytes what keys and values take
-     * @param transport asked which peers it reaches
+     * Creates the page of a server.
+     *
+     * @param node returns null until the node has started
+     * @param log reports the number of reads, and whether the node is loading
+     * @param storeBytes returns the estimated memory of the store
+     * @param transport reports which peers are reachable
      */
     InfoPage(
             KvServer.Settings settings,
             Supplier<@Nullable PaxosNode> node,
             NodeLog log,
             LongSupplier storeBytes,
-            Transport transport) {
+            NettyTransport transport) {
         this.settings = settings;
         this.node = node;
         this.log = log;
@@ -48,6 +54,8 @@ final class InfoPage {
 
     String text() {
         StringBuilder page = new StringBuilder("# Server\r\n");
+        line(page, "redis_version", REDIS_VERSION);
+        line(page, "redis_mode", "standalone");
         line(page, "paxos_kv_version", settings.version());
         line(page, "cluster", settings.name());
         line(page, "node", settings.id());
@@ -56,6 +64,9 @@ final class InfoPage {
         line(page, "client_port", settings.clientPort());
         line(page, "data", settings.data());
         line(page, "uptime_in_seconds", (System.nanoTime() - startedNanos) / 1_000_000_000);
+        line(page, "extended_commands", log.mayDelay(Operation.TICK) ? "unused" : "used");
+        page.append("\r\n# Persistence\r\n");
+        line(page, "loading", log.isLoading() ? 1 : 0);
         page.append("\r\n# Paxos\r\n");
         PaxosNode running = node.get();
         if (running == null) {
@@ -70,6 +81,9 @@ final class InfoPage {
             damage(page, running.status().journalDamage());
         }
         page.append("\r\n# Peers\r\n");
+        line(page, "member_tls", transport.tlsMode().name().toLowerCase(Locale.ROOT));
+        transport.certificateExpiry().ifPresent(expiry -> line(page, "tls_certificate_expires", expiry));
+        line(page, "frames_skipped", transport.counters().framesSkipped());
         settings.cluster().addresses().forEach((peer, address) -> peer(page, peer, address));
         return page.toString();
     }
@@ -102,7 +116,7 @@ final class InfoPage {
         line(page, "reasons", String.join("; ", health.reasons()));
     }
 
-    /** How far each is, as this node heard; a node without a vote hears nothing of them. */
+    /** Lists the progress of the learners. Only voters know it. */
     private static void learners(StringBuilder page, List<LearnerStatus> learners) {
         page.append("\r\n# Learners\r\n");
         for (LearnerStatus each : learners) {
@@ -143,7 +157,7 @@ final class InfoPage {
                 + fetch.storedBytes() + ",bytes_per_second=" + fetch.bytesPerSecond();
     }
 
-    /** A line a place, the first ones: a page is for reading. {@code journal verify} prints all of them. */
+    /** Lists the first damaged places. {@code journal verify} prints all of them. */
     private static void damage(StringBuilder page, List<JournalFinding> damage) {
         page.append("\r\n# Damage\r\n");
         line(page, "damaged_places", damage.size());
@@ -161,9 +175,22 @@ final class InfoPage {
         boolean self = peer.equals(settings.id());
         String reached = self ? "this node" : transport.isReachable(peer) ? "reachable" : "unreachable";
         line(page, "peer_" + peer, "address=" + address + "," + reached);
+        if (!self) {
+            String tls =
+                    switch (transport.security(peer)) {
+                        case TLS -> "yes";
+                        case PLAIN -> "no";
+                        case NOT_CONNECTED -> "not connected";
+                    };
+            line(page, "tls_" + peer, tls);
+            line(page, "frame_version_" + peer, transport.frameVersion(peer));
+        }
     }
 
     private static void line(StringBuilder page, String name, Object value) {
-        page.append(name).append(':').append(value).append("\r\n");
+        page.append(name)
+                .append(':')
+                .append(value.toString().replace('\r', ' ').replace('\n', ' '))
+                .append("\r\n");
     }
 }

@@ -4,82 +4,147 @@ package io.paxos.examples.kv;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One operation on the store, as it stands in the log:
+ * One operation on the store. Its format in the log, with sizes in bytes and big-endian numbers:
  *
  * <pre>
- *   version 1 · operation code 1 · number of arguments 2 · { length 4 · bytes } for each     (bytes; big endian)
+ *   version 1 · operation code 1 · number of arguments 2 · { length 4 · bytes } for each argument
  * </pre>
  *
  * @param operation what to do
- * @param arguments as many as the operation takes; the arrays belong to the command
+ * @param arguments as many as the operation takes; the command owns the arrays
  */
 record KvCommand(Operation operation, List<byte[]> arguments) {
 
-    /** Bytes a key may have. */
+    /** Maximum length of a key, in bytes. */
     static final int KEY_BYTES_MAX = 64 << 10;
 
-    /** Most keys of one command. */
+    /** Maximum number of keys of one command. */
     static final int ARGUMENTS_MAX = 1_024;
+
+    /** Maximum number of commands and watched keys of one transaction. */
+    static final int PARTS_MAX = 65_535;
+
+    /** Maximum length of a value, in bytes, whatever the settings of a node. */
+    static final int VALUE_BYTES_LIMIT = 1 << 24;
 
     private static final byte VERSION = 1;
     private static final int HEADER_BYTES = 4;
 
-    /** The operations. Codes are part of the format: never reuse one. */
+    /** What an operation may do to the store. */
+    private enum Access {
+        READ,
+        CHANGE,
+        GROW
+    }
+
+    /**
+     * The operations. Their codes are part of the log format, so never reuse one.
+     *
+     * <p>A layout has a letter for each argument: {@code k} is a key, {@code n} a number of eight bytes, {@code p} a
+     * pattern, {@code c} an encoded command and {@code b} any bytes. It repeats up to the maximum number of arguments.
+     */
     enum Operation {
-        GET(1, 1, 1, 1),
-        SET(2, 2, 2, 1),
+        GET(1, Access.READ, "k"),
+        SET(2, Access.GROW, "kb"),
         /** Sets a key that does not exist. */
-        SET_NX(3, 2, 2, 1),
+        SET_NX(3, Access.GROW, "kb"),
         /** Sets a key that exists. */
-        SET_XX(4, 2, 2, 1),
-        DEL(5, 1, ARGUMENTS_MAX, ARGUMENTS_MAX),
-        EXISTS(6, 1, ARGUMENTS_MAX, ARGUMENTS_MAX),
-        /** Key, and what to add as eight bytes. */
-        ADD(7, 2, 2, 1),
-        MGET(8, 1, ARGUMENTS_MAX, ARGUMENTS_MAX),
-        DBSIZE(9, 0, 0, 0),
-        /** Key, expected value, new value. */
-        CAS(10, 3, 3, 1);
+        SET_XX(4, Access.GROW, "kb"),
+        DEL(5, Access.CHANGE, "k", ARGUMENTS_MAX),
+        EXISTS(6, Access.READ, "k", ARGUMENTS_MAX),
+        /** Takes the key and the addend. */
+        ADD(7, Access.GROW, "kn"),
+        MGET(8, Access.READ, "k", ARGUMENTS_MAX),
+        DBSIZE(9, Access.READ, ""),
+        /** Takes the key, the expected value and the new value. */
+        CAS(10, Access.GROW, "kbb"),
+        /** Advances agreed time, so that keys expire. This operation and all later ones are extended. */
+        TICK(11, Access.CHANGE, ""),
+        /** Takes the key, the value, {@link WriteOption} bits and a lifetime in milliseconds. */
+        SET_WITH_OPTIONS(12, Access.GROW, "kbnn"),
+        MSET(13, Access.GROW, "kb", ARGUMENTS_MAX),
+        MSETNX(14, Access.GROW, "kb", ARGUMENTS_MAX),
+        /** Takes the key, the suffix and the maximum length, which must not depend on the node that applies it. */
+        APPEND(15, Access.GROW, "kbn"),
+        GETDEL(16, Access.CHANGE, "k"),
+        /** Takes the key, {@link WriteOption} bits and a lifetime in milliseconds. */
+        GETEX(17, Access.CHANGE, "knn"),
+        /** Takes the key, {@link WriteOption} bits and a lifetime in milliseconds. */
+        EXPIRE(18, Access.CHANGE, "knn"),
+        PERSIST(19, Access.CHANGE, "k"),
+        TTL(20, Access.READ, "k"),
+        PTTL(21, Access.READ, "k"),
+        STRLEN(22, Access.READ, "k"),
+        TYPE(23, Access.READ, "k"),
+        KEYS(24, Access.READ, "p"),
+        /** Takes the cursor, the number of keys to inspect and the pattern. */
+        SCAN(25, Access.READ, "nnp"),
+        /** Watches keys, and returns a ticket for {@link #UNCHANGED}. */
+        WATCH(26, Access.CHANGE, "k", ARGUMENTS_MAX),
+        /** Takes a key and a ticket. As part of a transaction, it is a condition and has no reply. */
+        UNCHANGED(27, Access.CHANGE, "kn"),
+        /** Returns its argument. It keeps the place of a command such as {@code PING} in a transaction. */
+        REPLY(28, Access.READ, "b"),
+        /** Executes all of its parts, or none if a condition fails. */
+        TRANSACTION(29, Access.CHANGE, "c", PARTS_MAX),
+        /** A transaction whose parts only read. */
+        READ_TRANSACTION(30, Access.READ, "c", PARTS_MAX);
+
+        private static final List<Operation> BY_CODE = List.of(values());
 
         private final byte code;
-        private final int argumentsMin;
+        private final Access access;
+        private final String layout;
         private final int argumentsMax;
-        private final int keysMax;
 
-        Operation(int code, int argumentsMin, int argumentsMax, int keysMax) {
+        Operation(int code, Access access, String layout) {
+            this(code, access, layout, layout.length());
+        }
+
+        Operation(int code, Access access, String layout, int argumentsMax) {
             this.code = (byte) code;
-            this.argumentsMin = argumentsMin;
+            this.access = access;
+            this.layout = layout;
             this.argumentsMax = argumentsMax;
-            this.keysMax = keysMax;
         }
 
-        private static Operation ofCode(byte code) throws CorruptCommandException {
-            for (Operation operation : values()) {
-                if (operation.code == code) {
-                    return operation;
-                }
-            }
-            throw new CorruptCommandException("operation " + code + " is unknown to this version");
+        /** Returns the operation of an encoded command, or null if the header is invalid. */
+        static @Nullable Operation of(byte[] encoded) {
+            boolean valid = encoded.length >= HEADER_BYTES && encoded[0] == VERSION;
+            return valid && encoded[1] >= 1 && encoded[1] <= BY_CODE.size() ? BY_CODE.get(encoded[1] - 1) : null;
         }
 
-        /** Whether it changes nothing. */
+        /** Whether an encoded command has a code that is reserved for later releases. */
+        static boolean isUnassigned(byte[] encoded) {
+            return encoded.length >= HEADER_BYTES && encoded[0] == VERSION && encoded[1] > BY_CODE.size();
+        }
+
         boolean isRead() {
-            return this == GET || this == EXISTS || this == MGET || this == DBSIZE;
+            return access == Access.READ;
         }
 
-        /** How many of the leading arguments are keys. */
-        int keys(int arguments) {
-            return Math.min(keysMax, arguments);
+        /** Whether the first release lacks this operation. See {@link UpgradeGuard}. */
+        boolean isExtended() {
+            return code >= TICK.code;
+        }
+
+        private boolean isTransaction() {
+            return this == TRANSACTION || this == READ_TRANSACTION;
+        }
+
+        private boolean takes(int arguments) {
+            return arguments == layout.length()
+                    || (arguments > 0 && arguments <= argumentsMax && arguments % layout.length() == 0);
         }
     }
 
     KvCommand {
         arguments = List.copyOf(arguments);
-        if (arguments.size() < operation.argumentsMin || arguments.size() > operation.argumentsMax) {
-            throw new IllegalArgumentException(operation + " takes " + operation.argumentsMin + ".."
-                    + operation.argumentsMax + " arguments, not " + arguments.size());
+        if (!operation.takes(arguments.size())) {
+            throw new IllegalArgumentException(operation + " does not take " + arguments.size() + " arguments");
         }
     }
 
@@ -87,42 +152,70 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
         return new KvCommand(operation, List.of(arguments));
     }
 
-    /** Adds a number to a key's. */
+    /** Returns the command that adds a number to the value of a key. */
     static KvCommand add(byte[] key, long delta) {
-        return of(
-                Operation.ADD,
-                key,
-                ByteBuffer.allocate(Long.BYTES).putLong(delta).array());
+        return of(Operation.ADD, key, bytesOf(delta));
+    }
+
+    /** Encodes a numeric argument. */
+    static byte[] bytesOf(long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    }
+
+    /** Decodes the result of {@link #bytesOf}. */
+    static long numberOf(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).getLong();
     }
 
     byte[] argument(int index) {
         return arguments.get(index);
     }
 
-    /** What {@link #add} adds. */
-    long delta() {
-        return ByteBuffer.wrap(argument(1)).getLong();
+    long number(int index) {
+        return numberOf(argument(index));
     }
 
-    /** Whether an encoded command may make the store larger; for anything that is no command, false. */
-    static boolean mayGrow(byte[] encoded) {
-        if (encoded.length < HEADER_BYTES) {
-            return false;
+    /** Returns the addend of {@link #add}. */
+    long delta() {
+        return number(1);
+    }
+
+    /** Decodes the parts of a transaction. */
+    List<KvCommand> parts() throws CorruptCommandException {
+        List<KvCommand> parts = new ArrayList<>(arguments.size());
+        for (byte[] encoded : arguments) {
+            KvCommand part = decode(encoded);
+            if (part.operation.isTransaction() || (operation.isRead() && !part.operation.isRead())) {
+                throw new CorruptCommandException(operation + " contains " + part.operation);
+            }
+            parts.add(part);
         }
-        byte code = encoded[1];
-        return code == Operation.SET.code
-                || code == Operation.SET_NX.code
-                || code == Operation.SET_XX.code
-                || code == Operation.ADD.code
-                || code == Operation.CAS.code;
+        return parts;
+    }
+
+    /** Whether an encoded command may enlarge the store. */
+    static boolean mayGrow(byte[] encoded) {
+        Operation operation = Operation.of(encoded);
+        if (operation != Operation.TRANSACTION) {
+            return operation != null && operation.access == Access.GROW;
+        }
+        try {
+            return decode(encoded).parts().stream().anyMatch(part -> part.operation.access == Access.GROW);
+        } catch (CorruptCommandException e) {
+            return false; // a corrupt command has no effect
+        }
+    }
+
+    int encodedLength() {
+        int length = HEADER_BYTES;
+        for (int i = 0; i < arguments.size(); i++) {
+            length = Math.addExact(length, Integer.BYTES + argument(i).length);
+        }
+        return length;
     }
 
     byte[] encode() {
-        int length = HEADER_BYTES;
-        for (byte[] argument : arguments) {
-            length = Math.addExact(length, Integer.BYTES + argument.length);
-        }
-        ByteBuffer out = ByteBuffer.allocate(length);
+        ByteBuffer out = ByteBuffer.allocate(encodedLength());
         out.put(VERSION).put(operation.code).putShort((short) arguments.size());
         for (byte[] argument : arguments) {
             out.putInt(argument.length).put(argument);
@@ -131,9 +224,9 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes the result of {@link #encode}.
      *
-     * @throws CorruptCommandException if the bytes are anything else; the only thing this throws
+     * @throws CorruptCommandException if the bytes are not a command
      */
     static KvCommand decode(byte[] bytes) throws CorruptCommandException {
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -144,14 +237,18 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
         if (version != VERSION) {
             throw new CorruptCommandException("command version " + version + " is unknown, this is " + VERSION);
         }
-        Operation operation = Operation.ofCode(in.get());
+        byte code = in.get();
+        Operation operation = Operation.of(bytes);
+        if (operation == null) {
+            throw new CorruptCommandException("operation " + code + " is unknown to this version");
+        }
         int count = Short.toUnsignedInt(in.getShort());
-        if (count < operation.argumentsMin || count > operation.argumentsMax) {
+        if (!operation.takes(count)) {
             throw new CorruptCommandException(operation + " with " + count + " arguments");
         }
         List<byte[]> arguments = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            arguments.add(decodeArgument(in, operation, i, count));
+            arguments.add(decodeArgument(in, operation, i));
         }
         if (in.hasRemaining()) {
             throw new CorruptCommandException(in.remaining() + " bytes after the last argument");
@@ -159,8 +256,7 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
         return new KvCommand(operation, arguments);
     }
 
-    private static byte[] decodeArgument(ByteBuffer in, Operation operation, int index, int count)
-            throws CorruptCommandException {
+    private static byte[] decodeArgument(ByteBuffer in, Operation operation, int index) throws CorruptCommandException {
         if (in.remaining() < Integer.BYTES) {
             throw new CorruptCommandException("argument " + index + " is missing");
         }
@@ -169,11 +265,16 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
             throw new CorruptCommandException(
                     "argument " + index + " of " + length + " bytes, of which " + in.remaining() + " are there");
         }
-        if (index < operation.keys(count) && length > KEY_BYTES_MAX) {
+        char kind = operation.layout.charAt(index % operation.layout.length());
+        if (kind == 'k' && length > KEY_BYTES_MAX) {
             throw new CorruptCommandException("key of " + length + " bytes, the limit is " + KEY_BYTES_MAX);
         }
-        if (operation == Operation.ADD && index == 1 && length != Long.BYTES) {
-            throw new CorruptCommandException("addend of " + length + " bytes, not " + Long.BYTES);
+        if (kind == 'p' && length > KeyPattern.BYTES_MAX) {
+            throw new CorruptCommandException("pattern of " + length + " bytes, the limit is " + KeyPattern.BYTES_MAX);
+        }
+        if (kind == 'n' && length != Long.BYTES) {
+            String name = operation == Operation.ADD ? "addend" : "number";
+            throw new CorruptCommandException(name + " of " + length + " bytes, not " + Long.BYTES);
         }
         byte[] argument = new byte[length];
         in.get(argument);

@@ -7,9 +7,12 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.paxos.examples.kv.CommandTable.Action;
+import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.resp.RespRequest;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,35 +25,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's connection: requests in, replies out in the order of the requests, however the log orders their
- * completions.
- *
+ * Serves one client. Replies leave in the order of the requests, whatever the order of their completion.
  * <pre>
- *   READING ── too many requests or bytes wait for replies ──▶ HELD (auto-read off)
- *      ▲ └──────── half of them were answered ◀────────────────┘
- *      └─ QUIT, not the protocol, end of the client's stream ──▶ LAST REPLIES, then closed
+ *   READING ── too many requests or bytes wait ──▶ HELD (auto-read off)
+ *   HELD ── half of them are answered ──▶ READING
+ *   READING ── QUIT, a protocol error, or end of input ──▶ LAST REPLIES, then closed
  * </pre>
  *
- * <p>Requests are asked of the node as they come, in the {@linkplain RequestLanes lanes} that keep a pipeline in order. A reply
- * waits in a queue until all before it are written, and the queue is drained once a burst of requests and once
- * a burst of completions, with one flush each. A client that does not read its replies stops being read, and a read whose
- * reply finds no {@linkplain ReplyRoom room} is put off.
+ * <p>Requests pass through the {@link Transaction}, and then start in {@linkplain RequestLanes lanes} that keep a
+ * pipeline in order. Replies wait in a queue, which is flushed once per burst of requests or completions. If the client
+ * does not read its replies, the server stops reading its requests. If a reply exceeds the {@linkplain ReplyRoom
+ * budget}, later reads are deferred.
  *
- * <p>All of it runs on the connection's event loop; only {@link Waiting#complete} comes from elsewhere.
+ * <p>Everything runs on the connection's event loop, except {@link Waiting#read} and {@link Waiting#complete}.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes the channel, and that is told
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
 final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
 
     private static final Logger LOG = LoggerFactory.getLogger(KvConnection.class);
 
-    /** Requests of one connection that may wait for their replies. */
+    /** Maximum number of requests of one connection that wait for their replies. */
     static final int WAITING_MAX = 512;
 
-    /** Bytes of these requests and of the replies that are ready among them; the last of them may be longer. */
+    /** Maximum size of waiting requests and replies, in bytes. The last one may exceed it. */
     static final long WAITING_BYTES_MAX = 4L << 20;
 
-    /** What a read ends with that found no room for its reply. */
-    private static final byte[] PUT_OFF = {};
+    /** The result of a deferred read. */
+    private static final byte[] DEFERRED = {};
 
     private static final int WRITE_BYTES = 256 << 10;
 
@@ -62,6 +63,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
 
     private final CommandTable table;
     private final KvLog log;
+    private final ClientOptions client = new ClientOptions();
+    private final Transaction transaction = new Transaction(client);
     private final RequestLanes lanes = new RequestLanes();
     private final ReplyRoom room = new ReplyRoom(WAITING_BYTES_MAX);
     private final BooleanSupplier isOpen = room::isOpen;
@@ -72,13 +75,10 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private boolean held;
     private boolean ending;
 
-    /** Whether reads may see whatever this node has applied: between {@code READONLY} and {@code READWRITE}. */
+    /** Whether reads are local. {@code READONLY} sets it, and {@code READWRITE} clears it. */
     private boolean readsLocal;
 
-    /**
-     * @param table what requests mean
-     * @param log the node behind it
-     */
+    /** Creates the handler of one connection. */
     KvConnection(CommandTable table, KvLog log) {
         this.table = table;
         this.log = log;
@@ -87,18 +87,22 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, RespRequest request) {
         if (ending) {
-            return; // nobody is owed a reply to what follows QUIT
+            return; // requests after QUIT get no reply
         }
         Waiting reply = new Waiting(ctx.channel());
         waiting.add(reply);
         if (request instanceof RespRequest.Call call) {
-            interpret(call, reply);
+            List<byte[]> words = call.arguments();
+            carryOut(transaction.intercept(words.get(0), table.interpret(words)), reply);
         } else if (request instanceof RespRequest.Refused refused) {
-            reply.answer(RespReply.error(refused.error()));
+            byte[] name = refused.command().getBytes(StandardCharsets.ISO_8859_1);
+            carryOut(transaction.intercept(name, new Action.Reject(refused.error())), reply);
         } else if (request instanceof RespRequest.Broken broken) {
             reply.answer(RespReply.error(broken.error()));
             ending = true;
         }
+        reply.resp3 = client.isResp3();
+        reply.wanted = client.endRequest();
         if (!held && isFull()) {
             held = true;
             ctx.channel().config().setAutoRead(false);
@@ -106,18 +110,21 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         }
     }
 
-    private void interpret(RespRequest.Call call, Waiting reply) {
-        CommandTable.Action action = table.interpret(call.arguments());
-        if (action instanceof CommandTable.Action.Answer answer) {
+    private void carryOut(Action action, Waiting reply) {
+        if (action instanceof Action.Answer answer) {
             reply.answer(answer.reply());
             ending = answer.close();
-        } else if (action instanceof CommandTable.Action.ReadsLocal reads) {
+        } else if (action instanceof Action.Reject reject) {
+            reply.answer(RespReply.error(reject.error()));
+        } else if (action instanceof Action.Local local) {
+            reply.answer(local.reply().apply(client));
+        } else if (action instanceof Action.Describe describe) {
+            reply.answer(describe.reply().apply(client));
+        } else if (action instanceof Action.ReadsLocal reads) {
             readsLocal = reads.local();
             reply.answer(OK);
         } else {
-            for (byte[] argument : call.arguments()) {
-                reply.requestBytes += argument.length;
-            }
+            reply.requestBytes = bytesOf(action);
             requestBytes += reply.requestBytes;
             boolean local = readsLocal;
             reply.request = () -> ask(action, local, reply);
@@ -126,32 +133,61 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         }
     }
 
-    private static Object laneOf(CommandTable.Action action) {
-        if (action instanceof CommandTable.Action.Once once) {
-            return new OnceLane(once.command().client());
+    private static @Nullable KvCommand commandOf(Action action) {
+        if (action instanceof Action.Submit submit) {
+            return submit.command();
+        } else if (action instanceof Action.Read read) {
+            return read.command();
+        } else if (action instanceof Action.Once once) {
+            return once.command().command();
         }
-        return action instanceof CommandTable.Action.Read ? READS : WRITES;
+        return action instanceof Action.Watch watch ? watch.command() : null;
     }
 
-    private void ask(CommandTable.Action action, boolean local, Waiting reply) {
+    private static int bytesOf(Action action) {
+        if (action instanceof Action.Commit commit) {
+            return commit.bytes();
+        }
+        KvCommand command = commandOf(action);
+        return command == null ? 0 : command.encodedLength();
+    }
+
+    /** A request gets a lane of its own if later requests need its result, or could overtake it. */
+    private Object laneOf(Action action) {
+        if (action instanceof Action.Read) {
+            return READS;
+        }
+        KvCommand command = commandOf(action);
+        Operation operation = command == null ? Operation.TRANSACTION : command.operation();
+        if (operation == Operation.WATCH || log.mayDelay(operation)) {
+            return new Object();
+        }
+        return action instanceof Action.Once once ? new OnceLane(once.command().client()) : WRITES;
+    }
+
+    private void ask(Action action, boolean local, Waiting reply) {
         try {
             asked(action, local, reply).whenComplete(reply::complete);
-        } catch (Throwable thrown) { // an error, too: a request without a reply would hold up all behind it
+        } catch (Throwable thrown) { // includes errors, because a missing reply would block all later ones
             reply.complete(null, thrown);
         }
     }
 
-    private CompletableFuture<byte[]> asked(CommandTable.Action action, boolean local, Waiting reply) {
-        if (action instanceof CommandTable.Action.Read read) {
+    private CompletableFuture<byte[]> asked(Action action, boolean local, Waiting reply) {
+        if (action instanceof Action.Read read) {
             return log.read(read.command(), local, reply);
-        } else if (action instanceof CommandTable.Action.Submit submit) {
+        } else if (action instanceof Action.Submit submit) {
             return log.submit(submit.command());
-        } else if (action instanceof CommandTable.Action.Once once) {
+        } else if (action instanceof Action.Once once) {
             return log.once(once.command());
-        } else if (action instanceof CommandTable.Action.HandOver handOver) {
+        } else if (action instanceof Action.Watch watch) {
+            return log.submit(watch.command()).thenApply(result -> Transaction.onWatched(watch, result));
+        } else if (action instanceof Action.Commit commit) {
+            return log.submit(commit.command().get());
+        } else if (action instanceof Action.HandOver handOver) {
             return log.handOver(handOver.target());
         }
-        throw new IllegalStateException("nothing to ask: " + action);
+        throw new IllegalStateException("not an action for the node: " + action);
     }
 
     @Override
@@ -177,7 +213,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            // "printf … | nc": the client has said all it will say, and still waits for its replies.
+            // As with "printf … | nc", the client has closed its output and still waits for replies.
             ending = true;
             drain(ctx.channel());
         }
@@ -203,24 +239,26 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         }
     }
 
-    /** Begins what may begin by now: first the reads that were put off, once replies have left. */
+    /** Starts the requests that may start. Deferred reads come first, once enough replies have left. */
     private void goOn() {
         boolean isFull = headIsReady() && room.bytes() > WAITING_BYTES_MAX / 2;
         if (room.isShut() && lanes.noneIsOpen() && !isFull) {
             room.open();
-            lanes.again(thosePutOff());
+            lanes.again(takeDeferred());
         }
         lanes.goOn(isOpen);
     }
 
-    /** In their order. The one that all others wait for will read whether there is room or not. */
-    private List<Runnable> thosePutOff() {
+    /**
+     * Returns the deferred reads in order. The head of the queue ignores the budget, because all others wait for it.
+     */
+    private List<Runnable> takeDeferred() {
         List<Runnable> requests = new ArrayList<>();
         boolean first = true;
         for (Waiting each : waiting) {
-            if (each.putOff) {
-                each.putOff = false;
-                each.readsAnyhow = first;
+            if (each.deferred) {
+                each.deferred = false;
+                each.ignoresBudget = first;
                 requests.add(each.request);
             }
             first = false;
@@ -228,7 +266,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         return requests;
     }
 
-    /** Goes on with what waits; a connection with which that fails is closed. */
+    /** Starts requests and writes replies. Any failure closes the connection. */
     private void drain(Channel channel) {
         try {
             goOn();
@@ -236,9 +274,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             if (room.isShut()) {
                 goOn();
             }
-        } catch (
-                Throwable thrown) { // no memory for a buffer, say: a reply may be lost, and the next would be taken for
-            // it
+        } catch (Throwable thrown) {
+            // A reply may be lost. The client would then match later replies to the wrong requests.
             waiting.clear();
             lanes.clear();
             channel.close();
@@ -246,7 +283,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         }
     }
 
-    /** Writes every reply whose turn it is, in few buffers and one flush, as long as the client takes them. */
+    /** Writes the ready replies at the head of the queue while the channel is writable, and flushes once. */
     private void write(Channel channel) {
         boolean wrote = false;
         while (channel.isActive() && channel.isWritable() && headIsReady()) {
@@ -257,7 +294,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             channel.flush();
         }
         if (ending && waiting.isEmpty() && channel.isActive()) {
-            // An empty buffer leaves after all replies: the connection closes behind the last of them.
+            // The empty buffer leaves after all replies, so the connection closes after the last one.
             channel.writeAndFlush(channel.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
         } else if (held && waiting.size() <= WAITING_MAX / 2 && waitingBytes() <= WAITING_BYTES_MAX / 2) {
             held = false;
@@ -271,7 +308,9 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             while (headIsReady() && out.readableBytes() < WRITE_BYTES) {
                 Waiting head = waiting.remove();
                 byte[] reply = head.ready();
-                out.writeBytes(reply);
+                if (head.wanted) {
+                    out.writeBytes(head.resp3 ? RespReply.toResp3(reply) : reply);
+                }
                 requestBytes -= head.requestBytes;
                 room.give(reply.length);
             }
@@ -299,27 +338,29 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private final class Waiting implements KvLog.Reading {
         private final Channel channel;
         private int requestBytes;
+        private boolean resp3;
+        private boolean wanted;
         private Runnable request = () -> {};
 
-        /** Whether it reads even where there is no room. Set before it begins. */
-        private boolean readsAnyhow;
+        /** Whether the read ignores the budget. It is set before the read starts. */
+        private boolean ignoresBudget;
 
-        /** What it takes of the room; guarded by this. */
+        /** The bytes that this reply takes from the budget. Guarded by this. */
         private int taken;
 
-        private volatile boolean putOff;
+        private volatile boolean deferred;
         private volatile byte @Nullable [] reply;
 
         Waiting(Channel channel) {
             this.channel = channel;
         }
 
-        /** On the thread that reads; also when it is too late, or once more. */
+        /** Runs on the apply thread. The node may call it again, or after the read has timed out. */
         @Override
         public byte[] read(Supplier<byte[]> store) {
-            synchronized (this) { // else a read that is too late could shut the room behind its last drain
-                if (reply != null || !(readsAnyhow || room.admits())) {
-                    return PUT_OFF;
+            synchronized (this) { // keeps a late read from closing the budget after the last drain
+                if (reply != null || !(ignoresBudget || room.admits())) {
+                    return DEFERRED;
                 }
             }
             byte[] read = store.get();
@@ -331,15 +372,15 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             return read;
         }
 
-        /** On the event loop, within a read, it ends here: the drain comes with the end of the burst. */
+        /** Sets the reply. The next drain writes it. */
         synchronized void answer(byte[] bytes) {
             take(bytes.length);
             reply = bytes;
         }
 
-        private synchronized void putOff() {
+        private synchronized void defer() {
             take(0);
-            putOff = true;
+            deferred = true;
         }
 
         private void take(int bytes) {
@@ -347,10 +388,10 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             taken = bytes;
         }
 
-        /** On any thread. */
+        /** Ends the request. Any thread may call it. */
         void complete(byte @Nullable [] bytes, @Nullable Throwable failure) {
-            if (bytes == PUT_OFF) {
-                putOff();
+            if (bytes == DEFERRED) {
+                defer();
             } else {
                 answer(bytes != null ? bytes : LogErrors.reply(failure));
             }
@@ -361,7 +402,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         byte[] ready() {
             byte[] bytes = reply;
             if (bytes == null) {
-                throw new IllegalStateException("the reply is not there yet");
+                throw new IllegalStateException("the reply is not ready");
             }
             return bytes;
         }

@@ -6,6 +6,8 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -14,8 +16,10 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.flow.FlowControlHandler;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.paxos.examples.kv.resp.RespDecoder;
@@ -23,16 +27,31 @@ import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketOption;
+import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** The port that clients connect to. Closing it closes their connections. */
+/** Listens for Redis clients. Closing the listener closes their connections. */
 final class KvListener implements AutoCloseable {
 
-    /** Clients at a time, as many as Redis takes by default. */
+    /** Maximum number of clients, as in Redis. {@link ClientLimit} may lower it. */
     static final int CLIENTS_MAX = 10_000;
 
+    /** Maximum number of refused connections that are still open before the listener pauses. */
+    private static final int REFUSED_MAX = 8;
+
+    /** A probe after 60 idle seconds, then every 20 seconds. A dead connection is closed after two minutes. */
+    private static final Map<String, Integer> KEEPALIVE =
+            Map.of("TCP_KEEPIDLE", 60, "TCP_KEEPINTERVAL", 20, "TCP_KEEPCOUNT", 3);
+
+    private static final AttributeKey<Boolean> REFUSED = AttributeKey.valueOf(KvListener.class, "refused");
     private static final int THREADS = 2;
     private static final int ACCEPT_BACKLOG = 511;
     private static final long CLOSE_MILLIS = 2_000;
@@ -45,30 +64,48 @@ final class KvListener implements AutoCloseable {
     private final RespLimits limits;
     private final CommandTable table;
     private final KvLog log;
+    private final int clientsMax;
+    private final AtomicInteger admitted = new AtomicInteger();
+    private final ChannelGroup ports = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
-    private @Nullable Channel port;
     private InetSocketAddress address = new InetSocketAddress(0);
 
-    private KvListener(RespLimits limits, CommandTable table, KvLog log) {
+    private KvListener(RespLimits limits, CommandTable table, KvLog log, int clientsMax) {
+        this.clientsMax = clientsMax;
         this.limits = limits;
         this.table = table;
         this.log = log;
     }
 
     /**
-     * Binds and serves.
+     * Binds the port and starts to serve clients.
      *
-     * @param address port 0 takes a free one
-     * @param limits of a request
-     * @param table what requests mean
-     * @param log the node behind it
-     * @throws IOException with one line that names the address and the reason, if it cannot be bound
+     * @param address the host and the port; port 0 selects a free one
+     * @throws IOException if binding fails; the message names the address and the reason
      */
     static KvListener open(InetSocketAddress address, RespLimits limits, CommandTable table, KvLog log)
             throws IOException {
-        KvListener listener = new KvListener(limits, table, log);
+        List<InetAddress> hosts;
         try {
-            listener.bind(address);
+            hosts = List.of(InetAddress.getAllByName(address.getHostString()));
+        } catch (UnknownHostException e) {
+            throw new IOException("cannot listen for clients on " + address.getHostString() + ": unknown host", e);
+        }
+        return open(hosts, address.getPort(), ClientLimit.ofThisProcess(), limits, table, log);
+    }
+
+    /** Listens on each of the addresses that belongs to this machine, because a client may choose any of them. */
+    static KvListener open(
+            List<InetAddress> hosts, int port, int clientsMax, RespLimits limits, CommandTable table, KvLog log)
+            throws IOException {
+        List<InetAddress> local =
+                hosts.stream().distinct().filter(KvListener::isLocal).toList();
+        KvListener listener = new KvListener(limits, table, log, clientsMax);
+        try {
+            listener.address = listener.bind(new InetSocketAddress((local.isEmpty() ? hosts : local).get(0), port));
+            for (int i = 1; i < local.size(); i++) {
+                listener.bind(new InetSocketAddress(local.get(i), listener.address.getPort()));
+            }
             return listener;
         } catch (IOException e) {
             listener.close();
@@ -76,10 +113,16 @@ final class KvListener implements AutoCloseable {
         }
     }
 
-    private void bind(InetSocketAddress address) throws IOException {
-        if (address.isUnresolved()) {
-            throw new IOException("cannot listen for clients on " + address.getHostString() + ": unknown host");
+    private static boolean isLocal(InetAddress host) {
+        try (Socket socket = new Socket()) {
+            socket.bind(new InetSocketAddress(host, 0));
+            return true;
+        } catch (IOException e) {
+            return false;
         }
+    }
+
+    private InetSocketAddress bind(InetSocketAddress address) throws IOException {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoops)
                 .channel(NioServerSocketChannel.class)
@@ -90,24 +133,77 @@ final class KvListener implements AutoCloseable {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                .handler(new Admission())
                 .childHandler(newClients());
+        enableKeepalive(bootstrap);
         var bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            Throwable cause = bound.cause();
-            String reason = cause instanceof BindException ? "the port is taken or not ours to use" : cause.toString();
-            throw new IOException("cannot listen for clients on " + address.getHostString() + ":" + address.getPort()
-                    + ": " + reason + " (" + cause.getMessage() + ")");
+            throw new IOException(
+                    "cannot listen for clients on " + address.getHostString() + ":" + address.getPort() + ": "
+                            + describe(bound.cause(), address.getAddress()),
+                    bound.cause());
         }
-        this.port = bound.channel();
-        this.address = (InetSocketAddress) bound.channel().localAddress();
+        ports.add(bound.channel());
+        return (InetSocketAddress) bound.channel().localAddress();
+    }
+
+    private static String describe(Throwable failure, InetAddress host) {
+        if (!(failure instanceof BindException)) {
+            return failure.toString();
+        }
+        return isLocal(host)
+                ? "the port is taken or needs privileges (" + failure.getMessage() + ")"
+                : host.getHostAddress() + " is not an address of this machine";
+    }
+
+    /**
+     * Finds the options by name, because their module {@code jdk.net} is optional. Without it, the system's times
+     * apply.
+     */
+    @SuppressWarnings("unchecked") // all three options take an Integer
+    private static void enableKeepalive(ServerBootstrap bootstrap) throws IOException {
+        bootstrap.childOption(ChannelOption.SO_KEEPALIVE, true);
+        try (SocketChannel socket = SocketChannel.open()) {
+            for (SocketOption<?> option : socket.supportedOptions()) {
+                Integer value = KEEPALIVE.get(option.name());
+                if (value != null) {
+                    bootstrap.childOption(NioChannelOption.of((SocketOption<Integer>) option), value);
+                }
+            }
+        }
+    }
+
+    /** Counts connections when they are accepted. Refused ones hold a descriptor too, so their number is bounded. */
+    @SuppressWarnings("FutureReturnValueIgnored") // addListener returns its own future
+    private final class Admission extends ChannelInboundHandlerAdapter {
+        private int refused;
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+            Channel client = (Channel) accepted;
+            boolean full = admitted.getAndUpdate(count -> Math.min(count + 1, clientsMax)) == clientsMax;
+            client.attr(REFUSED).set(full);
+            ctx.fireChannelRead(client);
+            if (full) {
+                countRefused(ctx, 1);
+                client.closeFuture().addListener(closed -> ctx.executor().execute(() -> countRefused(ctx, -1)));
+            } else {
+                client.closeFuture().addListener(closed -> admitted.decrementAndGet());
+            }
+        }
+
+        private void countRefused(ChannelHandlerContext ctx, int delta) {
+            refused += delta;
+            ctx.channel().config().setAutoRead(refused < REFUSED_MAX);
+        }
     }
 
     private ChannelHandler newClients() {
         return new ChannelInitializer<Channel>() {
             @Override
-            @SuppressWarnings("FutureReturnValueIgnored") // the refused client may be gone already
+            @SuppressWarnings("FutureReturnValueIgnored") // the refused client may have disconnected
             protected void initChannel(Channel channel) {
-                if (clients.size() >= CLIENTS_MAX) {
+                if (channel.attr(REFUSED).get()) {
                     channel.writeAndFlush(channel.alloc().buffer().writeBytes(TOO_MANY_CLIENTS))
                             .addListener(ChannelFutureListener.CLOSE);
                     return;
@@ -119,19 +215,17 @@ final class KvListener implements AutoCloseable {
         };
     }
 
-    /** Where it listens. */
+    /** Returns the first bound address. */
     InetSocketAddress address() {
         return address;
     }
 
-    /** Takes no more clients; those that are connected stay. */
+    /** Closes the port. Connected clients stay. */
     void stopAccepting() {
-        if (port != null) {
-            port.close().awaitUninterruptibly(CLOSE_MILLIS);
-        }
+        ports.close().awaitUninterruptibly(CLOSE_MILLIS);
     }
 
-    /** Closes the port and the connections, behind the replies that are ready; within a few seconds. */
+    /** Closes the port and all connections, within a few seconds. Ready replies are written first. */
     @Override
     public void close() {
         stopAccepting();

@@ -1,49 +1,54 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connection asks of the node behind it. Called on event loops, so nothing here blocks; each future completes on any
- * thread, with a reply in RESP2 or with a failure that {@link LogErrors} can word.
+ * The node as a connection sees it. Event loops call these methods, so they never block. Each future completes on any
+ * thread, with a RESP2 reply or with a failure for {@link LogErrors}.
  */
 interface KvLog {
 
-    /** Does it, through the log. */
+    /** Executes a command through the log. */
     CompletableFuture<byte[]> submit(KvCommand command);
 
+    /** Whether a write with this operation may wait before it enters the log, so that a later write overtakes it. */
+    default boolean mayDelay(Operation operation) {
+        return false;
+    }
+
     /**
-     * Reads, without the log.
+     * Executes a read without a log entry.
      *
-     * @param command one that {@linkplain KvCommand.Operation#isRead reads}
-     * @param local whether whatever this node has applied is good enough
-     * @param reading does it where the store may be read, and says what the future completes with
+     * @param local whether the read may miss writes that this node has not applied yet
+     * @param reading runs on the apply thread, and returns the result of the future
      */
     CompletableFuture<byte[]> read(KvCommand command, boolean local, Reading reading);
 
-    /** Whoever wants the reply of a read, on the thread that reads. Called again if the read has to be done again. */
+    /** Decides on the apply thread whether a read runs. The node may call it more than once. */
     @FunctionalInterface
     interface Reading {
 
         /**
-         * Reads, or does not want to any more.
+         * Runs or defers the read.
          *
-         * @param store does the read
-         * @return what it returned, or nothing, which is no reply
+         * @param store runs the read
+         * @return the reply, or an empty array if the read is deferred
          */
         byte[] read(Supplier<byte[]> store);
     }
 
-    /** Does it, through the log, unless it was done before; the reply of the first time then. */
+    /** Executes a command through the log, or returns the stored reply if it was executed before. */
     CompletableFuture<byte[]> once(OnceCommand command);
 
     /**
-     * Lets another node lead.
+     * Transfers leadership.
      *
-     * @param target which one, or null for whichever is best prepared
+     * @param target the successor, or null to let the node choose
      */
     CompletableFuture<byte[]> handOver(@Nullable NodeId target);
 }

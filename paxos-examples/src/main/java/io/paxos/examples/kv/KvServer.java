@@ -24,27 +24,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node with its port for clients. The port is taken first, so that a taken one is told before anything is written; a
- * client that comes before the node is up is told so.
+ * One node with its ports for clients. The Redis port is bound first, so a port in use is reported before anything is
+ * written. Until the node runs, clients get {@code LOADING}.
  */
 final class KvServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(KvServer.class);
 
     /**
-     * What a server is started with.
+     * The settings of a server.
      *
-     * @param data the node's directory; formatted if empty or absent
-     * @param directWrites whether the log may be written past the page cache
-     * @param rejoin whether the directory is formatted to follow without a vote, in the place of a lost one
-     * @param host where clients connect
-     * @param port where clients connect; 0 takes a free one
-     * @param clientPort where {@code PaxosClient} connects, on the same host; 0 for nowhere
-     * @param timeout how long a command may take
-     * @param onceTimeout how long a client of {@code ONCE} may be silent until it is forgotten
-     * @param valueBytesMax longest value that may be set, in bytes
-     * @param store how large the store may become
-     * @param snapshots when they are taken, and how fast
+     * @param data the node's directory; it is formatted if it is empty or absent
+     * @param directWrites whether the log may bypass the page cache
+     * @param rejoin whether the directory replaces a lost one, so that the node follows without a vote
+     * @param host the address for clients
+     * @param port the Redis port; 0 selects a free one
+     * @param clientPort the port for {@code PaxosClient}; 0 disables it
+     * @param timeout the maximum time until a command is answered
+     * @param onceTimeout the idle time after which a {@code ONCE} name expires
+     * @param valueBytesMax maximum length of a value, in bytes
+     * @param store maximum size of the store
      */
     record Settings(
             ClusterId name,
@@ -64,12 +63,12 @@ final class KvServer implements AutoCloseable {
             String version) {}
 
     /**
-     * The same for snapshots.
+     * The settings for snapshots.
      *
-     * @param everyBytes of log one is taken; 0 for never
-     * @param rate bytes a second at which one is fetched at most; 0 for no bound
-     * @param writePercent of the time is spent on writing one at most
-     * @param retainedBytes of log are kept at most for a node that fetches one
+     * @param everyBytes bytes of log between two snapshots; 0 disables periodic snapshots
+     * @param rate maximum bytes per second of a snapshot fetch; 0 means no limit
+     * @param writePercent maximum share of time spent writing a snapshot
+     * @param retainedBytes maximum bytes of log retained for a node that fetches a snapshot
      */
     record SnapshotSettings(long everyBytes, long rate, int writePercent, long retainedBytes) {}
 
@@ -90,9 +89,9 @@ final class KvServer implements AutoCloseable {
     }
 
     /**
-     * Starts it; when this returns, the node takes part and clients may connect.
+     * Starts the node and opens its ports.
      *
-     * @throws IOException if the clients' port cannot be had
+     * @throws IOException if a port for clients cannot be bound
      * @throws io.paxos.NodeStartException if the node cannot start
      * @throws OperatorException if the directory or a TLS file cannot be used
      */
@@ -104,9 +103,7 @@ final class KvServer implements AutoCloseable {
         try {
             server.listen();
             server.serve(server.startNode());
-        } catch (
-                Throwable
-                        thrown) { // an error, too: its port would go on answering, and no node behind it ever be ready
+        } catch (Throwable thrown) { // errors too, or the port would stay open
             server.close();
             throw thrown;
         }
@@ -144,14 +141,14 @@ final class KvServer implements AutoCloseable {
                 .directWrites(settings.directWrites())
                 .formatIfEmpty(true)
                 .rejoin(settings.rejoin())
-                .transport(transport)
+                .transport(new FencedTransport(transport, stateMachine.keyspace()))
                 .stateMachine(stateMachine)
                 .snapshotEveryBytes(settings.snapshots().everyBytes())
                 .snapshotFetchBytesPerSecond(settings.snapshots().rate())
                 .snapshotWritePercentMax(settings.snapshots().writePercent())
                 .snapshotRetainedBytesMax(settings.snapshots().retainedBytes())
-                // Each completion only hands its reply to an event loop, so the thread that has the result may do it.
-                .completionExecutor(Runnable::run)
+                // No completion blocks, so it needs no thread of its own.
+                .completeInline()
                 .submitTimeout(settings.timeout())
                 .listener(new Reporter(ended))
                 .start();
@@ -167,7 +164,7 @@ final class KvServer implements AutoCloseable {
                 settings.onceTimeout(),
                 settings.timeout());
         once = sessions;
-        log.started(started, sessions);
+        log.started(started, sessions, transport, settings.cluster());
         if (settings.clientPort() != 0) {
             NettyClientEndpoint opened = NettyClientEndpoint.on(settings.host(), settings.clientPort())
                     .gateway(started.clients())
@@ -178,7 +175,7 @@ final class KvServer implements AutoCloseable {
         }
     }
 
-    /** Where clients connect. */
+    /** Returns the address of the Redis port. */
     InetSocketAddress address() {
         KvListener current = listener;
         if (current == null) {
@@ -187,7 +184,7 @@ final class KvServer implements AutoCloseable {
         return current.address();
     }
 
-    /** Waits for {@link #stop} or the node's failure; the reason of the failure, or nothing. */
+    /** Waits for {@link #stop} or a failure of the node. Returns the failure's reason, or an empty string. */
     String awaitEnd() {
         return ended.join();
     }
@@ -197,8 +194,8 @@ final class KvServer implements AutoCloseable {
     }
 
     /**
-     * Takes no more clients, closes the node, and the connections last: whoever waits for a reply is told what became of
-     * its command. Idempotent, within a few seconds.
+     * Stops the server within a few seconds. Connections close after the node, so that waiting clients learn the
+     * outcome of their commands. Further calls have no effect.
      */
     @Override
     public synchronized void close() {
@@ -209,6 +206,7 @@ final class KvServer implements AutoCloseable {
             endpoint.close(); // before the node, so that its clients go elsewhere
             endpoint = null;
         }
+        log.close();
         PaxosNode running = node.get();
         if (running != null) {
             running.close();
@@ -239,7 +237,7 @@ final class KvServer implements AutoCloseable {
         }
     }
 
-    /** Ends the server when its node fails; the rest of what happens is in the node's own log lines. */
+    /** Ends the server when its node fails. */
     private record Reporter(CompletableFuture<String> ended) implements NodeListener {
         @Override
         public void failed(String reason, @Nullable Throwable cause) {

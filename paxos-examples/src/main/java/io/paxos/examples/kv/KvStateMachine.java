@@ -3,62 +3,102 @@ package io.paxos.examples.kv;
 
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.IOException;
 
 /**
- * The store behind the log: decodes a command, does it, returns the reply as the client will read it. Bytes that are no
- * command are answered with an error on every node alike, and change nothing.
+ * The state machine of the store. It decodes a command, executes it and returns the reply in RESP2. A malformed command
+ * changes nothing, and gets the same error reply on every node.
  */
 final class KvStateMachine implements StateMachine {
 
+    /** Raise this number whenever the reply to a logged command changes. */
+    private static final int RELEASE = 1;
+
     private final KvStore store = new KvStore();
+    private final Keyspace keyspace = store.keyspace();
+
+    private volatile long firstExtendedSlot;
+
+    @Override
+    public int release() {
+        return RELEASE;
+    }
+
+    /**
+     * Keeps unassigned operation codes out of the log, because a later release would execute them during a replay.
+     * Other malformed commands pass, and get their error reply from {@link #apply}.
+     */
+    @Override
+    public void validate(byte[] command) {
+        if (Operation.isUnassigned(command)) {
+            throw new IllegalArgumentException("operation " + command[1] + " is unknown to this version");
+        }
+    }
 
     @Override
     public byte[] apply(Entry entry) {
+        keyspace.advanceTo(entry.agreedTimeMillis());
         try {
-            return store.execute(KvCommand.decode(entry.command()));
+            KvCommand command = KvCommand.decode(entry.command());
+            if (command.operation().isExtended() && !keyspace.isExtended()) {
+                firstExtendedSlot = entry.position().slot();
+                keyspace.markExtended();
+            }
+            return store.execute(command);
         } catch (CorruptCommandException e) {
             return RespReply.error("ERR corrupt command in the log at " + entry.position() + ": " + e.getMessage());
         }
     }
 
-    /** What it answers to a command that reads, as the client will read it. On the thread that applies. */
-    byte[] read(KvCommand command) {
+    /**
+     * Executes a read on the apply thread.
+     *
+     * @param estimatedMillis an estimate of the current agreed time, so that {@code TTL} counts down between writes
+     */
+    byte[] read(KvCommand command, long estimatedMillis) {
         if (!command.operation().isRead()) {
-            throw new IllegalArgumentException("command: " + command.operation() + " does not only read");
+            throw new IllegalArgumentException("command: " + command.operation() + " is not a read");
         }
-        return store.execute(command);
+        return store.execute(command, Math.max(estimatedMillis, keyspace.nowMillis()));
     }
 
-    /** An encoded command that reads: what a client of the other protocol asks. */
+    /** Executes an encoded read for a {@code PaxosClient}. */
     @Override
     public byte[] query(byte[] query) {
         try {
             KvCommand command = KvCommand.decode(query);
             return command.operation().isRead()
-                    ? read(command)
-                    : RespReply.error("ERR query: " + command.operation() + " does not only read");
+                    ? store.execute(command)
+                    : RespReply.error("ERR query: " + command.operation() + " is not a read");
         } catch (CorruptCommandException e) {
             return RespReply.error("ERR query: " + e.getMessage());
         }
     }
 
-    /** Constant time: the contents are written while the store goes on. */
     @Override
     public Snapshot snapshot() {
-        CapturableMap.Contents contents = store.capture();
-        return out -> KvStore.write(contents, out);
+        return keyspace.capture();
     }
 
     @Override
     public void restore(DataInput in) throws IOException {
-        store.restore(in);
+        keyspace.restore(in);
     }
 
-    /** Bytes that keys and values take. Any thread. */
+    Keyspace keyspace() {
+        return keyspace;
+    }
+
+    /** Returns the slot of the first extended operation if this process applied it, or 0. Any thread may call it. */
+    long firstExtendedSlot() {
+        return firstExtendedSlot;
+    }
+
+    /** Returns the estimated memory of the store, in bytes. Any thread may call it. */
     long storeBytes() {
         return store.storeBytes();
     }

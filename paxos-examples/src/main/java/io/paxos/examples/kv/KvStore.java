@@ -1,49 +1,59 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.Decimal;
 import io.paxos.examples.kv.resp.RespReply;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Keys and values, and what each operation does to them. The same operations in the same order give the same replies and
- * the same contents on every node: nothing here depends on a node's settings. Replies are in RESP2 already; errors read as
- * Redis words them, where Redis has them.
+ * Executes operations on the {@link Keyspace}. Replies are in RESP2, and errors have the wording of Redis.
  *
- * <p>A tree instead of a hash map, so that no choice of keys makes it slow, and that the contents can be captured while they
- * go on changing. One thread, but {@link #storeBytes} is for all.
+ * <p>The same commands give the same replies and the same state on every node, whatever its settings. Only the apply
+ * thread may execute commands.
  */
 final class KvStore {
 
-    /** What an entry is taken to cost beside its bytes. */
+    /** Estimated memory of an entry besides its key and value, in bytes. */
     static final int ENTRY_OVERHEAD_BYTES = 128;
 
-    /** Bytes of values that one {@code MGET} returns. */
+    /** Maximum size of the values in the reply to {@code MGET}, {@code KEYS} or {@code EXEC}, in bytes. */
     static final int REPLY_BYTES_MAX = 4 << 20;
 
-    private static final byte SNAPSHOT_VERSION = 1;
-    private static final int VALUE_BYTES_LIMIT = 1 << 24;
-
+    private static final byte[] REPLY_OMITTED = RespReply.error("APPLIED reply omitted: EXEC returns at most 4 MiB");
     private static final byte[] OK = RespReply.status("OK");
     private static final byte[] NULL = RespReply.bulk((byte[]) null);
     private static final byte[] NOT_AN_INTEGER = RespReply.error("ERR value is not an integer or out of range");
     private static final byte[] OVERFLOW = RespReply.error("ERR increment or decrement would overflow");
 
-    private final CapturableMap values = new CapturableMap();
-    private volatile long storeBytes;
+    private final Keyspace keyspace = new Keyspace();
 
-    /** Does it and returns the reply. Never throws for anything a client can send. */
+    Keyspace keyspace() {
+        return keyspace;
+    }
+
+    /** Returns the estimated memory of the store, in bytes. Any thread may call it. */
+    long storeBytes() {
+        return keyspace.bytes();
+    }
+
+    /** Executes a command and returns its reply. No input of a client makes it throw. */
     byte[] execute(KvCommand command) {
+        return execute(command, keyspace.nowMillis());
+    }
+
+    /**
+     * Executes a command and returns its reply.
+     *
+     * @param nowMillis the agreed time from which {@code TTL} counts; it never affects the state
+     */
+    byte[] execute(KvCommand command, long nowMillis) {
         return switch (command.operation()) {
-            case GET -> RespReply.bulk(values.get(command.argument(0)));
+            case GET -> RespReply.bulk(keyspace.get(command.argument(0)));
             case SET -> set(command.argument(0), command.argument(1));
             case SET_NX -> has(command.argument(0)) ? NULL : set(command.argument(0), command.argument(1));
             case SET_XX -> has(command.argument(0)) ? set(command.argument(0), command.argument(1)) : NULL;
@@ -52,117 +62,189 @@ final class KvStore {
                 RespReply.integer(command.arguments().stream().filter(this::has).count());
             case ADD -> add(command.argument(0), command.delta());
             case MGET -> getMany(command.arguments());
-            case DBSIZE -> RespReply.integer(values.size());
+            case DBSIZE -> RespReply.integer(keyspace.size());
             case CAS -> compareAndSet(command.argument(0), command.argument(1), command.argument(2));
+            case TICK -> OK;
+            case SET_WITH_OPTIONS ->
+                set(command.argument(0), command.argument(1), command.number(2), command.number(3));
+            case MSET -> setMany(command.arguments());
+            case MSETNX -> flag(setManyIfAbsent(command.arguments()));
+            case APPEND -> append(command.argument(0), command.argument(1), command.number(2));
+            case GETDEL -> RespReply.bulk(keyspace.remove(command.argument(0)));
+            case GETEX -> getAndExpire(command.argument(0), command.number(1), command.number(2));
+            case EXPIRE -> flag(expire(command.argument(0), command.number(1), command.number(2)));
+            case PERSIST -> flag(keyspace.persist(command.argument(0)));
+            case TTL -> RespReply.integer(secondsLeft(command.argument(0), nowMillis));
+            case PTTL -> RespReply.integer(millisLeft(command.argument(0), nowMillis));
+            case STRLEN -> RespReply.integer(valueOrEmpty(command.argument(0)).length);
+            case TYPE -> RespReply.status(has(command.argument(0)) ? "string" : "none");
+            case KEYS -> keys(command.argument(0));
+            case SCAN -> keyspace.scanIndex().page(command.number(0), command.number(1), command.argument(2));
+            case WATCH -> RespReply.integer(keyspace.watched().watch(command.arguments()));
+            case UNCHANGED -> flag(isUnchanged(command));
+            case REPLY -> command.argument(0);
+            case TRANSACTION, READ_TRANSACTION -> transact(command, nowMillis);
         };
     }
 
-    /** Bytes that all keys and values take, each with {@link #ENTRY_OVERHEAD_BYTES} more. Any thread. */
-    long storeBytes() {
-        return storeBytes;
+    private byte[] transact(KvCommand transaction, long nowMillis) {
+        List<KvCommand> parts;
+        try {
+            parts = transaction.parts();
+        } catch (CorruptCommandException e) {
+            return RespReply.error("EXECABORT corrupt transaction: " + e.getMessage());
+        }
+        if (parts.stream().anyMatch(part -> part.operation() == Operation.UNCHANGED && !isUnchanged(part))) {
+            return RespReply.nullArray();
+        }
+        List<byte[]> replies = new ArrayList<>(parts.size());
+        long bytes = 0;
+        for (KvCommand part : parts) {
+            if (part.operation() != Operation.UNCHANGED) {
+                // Every write runs, even if the replies are too large, because earlier writes cannot be undone.
+                boolean skipped = bytes > REPLY_BYTES_MAX && part.operation().isRead();
+                byte[] reply = skipped ? REPLY_OMITTED : execute(part, nowMillis);
+                bytes += reply.length;
+                boolean omitted = bytes > REPLY_BYTES_MAX && reply.length > REPLY_OMITTED.length && reply[0] != '-';
+                replies.add(omitted ? REPLY_OMITTED : reply);
+            }
+        }
+        return RespReply.array(replies);
     }
 
-    // ---- snapshots ------------------------------------------------------------------------------------------
-
-    /** What is in it now, in constant time; to be {@linkplain #write written} on another thread, while it goes on. */
-    CapturableMap.Contents capture() {
-        return values.capture();
+    private boolean isUnchanged(KvCommand condition) {
+        return keyspace.watched().isUnchanged(condition.argument(0), condition.number(1));
     }
-
-    /**
-     * Writes captured contents:
-     *
-     * <pre>
-     *   version 1 · number of entries 4 · { length of the key 4 · key · length of the value 4 · value } for each     (bytes; big endian)
-     * </pre>
-     *
-     * in the order of the keys, so that equal contents are equal bytes.
-     */
-    static void write(CapturableMap.Contents contents, DataOutput out) throws IOException {
-        out.writeByte(SNAPSHOT_VERSION);
-        out.writeInt(contents.size());
-        contents.forEach((key, value) -> {
-            out.writeInt(key.length);
-            out.write(key);
-            out.writeInt(value.length);
-            out.write(value);
-        });
-    }
-
-    /**
-     * Replaces everything by what was written.
-     *
-     * @throws IOException if it is anything else; the message says what
-     */
-    void restore(DataInput in) throws IOException {
-        byte version = in.readByte();
-        if (version != SNAPSHOT_VERSION) {
-            throw new IOException("snapshot version " + version + " is unknown, this is " + SNAPSHOT_VERSION);
-        }
-        int entries = length(in, "entries", Integer.MAX_VALUE);
-        Reading reading = new Reading(in);
-        values.restore(entries, reading);
-        storeBytes = reading.bytes;
-    }
-
-    /** Entries as they come in, and what they cost. */
-    private static final class Reading implements CapturableMap.Source {
-        private final DataInput in;
-        private long bytes;
-
-        Reading(DataInput in) {
-            this.in = in;
-        }
-
-        @Override
-        public byte[] nextKey() throws IOException {
-            bytes += ENTRY_OVERHEAD_BYTES;
-            return next("key", KvCommand.KEY_BYTES_MAX);
-        }
-
-        @Override
-        public byte[] nextValue() throws IOException {
-            return next("value", VALUE_BYTES_LIMIT);
-        }
-
-        private byte[] next(String what, int limit) throws IOException {
-            byte[] read = new byte[length(in, what, limit)];
-            in.readFully(read);
-            bytes += read.length;
-            return read;
-        }
-    }
-
-    private static int length(DataInput in, String what, int limit) throws IOException {
-        int length = in.readInt();
-        if (length < 0 || length > limit) {
-            throw new IOException(what + ": " + length + " is outside the allowed range 0.." + limit);
-        }
-        return length;
-    }
-
-    // ---- operations -----------------------------------------------------------------------------------------
 
     private boolean has(byte[] key) {
-        return values.get(key) != null;
+        return keyspace.get(key) != null;
+    }
+
+    private byte[] valueOrEmpty(byte[] key) {
+        byte[] value = keyspace.get(key);
+        return value == null ? new byte[0] : value;
     }
 
     private byte[] set(byte[] key, byte[] value) {
-        put(key, value);
+        keyspace.put(key, value);
+        keyspace.persist(key);
         return OK;
     }
 
+    private byte[] set(byte[] key, byte[] value, long options, long lifetimeMillis) {
+        byte[] old = keyspace.get(key);
+        boolean refused = old == null ? WriteOption.XX.isIn(options) : WriteOption.NX.isIn(options);
+        if (!refused) {
+            keyspace.put(key, value);
+            updateDeadline(key, options, lifetimeMillis);
+        }
+        if (WriteOption.GET.isIn(options)) {
+            return RespReply.bulk(old);
+        }
+        return refused ? NULL : OK;
+    }
+
+    private void updateDeadline(byte[] key, long options, long lifetimeMillis) {
+        if (WriteOption.EXPIRES.isIn(options)) {
+            keyspace.expireAfter(key, lifetimeMillis);
+        } else if (!WriteOption.KEEPTTL.isIn(options)) {
+            keyspace.persist(key);
+        }
+    }
+
+    private byte[] setMany(List<byte[]> pairs) {
+        for (int i = 0; i < pairs.size(); i += 2) {
+            set(pairs.get(i), pairs.get(i + 1));
+        }
+        return OK;
+    }
+
+    private boolean setManyIfAbsent(List<byte[]> pairs) {
+        for (int i = 0; i < pairs.size(); i += 2) {
+            if (has(pairs.get(i))) {
+                return false;
+            }
+        }
+        setMany(pairs);
+        return true;
+    }
+
+    private byte[] append(byte[] key, byte[] suffix, long bytesMax) {
+        byte[] old = valueOrEmpty(key);
+        int length = old.length + suffix.length;
+        long limit = Math.min(bytesMax, KvCommand.VALUE_BYTES_LIMIT);
+        if (length > limit) {
+            return RespReply.error("ERR value is too large: " + length + " bytes, the limit is " + limit);
+        }
+        byte[] value = Arrays.copyOf(old, length);
+        System.arraycopy(suffix, 0, value, old.length, suffix.length);
+        keyspace.put(key, value);
+        return RespReply.integer(length);
+    }
+
+    private byte[] getAndExpire(byte[] key, long options, long lifetimeMillis) {
+        byte[] value = keyspace.get(key);
+        if (value != null) {
+            updateDeadline(key, options, lifetimeMillis);
+        }
+        return RespReply.bulk(value);
+    }
+
+    private boolean expire(byte[] key, long options, long lifetimeMillis) {
+        long current = keyspace.deadlineOf(key);
+        long wanted = keyspace.deadlineAfter(lifetimeMillis);
+        if (!has(key)
+                || (current == Keyspace.NEVER ? WriteOption.XX : WriteOption.NX).isIn(options)
+                || (WriteOption.GT.isIn(options) && wanted <= current)
+                || (WriteOption.LT.isIn(options) && wanted >= current)) {
+            return false;
+        }
+        keyspace.expireAfter(key, lifetimeMillis);
+        return true;
+    }
+
+    /** Returns -2 for a missing key, and -1 for a key without a deadline. */
+    private long millisLeft(byte[] key, long nowMillis) {
+        long deadline = keyspace.deadlineOf(key);
+        if (deadline == Keyspace.NEVER) {
+            return has(key) ? -1 : -2;
+        }
+        return Math.max(0, deadline - nowMillis);
+    }
+
+    /** Rounds to the nearest second, as Redis does. */
+    private long secondsLeft(byte[] key, long nowMillis) {
+        long millis = millisLeft(key, nowMillis);
+        return millis < 0 ? millis : Long.divideUnsigned(millis + 500, 1_000);
+    }
+
+    private byte[] keys(byte[] pattern) {
+        List<byte[]> found = new ArrayList<>();
+        long[] bytes = {0};
+        boolean complete = keyspace.visitKeysWhile(key -> {
+            if (KeyPattern.matches(pattern, key)) {
+                byte[] bulk = RespReply.bulk(key);
+                found.add(bulk);
+                bytes[0] += bulk.length;
+            }
+            return bytes[0] <= REPLY_BYTES_MAX;
+        });
+        return complete
+                ? RespReply.array(found)
+                : RespReply.error("ERR reply is too large: above " + REPLY_BYTES_MAX + " bytes, use SCAN");
+    }
+
     private byte[] compareAndSet(byte[] key, byte[] expected, byte[] replacement) {
-        byte[] current = values.get(key);
+        byte[] current = keyspace.get(key);
         if (current == null || !Arrays.equals(current, expected)) {
             return RespReply.integer(0);
         }
-        put(key, replacement);
+        keyspace.put(key, replacement);
         return RespReply.integer(1);
     }
 
     private byte[] add(byte[] key, long delta) {
-        byte[] current = values.get(key);
+        byte[] current = keyspace.get(key);
         OptionalLong number =
                 current == null ? OptionalLong.of(0) : Decimal.parse(new String(current, StandardCharsets.ISO_8859_1));
         if (number.isEmpty()) {
@@ -173,21 +255,17 @@ final class KvStore {
         if (overflows) {
             return OVERFLOW;
         }
-        put(key, Long.toString(sum).getBytes(StandardCharsets.US_ASCII));
+        keyspace.put(key, Long.toString(sum).getBytes(StandardCharsets.US_ASCII));
         return RespReply.integer(sum);
     }
 
     private byte[] delete(List<byte[]> keys) {
         long deleted = 0;
-        long bytes = 0;
         for (byte[] key : keys) {
-            byte[] value = values.remove(key);
-            if (value != null) {
-                bytes += cost(key, value);
+            if (keyspace.remove(key) != null) {
                 deleted++;
             }
         }
-        grow(-bytes);
         return RespReply.integer(deleted);
     }
 
@@ -195,7 +273,7 @@ final class KvStore {
         List<byte[]> replies = new ArrayList<>(keys.size());
         long bytes = 0;
         for (byte[] key : keys) {
-            byte[] reply = RespReply.bulk(values.get(key));
+            byte[] reply = RespReply.bulk(keyspace.get(key));
             bytes += reply.length;
             if (bytes > REPLY_BYTES_MAX) {
                 return RespReply.error(
@@ -206,17 +284,7 @@ final class KvStore {
         return RespReply.array(replies);
     }
 
-    private void put(byte[] key, byte[] value) {
-        byte @Nullable [] old = values.put(key, value);
-        grow(cost(key, value) - (old == null ? 0 : cost(key, old)));
-    }
-
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
-    private void grow(long bytes) {
-        storeBytes += bytes;
-    }
-
-    private static long cost(byte[] key, byte[] value) {
-        return (long) key.length + value.length + ENTRY_OVERHEAD_BYTES;
+    private static byte[] flag(boolean value) {
+        return RespReply.integer(value ? 1 : 0);
     }
 }

@@ -2,11 +2,13 @@
 package io.paxos.examples.kv;
 
 import io.paxos.CommandTooLargeException;
+import io.paxos.InvalidCommandException;
 import io.paxos.NoLeaderException;
 import io.paxos.NodeClosedException;
 import io.paxos.NodeFailedException;
 import io.paxos.OverloadedException;
 import io.paxos.PaxosException;
+import io.paxos.ResultGoneException;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.examples.kv.resp.RespReply;
 import java.util.concurrent.CompletionException;
@@ -15,11 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a client is told when the log has no result: an error code for each cause, and whether the command may have been
- * applied. {@code NOTREADY}, {@code OVERLOADED} and {@code CLOSING} were not applied and can be sent again; after
- * {@code UNKNOWN} a client that must know reads, or had used {@code SET NX} or {@code CAS}.
+ * Turns failures of the node into error replies. The code states whether the command took effect: {@code APPLIED} means
+ * yes, {@code UNKNOWN} means perhaps, and all other codes mean no.
  */
 final class LogErrors {
+
+    static final byte[] LOADING = RespReply.error("LOADING not applied: this node is reading its log, try again");
 
     private static final Logger LOG = LoggerFactory.getLogger(LogErrors.class);
 
@@ -27,7 +30,7 @@ final class LogErrors {
 
     private LogErrors() {}
 
-    /** The RESP error for what a read failed with: it had no effect, so nothing is unknown, and it may be sent again. */
+    /** Returns the reply to a failed read. A read has no effect, so the client may always repeat it. */
     static byte[] replyToRead(@Nullable Throwable failure) {
         Throwable cause = unwrapped(failure);
         if (cause instanceof OverloadedException) {
@@ -40,9 +43,9 @@ final class LogErrors {
             return RespReply.error("FAILED this node failed: " + cause.getMessage());
         }
         if (cause instanceof PaxosException) {
-            return RespReply.error("NOTREADY nothing was read: " + cause.getMessage());
+            return RespReply.error("TRYAGAIN nothing was read: " + cause.getMessage());
         }
-        LOG.error("a read failed in a way this server does not know", cause);
+        LOG.error("a read failed with an unexpected exception", cause);
         return RespReply.error("ERR nothing was read: " + cause);
     }
 
@@ -52,17 +55,24 @@ final class LogErrors {
                 : failure;
     }
 
-    /** The RESP error for what a submission failed with. */
+    /** Returns the reply to a failed write. */
     static byte[] reply(@Nullable Throwable failure) {
         Throwable cause = unwrapped(failure);
         if (cause instanceof NoLeaderException) {
-            return RespReply.error("NOTREADY no leader, not applied: " + cause.getMessage());
+            return RespReply.error("TRYAGAIN no leader, not applied: " + cause.getMessage());
         }
         if (cause instanceof OverloadedException) {
             return RespReply.error("OVERLOADED too much in flight, not applied: " + cause.getMessage());
         }
         if (cause instanceof CommandTooLargeException) {
             return RespReply.error("ERR command is too large: " + cause.getMessage());
+        }
+        if (cause instanceof InvalidCommandException) {
+            return RespReply.error("ERR invalid command, not applied: " + cause.getMessage());
+        }
+        if (cause instanceof ResultGoneException) {
+            return RespReply.error(
+                    "APPLIED the command took effect, but its reply is no longer stored; do not repeat it");
         }
         if (cause instanceof UnknownOutcomeException) {
             return RespReply.error("UNKNOWN " + MAYBE + ": " + cause.getMessage());
@@ -76,7 +86,7 @@ final class LogErrors {
                             : "FAILED this node failed, not applied")
                     + ": " + cause.getMessage());
         }
-        LOG.error("a submission failed in a way this server does not know", cause);
+        LOG.error("a submission failed with an unexpected exception", cause);
         boolean maybe = !(cause instanceof PaxosException known) || known.mayHaveBeenApplied();
         return RespReply.error((maybe ? "UNKNOWN " + MAYBE : "ERR not applied") + ": " + cause);
     }

@@ -1,24 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The node that connections ask, once there is one; before, each is told to come again. */
-final class NodeLog implements KvLog {
+/** Passes the requests of all connections to the node, and runs the timer for expiry and upgrades. Thread-safe. */
+final class NodeLog implements KvLog, AutoCloseable {
 
-    private static final byte[] STARTING =
-            RespReply.error("NOTREADY no leader, not applied: this node is reading its log, try again");
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLog.class);
+
+    /** The timer's period. Expiry can be late by two periods and one write. */
+    private static final long POLL_MILLIS = 10;
+
+    /** This is not {@code LOADING}, because an earlier attempt with the same number may have taken effect. */
     private static final byte[] STARTING_ONCE = RespReply.error(
             "UNKNOWN whether it took effect: this node is reading its log; send the same again, to any node");
 
-    private record Running(PaxosNode node, OnceSessions once) {}
+    /** {@code logEnd} is the last slot that was known chosen at startup. */
+    private record Running(PaxosNode node, OnceSessions once, UpgradeGuard upgrade, ExpiryTicker expiry, long logEnd) {}
 
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("kv-timer", true));
     private final KvStateMachine stateMachine;
     private final StoreBound bound;
     private final LongAdder linearizableReads = new LongAdder();
@@ -26,45 +43,104 @@ final class NodeLog implements KvLog {
     private final LongAdder failedReads = new LongAdder();
 
     private volatile @Nullable Running running;
+    private volatile boolean loaded;
 
     NodeLog(KvStateMachine stateMachine, StoreBound bound) {
         this.stateMachine = stateMachine;
         this.bound = bound;
     }
 
-    void started(PaxosNode node, OnceSessions once) {
-        running = new Running(node, once);
+    /**
+     * Begins to serve requests.
+     *
+     * @param transport the transport below the node's {@link FencedTransport}
+     */
+    void started(PaxosNode node, OnceSessions once, Transport transport, ClusterOption cluster) {
+        ExpiryTicker expiry = new ExpiryTicker(
+                stateMachine.keyspace(),
+                () -> node.status().role() == NodeStatus.Role.LEADING,
+                () -> node.submit(KvCommand.of(Operation.TICK).encode()),
+                System.nanoTime());
+        UpgradeGuard upgrade = new UpgradeGuard(node, stateMachine, transport, cluster);
+        Running started = new Running(node, once, upgrade, expiry, node.status().knownChosen());
+        running = started;
+        var unused = timer.scheduleWithFixedDelay(() -> poll(started), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static void poll(Running running) {
+        try {
+            long now = System.nanoTime();
+            running.expiry.poll(now);
+            running.upgrade.poll(now);
+        } catch (RuntimeException | OutOfMemoryError e) { // the executor would silently stop the timer
+            LOG.error("the expiry timer failed, and will run again", e);
+        }
+    }
+
+    /** Whether the node has not yet applied the log that it found at startup. */
+    boolean isLoading() {
+        Running current = running;
+        if (!loaded && current != null && current.node.status().applied() >= current.logEnd) {
+            loaded = true;
+        }
+        return !loaded;
+    }
+
+    @Override
+    public boolean mayDelay(Operation operation) {
+        return operation.isExtended() && !stateMachine.keyspace().isExtended();
     }
 
     @Override
     public CompletableFuture<byte[]> submit(KvCommand command) {
         Running current = running;
+        if (current == null) {
+            return CompletableFuture.completedFuture(LogErrors.LOADING);
+        }
         byte[] encoded = command.encode();
-        byte[] refusal = current == null ? STARTING : bound.refusal(encoded, stateMachine.storeBytes());
-        return current == null || refusal != null
-                ? CompletableFuture.completedFuture(refusal)
+        byte[] refusal = bound.refusal(encoded, stateMachine.storeBytes());
+        if (refusal != null) {
+            return CompletableFuture.completedFuture(refusal);
+        }
+        CompletableFuture<byte[]> result = mayDelay(command.operation())
+                ? afterEnabling(current, () -> current.node.submit(encoded))
                 : current.node.submit(encoded);
+        return isLoading() ? result.exceptionally(LogErrors::reply).thenApply(this::explainLoading) : result;
+    }
+
+    private static CompletableFuture<byte[]> afterEnabling(Running current, Supplier<CompletableFuture<byte[]>> write) {
+        return current.upgrade.enable().thenCompose(refusal -> refusal.map(CompletableFuture::completedFuture)
+                .orElseGet(write));
+    }
+
+    /** A request waits for the log to be applied. If that takes too long, the reply names this cause. */
+    private byte[] explainLoading(byte[] reply) {
+        return isLoading() && OptionParser.text(reply).startsWith("-TRYAGAIN") ? LogErrors.LOADING : reply;
     }
 
     @Override
     public CompletableFuture<byte[]> read(KvCommand command, boolean local, Reading reading) {
         Running current = running;
         if (current == null) {
-            return CompletableFuture.completedFuture(STARTING);
+            return CompletableFuture.completedFuture(LogErrors.LOADING);
         }
         LongAdder counter = local ? localReads : linearizableReads;
         return current.node
                 .read(
                         local ? ReadLevel.LOCAL : ReadLevel.LINEARIZABLE,
-                        () -> reading.read(() -> stateMachine.read(command)))
+                        () -> reading.read(
+                                () -> stateMachine.read(command, current.expiry.estimateMillis(System.nanoTime()))))
                 .handle((read, failure) -> {
                     if (failure != null) {
                         counter.increment();
                         failedReads.increment();
-                        return LogErrors.replyToRead(failure);
+                        return explainLoading(LogErrors.replyToRead(failure));
+                    }
+                    if (!local && !loaded) {
+                        loaded = true; // the node's status may lag behind this read
                     }
                     byte[] reply = read.value();
-                    if (reply.length > 0) { // else it was put off, and is asked for again
+                    if (reply.length > 0) { // a deferred read counts when it runs again
                         counter.increment();
                     }
                     return reply;
@@ -74,14 +150,26 @@ final class NodeLog implements KvLog {
     @Override
     public CompletableFuture<byte[]> once(OnceCommand command) {
         Running current = running;
-        return current == null ? CompletableFuture.completedFuture(STARTING_ONCE) : current.once.submit(command);
+        if (current == null) {
+            return CompletableFuture.completedFuture(STARTING_ONCE);
+        }
+        if (!mayDelay(command.command().operation())) {
+            return current.once.submit(command);
+        }
+        // A lagging node may not know yet that the store is extended, and that an earlier attempt took effect.
+        return current.node
+                .read(ReadLevel.LINEARIZABLE, () -> mayDelay(command.command().operation()))
+                .thenCompose(basic -> basic.value()
+                        ? afterEnabling(current, () -> current.once.submit(command))
+                        : current.once.submit(command))
+                .exceptionally(failure -> OnceErrors.unknown(command));
     }
 
     @Override
     public CompletableFuture<byte[]> handOver(@Nullable NodeId target) {
         Running current = running;
         if (current == null) {
-            return CompletableFuture.completedFuture(STARTING);
+            return CompletableFuture.completedFuture(LogErrors.LOADING);
         }
         try {
             CompletableFuture<NodeId> leader =
@@ -94,18 +182,23 @@ final class NodeLog implements KvLog {
         }
     }
 
-    /** Reads that were asked for, and had to see everything that was answered before. */
+    /** Returns the number of linearizable reads, failed ones included. */
     long linearizableReads() {
         return linearizableReads.sum();
     }
 
-    /** Reads that were asked for, and saw whatever was there. */
+    /** Returns the number of local reads, failed ones included. */
     long localReads() {
         return localReads.sum();
     }
 
-    /** Reads of either kind that had no answer. */
+    /** Returns the number of failed reads of both kinds. */
     long failedReads() {
         return failedReads.sum();
+    }
+
+    @Override
+    public void close() {
+        timer.shutdown();
     }
 }

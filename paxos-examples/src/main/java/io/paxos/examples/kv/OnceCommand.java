@@ -2,18 +2,18 @@
 package io.paxos.examples.kv;
 
 /**
- * A command with the identity that its client gave it: {@code ONCE client sequence command}.
+ * A write with an identity: {@code ONCE client sequence command}.
  *
- * @param client the client's name, from 1 to {@link #CLIENT_CHARS_MAX} bytes, a character each
- * @param sequence the client's number for it, from 1, without gaps
- * @param command one that writes
+ * @param client the client's name: 1 to {@link #CLIENT_CHARS_MAX} characters, one for each byte
+ * @param sequence the client's number for the command, from 1 and without gaps
+ * @param command the write
  */
 record OnceCommand(String client, long sequence, KvCommand command) {
 
-    /** Longest name of a client. */
+    /** Maximum length of a client's name. */
     static final int CLIENT_CHARS_MAX = 256;
 
-    /** The last number there is. */
+    /** The highest sequence number. */
     static final long SEQUENCE_MAX = 1L << 62;
 
     OnceCommand {

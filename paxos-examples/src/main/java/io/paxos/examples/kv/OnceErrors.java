@@ -3,45 +3,46 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.resp.RespReply;
 
-/** What a client that numbers its commands is told when there is no answer. The code in capitals says what it may do. */
+/** The error replies of {@code ONCE}. The code states whether the command took effect. */
 final class OnceErrors {
 
     private OnceErrors() {}
 
-    /** A number that was done long ago. */
+    /** The command took effect, and its reply is no longer stored. */
     static byte[] answerGone(OnceName name, long sequence, long last) {
         return RespReply.error("APPLIED sequence " + sequence + " of client '" + name.client()
-                + "' was applied before, and its answer is kept no longer; the last one applied is " + last);
+                + "' was applied before, and its answer is no longer stored; the last one applied is " + last);
     }
 
-    /** A number that is too high. */
+    /** The client skipped a number. */
     static byte[] gap(OnceCommand command, long expected) {
         return RespReply.error("GAP sequence " + command.sequence() + " of client '" + command.client()
                 + "', not applied: " + expected + " is next");
     }
 
-    /** A number above 1 of a client that is not known. */
+    /** An unknown client sent a number above 1. */
     static byte[] noSession(OnceCommand command) {
         return RespReply.error("EXPIRED client '" + command.client() + "' is not known, sequence " + command.sequence()
                 + " is not applied: it has sent nothing for too long, or never sent 1. Begin with 1, under a new name");
     }
 
-    /** The session ended while the command was on its way. */
+    /** The session expired while the command was in flight. */
     static byte[] expired(OnceCommand command) {
         return RespReply.error("EXPIRED client '" + command.client() + "' has sent nothing for too long, sequence "
                 + command.sequence() + " is not applied now. Begin with 1, under a new name");
     }
 
-    /** The same, and what came of the command was not seen here: a snapshot took the place of the state. */
+    /** The session expired, and an installed snapshot hides whether the command took effect first. */
     static byte[] expiredUnseen(OnceCommand command) {
         return RespReply.error("UNKNOWN sequence " + command.sequence() + " of client '" + command.client()
-                + "' may have been applied, before the client had sent nothing for too long; nobody can tell any more."
+                + "' may have been applied. The name has expired, so the outcome is lost."
                 + " Begin with 1, under a new name");
     }
 
     static byte[] tooMany(OnceCommand command) {
-        return RespReply.error(
-                "OVERLOADED too many clients use ONCE, sequence " + command.sequence() + " is not applied");
+        return RespReply.error("OVERLOADED too many clients use ONCE, sequence " + command.sequence()
+                + " is not applied. Use one name per client and a new number per request"
+                + "; idle names expire after --once-timeout-millis");
     }
 
     static byte[] notOpened(OnceCommand command) {
@@ -49,7 +50,7 @@ final class OnceErrors {
                 "ERR the name '" + command.client() + "' cannot be used, not applied; choose another one");
     }
 
-    /** No answer in time: the same number may be sent again, here or elsewhere, and takes effect once. */
+    /** The outcome is unknown. The client may send the same number to any node, and it takes effect once. */
     static byte[] unknown(OnceCommand command) {
         return RespReply.error("UNKNOWN sequence " + command.sequence() + " of client '" + command.client()
                 + "' may have been applied; send the same again, to any node");

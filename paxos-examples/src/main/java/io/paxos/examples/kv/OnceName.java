@@ -8,14 +8,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The session of a client that is known by a name. Any node must find the same one, also after a restart, so nothing in it is
- * random: it is the name's SHA-256. Two names share 64 bits of it by chance once in some billions of names, and then the
- * other 128 tell them apart: the later one is refused.
+ * Derives a session from the SHA-256 of a client's name, so that every node finds the same session. If two names share
+ * the first 64 bits, the nonce distinguishes their openings.
  *
- * @param client as the client says it
- * @param session owner 0, and the first 64 bits
- * @param nonceHigh the next
- * @param nonceLow and the next
+ * @param client the name
+ * @param session owner 0, with the first 64 bits of the hash as its tag
+ * @param nonceHigh the second 64 bits
+ * @param nonceLow the third 64 bits
  */
 record OnceName(String client, SessionId session, long nonceHigh, long nonceLow) {
 

@@ -18,31 +18,40 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's session, as this node serves it. The client's number n is the session's sequence n + 1, for 1 opens it.
- *
+ * Serves the session of one {@code ONCE} name on this node. Sequence 1 opens the session, so the client's number n is
+ * sequence n + 1.
  * <pre>
- *   attaching ── told which sequence is due ──▶ known:  below due      its answer, or "applied, answer gone"
- *                                                       due, or next   sent, and again until it is answered
- *                                                       above          a linearizable read later: gap, or no session
+ *   attaching ── the node reports the due sequence ──▶ attached
+ *
+ *   a sequence below it     gets the stored reply, or APPLIED
+ *   the next sequence       is sent until it is answered
+ *   a higher sequence       gets GAP or EXPIRED, after a linearizable read
  * </pre>
  *
- * <p>What this node has applied may be old, and the client may have had its last answer from another node. So before a number
- * is refused for a gap, and before a session is opened, a linearizable read brings this node up to what was answered.
+ * <p>This node may lag behind the node that last answered the client. It therefore catches up with a linearizable read
+ * before it refuses a command or opens a session.
  *
- * <p>Two nodes may open the same session with openings of different moments. Each names the last agreed time it is good for, its
- * moment plus the session's time-out; whoever opened it, the session lives at least as long. So a late copy of either never
- * opens a session that expired meanwhile.
+ * <p>Two nodes may open the same session at different times. An opening is valid for one session timeout, and the
+ * session lives at least that long. A late copy of an opening therefore never reopens an expired session.
  *
- * <p>Everything happens on one thread, to which the receiver's calls hop.
+ * <p>One thread owns the session. The receiver methods pass their work to that thread.
  */
 final class OnceSession implements SessionReceiver {
 
-    /** Whether commands may enter the log now; one that is in it already is not asked for. */
+    /** Decides whether a new command may enter the log. */
     @FunctionalInterface
     interface Entry {
 
-        /** The reply to a command, as the log has it, that is not taken; null if it is. */
+        /** Returns the error reply for an encoded command, or null to accept it. */
         byte @Nullable [] refusal(byte[] command);
+    }
+
+    /** Limits the sessions that {@code ONCE} opens. */
+    @FunctionalInterface
+    interface Quota {
+
+        /** Reserves a place for the session while it {@linkplain #isOpening opens}. Returns false if none is free. */
+        boolean reserve(OnceSession session);
     }
 
     /** A caller's command. */
@@ -53,7 +62,7 @@ final class OnceSession implements SessionReceiver {
         }
     }
 
-    /** A command that is on its way, and who waits for it. */
+    /** A command in flight, and the calls that wait for it. */
     private static final class Pending {
         private final Command command;
         private final List<Call> calls = new ArrayList<>();
@@ -67,7 +76,7 @@ final class OnceSession implements SessionReceiver {
     private static final long FIRST = 2;
     private static final long BOOT = 1;
 
-    /** Answers that the log keeps of one client: a client may have so many on their way and ask again for all of them. */
+    /** The number of replies that the log stores for each name. */
     static final int ANSWERS_KEPT = 64;
 
     private static final long RESEND_NANOS = 500_000_000;
@@ -78,20 +87,21 @@ final class OnceSession implements SessionReceiver {
     private final ClientGateway gateway;
     private final Executor thread;
 
-    /** Completes when everything that was answered by now, to anybody, is applied here. */
+    /** Completes when this node has applied every command that any node has answered. */
     private final Supplier<CompletableFuture<?>> upToDate;
 
     private final Entry entry;
+    private final Quota quota;
     private final TreeMap<Long, Pending> pending = new TreeMap<>();
     private final TreeMap<Long, SessionResult> answers = new TreeMap<>();
 
-    /** Calls from before the node said which sequence is due. */
+    /** Calls that arrived before the session was attached. */
     private final List<Call> early = new ArrayList<>();
 
     /** Calls that wait for this node to be up to date. */
     private final List<Call> unsure = new ArrayList<>();
 
-    /** The next sequence that the session takes; 0 while that is not known. */
+    /** The next sequence that the session accepts, or 0 while it is unknown. */
     private long due;
 
     private long sentNanos;
@@ -103,7 +113,8 @@ final class OnceSession implements SessionReceiver {
             ClientGateway gateway,
             Executor thread,
             Supplier<CompletableFuture<?>> upToDate,
-            Entry entry) {
+            Entry entry,
+            Quota quota) {
         this.name = name;
         this.id = name.session();
         this.timeoutMillis = timeoutMillis;
@@ -111,6 +122,7 @@ final class OnceSession implements SessionReceiver {
         this.thread = thread;
         this.upToDate = upToDate;
         this.entry = entry;
+        this.quota = quota;
     }
 
     void attach() {
@@ -121,11 +133,15 @@ final class OnceSession implements SessionReceiver {
         gateway.detach(id, this);
     }
 
+    boolean isOpening() {
+        return pending.containsKey(OPENING);
+    }
+
     boolean isIdle() {
         return pending.isEmpty() && early.isEmpty() && unsure.isEmpty();
     }
 
-    // ---- what clients want ------------------------------------------------------------------------------------
+    // ---- requests of clients ----
 
     void call(Call call) {
         if (due == 0) {
@@ -135,7 +151,7 @@ final class OnceSession implements SessionReceiver {
         }
     }
 
-    /** @param certain whether this node is up to date */
+    /** Answers, sends or refuses a call. {@code certain} states that this node has caught up. */
     private void judge(Call call, boolean certain) {
         long sequence = call.sequence();
         Pending same = pending.get(sequence);
@@ -146,12 +162,15 @@ final class OnceSession implements SessionReceiver {
         } else if (sequence <= next() && (due > OPENING || pending.containsKey(OPENING) || certain)) {
             byte[] command = call.command.command().encode();
             byte[] refusal = entry.refusal(command);
+            if (refusal == null && due == OPENING && !isOpening() && !quota.reserve(this)) {
+                refusal = OnceErrors.tooMany(call.command);
+            }
             if (refusal == null) {
                 take(call, command);
             } else if (certain) {
                 call.reply.complete(refusal);
             } else {
-                bringUpToDate(call); // it may have taken effect, through another node
+                bringUpToDate(call); // it may have taken effect through another node
             }
         } else if (!certain) {
             bringUpToDate(call);
@@ -184,12 +203,12 @@ final class OnceSession implements SessionReceiver {
         var unused = upToDate.get()
                 .whenComplete((nothing, failure) -> thread.execute(() -> {
                     if (!unsure.remove(call)) {
-                        return; // told already
+                        return; // already answered
                     }
                     if (failure != null) {
                         call.reply.complete(LogErrors.replyToRead(failure));
                     } else if (due == 0) {
-                        early.add(call); // attached anew meanwhile
+                        early.add(call); // the session is no longer attached
                     } else {
                         judge(call, true);
                     }
@@ -203,7 +222,7 @@ final class OnceSession implements SessionReceiver {
                 : OnceErrors.answerGone(name, sequence - 1, due - FIRST);
     }
 
-    // ---- to the log -------------------------------------------------------------------------------------------
+    // ---- commands to the log ----
 
     private void open() {
         SessionOpening opening =
@@ -212,7 +231,7 @@ final class OnceSession implements SessionReceiver {
                 OPENING, new Pending(new Command(Command.Kind.SESSION_OPEN, id, BOOT, OPENING, 0, opening.encode())));
     }
 
-    /** Sends what is pending from that sequence on; nothing behind an opening that is not answered. */
+    /** Sends the pending commands from a sequence on. Commands after an unanswered opening wait. */
     private void send(long from) {
         List<Command> commands = new ArrayList<>();
         for (Map.Entry<Long, Pending> each : pending.tailMap(from, true).entrySet()) {
@@ -227,7 +246,7 @@ final class OnceSession implements SessionReceiver {
         }
     }
 
-    /** Time passes: who waited long enough is told, and what may be lost is sent again. */
+    /** Answers the calls that have timed out, and resends commands that may be lost. */
     void tick(long nowNanos) {
         pending.values().removeIf(each -> {
             each.calls.removeIf(call -> isOver(call, nowNanos));
@@ -236,7 +255,7 @@ final class OnceSession implements SessionReceiver {
         early.removeIf(call -> isOver(call, nowNanos));
         unsure.removeIf(call -> isOver(call, nowNanos));
         if (pending.size() == 1 && pending.containsKey(OPENING)) {
-            pending.clear(); // nobody wants the session any more
+            pending.clear(); // no call needs the session any more
         }
         if (!pending.isEmpty() && (resend || nowNanos - sentNanos > RESEND_NANOS)) {
             send(pending.firstKey());
@@ -247,7 +266,7 @@ final class OnceSession implements SessionReceiver {
         return nowNanos - call.deadlineNanos > 0 && call.reply.complete(OnceErrors.unknown(call.command));
     }
 
-    // ---- what the node tells ----------------------------------------------------------------------------------
+    // ---- events of the node ----
 
     @Override
     public void attached(long dueNow, List<SessionResult> cached) {
@@ -299,7 +318,7 @@ final class OnceSession implements SessionReceiver {
         }
     }
 
-    /** An opening that was made by an old clock is made anew; anything else means that the session is no more. */
+    /** Repeats an opening that came too late. For any other sequence, the session has expired. */
     private void expired(long sequence) {
         if (sequence == OPENING) {
             if (due == OPENING && pending.containsKey(OPENING)) {
@@ -313,7 +332,7 @@ final class OnceSession implements SessionReceiver {
         }
     }
 
-    /** Another node's opening of the same name may have come first: then the session is open, and that was told before. */
+    /** Fails the pending calls, unless another node has opened the session first. */
     private void notOpened(Function<OnceCommand, byte[]> why) {
         if (due == OPENING && pending.containsKey(OPENING)) {
             fail(why);
@@ -326,7 +345,7 @@ final class OnceSession implements SessionReceiver {
         all.forEach(each -> each.calls.forEach(call -> call.reply.complete(why.apply(call.command))));
     }
 
-    /** What is missing here is on its way through another node, or was never sent; only the first is for this node to mend. */
+    /** Resends from the missing sequence, if this node has it. */
     @Override
     public void gap(long dueThere) {
         thread.execute(() -> {

@@ -2,10 +2,13 @@
 package io.paxos.examples.kv;
 
 import io.paxos.ClientGateway;
+import io.paxos.session.SessionTable;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -13,15 +16,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * {@code ONCE}: exactly once for clients that number their commands, whatever connections and nodes they use. A client is a
- * session of the log, as a remote client's is; see {@link OnceSession} for what becomes of a command.
+ * Implements {@code ONCE}: a numbered command takes effect once, on any connection and any node. Each name is a client
+ * session of the log, served by a {@link OnceSession}.
  *
- * <p>The clients that were heard last are kept attached; the others' sessions are in the log all the same.
+ * <p>Only recently used sessions stay attached to this node. The others remain in the replicated session table.
  */
 final class OnceSessions implements AutoCloseable {
 
-    /** Clients that are attached at a time. */
+    /** With this many attached sessions, idle ones are detached. */
     static final int CLIENTS_MAX = 10_000;
+
+    /** With this many sessions in the table, new names are refused. The last quarter is for {@code PaxosClient}. */
+    static final int SESSIONS_MAX = SessionTable.CLIENT_SESSIONS_MAX / 4 * 3;
 
     private static final long TICK_MILLIS = 50;
 
@@ -29,31 +35,36 @@ final class OnceSessions implements AutoCloseable {
     private final Supplier<CompletableFuture<?>> upToDate;
     private final OnceSession.Entry entry;
     private final long sessionMillis;
-    private final long patienceNanos;
+    private final long commandTimeoutNanos;
     private final ScheduledThreadPoolExecutor thread;
 
-    /** By the client's name, the one that was heard longest ago first. The thread's. */
+    /** The attached sessions by name, least recently used first. The session thread owns them. */
     private final Map<String, OnceSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Sessions that the table may not contain yet. */
+    private final Set<OnceSession> opening = new HashSet<>();
 
     private boolean ticking;
 
     /**
-     * @param upToDate completes when everything that was answered by now, to anybody, is applied here
-     * @param entry what may not enter the log now; asked on the thread of the sessions
-     * @param sessionTimeout how long a client may be silent until it is forgotten
-     * @param patience how long a command may take
+     * Creates the sessions of one node.
+     *
+     * @param upToDate completes when this node has applied every command that any node has answered
+     * @param entry decides on the session thread whether a command may enter the log
+     * @param sessionTimeout the idle time after which a name expires
+     * @param commandTimeout the maximum time until a command is answered
      */
     OnceSessions(
             ClientGateway gateway,
             Supplier<CompletableFuture<?>> upToDate,
             OnceSession.Entry entry,
             Duration sessionTimeout,
-            Duration patience) {
+            Duration commandTimeout) {
         this.gateway = gateway;
         this.upToDate = upToDate;
         this.entry = entry;
         this.sessionMillis = sessionTimeout.toMillis();
-        this.patienceNanos = patience.toNanos();
+        this.commandTimeoutNanos = commandTimeout.toNanos();
         this.thread = new ScheduledThreadPoolExecutor(1, work -> {
             Thread made = new Thread(work, "kv-once");
             made.setDaemon(true);
@@ -62,10 +73,10 @@ final class OnceSessions implements AutoCloseable {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Does it, or finds out what it did. Any thread; the future always completes, with a reply in RESP2. */
+    /** Executes a command, or finds its earlier reply. Any thread may call it. The future always gets a RESP2 reply. */
     CompletableFuture<byte[]> submit(OnceCommand command) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        OnceSession.Call call = new OnceSession.Call(command, System.nanoTime() + patienceNanos, reply);
+        OnceSession.Call call = new OnceSession.Call(command, System.nanoTime() + commandTimeoutNanos, reply);
         try {
             thread.execute(() -> {
                 sessionOf(command.client()).call(call);
@@ -82,14 +93,30 @@ final class OnceSessions implements AutoCloseable {
         if (known != null) {
             return known;
         }
-        letGoOfIdle();
-        OnceSession fresh = new OnceSession(OnceName.of(client), sessionMillis, gateway, this::later, upToDate, entry);
+        detachIdle();
+        OnceSession fresh = new OnceSession(
+                OnceName.of(client), sessionMillis, gateway, this::later, upToDate, entry, this::reserve);
         sessions.put(client, fresh);
         fresh.attach();
         return fresh;
     }
 
-    private void letGoOfIdle() {
+    private boolean reserve(OnceSession session) {
+        if (isFull()) {
+            opening.removeIf(each -> !each.isOpening());
+        }
+        if (isFull()) {
+            return false;
+        }
+        opening.add(session);
+        return true;
+    }
+
+    private boolean isFull() {
+        return gateway.sessionCount() + opening.size() >= SESSIONS_MAX;
+    }
+
+    private void detachIdle() {
         Iterator<OnceSession> oldest = sessions.values().iterator();
         while (sessions.size() >= CLIENTS_MAX && oldest.hasNext()) {
             OnceSession session = oldest.next();
@@ -100,12 +127,12 @@ final class OnceSessions implements AutoCloseable {
         }
     }
 
-    /** What comes from the node while this is closed matters to nobody. */
+    /** Runs work on the session thread, or drops it after {@link #close}. */
     private void later(Runnable work) {
         try {
             thread.execute(work);
         } catch (RejectedExecutionException closed) {
-            // every caller was told
+            // closing has answered every caller
         }
     }
 
@@ -118,6 +145,7 @@ final class OnceSessions implements AutoCloseable {
 
     private void tick() {
         ticking = false;
+        opening.removeIf(each -> !each.isOpening());
         long now = System.nanoTime();
         boolean busy = false;
         for (OnceSession session : sessions.values()) {
@@ -131,7 +159,7 @@ final class OnceSessions implements AutoCloseable {
         }
     }
 
-    /** Tells everybody who waits. */
+    /** Answers all waiting calls with {@code UNKNOWN}, and stops the thread. */
     @Override
     public void close() {
         later(() -> sessions.values().forEach(session -> {

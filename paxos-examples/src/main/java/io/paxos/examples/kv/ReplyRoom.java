@@ -4,12 +4,13 @@ package io.paxos.examples.kv;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Room for the replies of one connection that are made and have not left: without a bound, a pipeline of a few hundred reads of
- * a few megabytes each fills the heap.
+ * The memory budget for the unsent replies of one connection. Without it, a pipeline of large reads fills the heap.
  *
- * <p>How long a reply is shows where the store is read, on the node's thread, when it is too late to wait. So the first read
- * that finds no room shuts it, and from then on all reads are put off; the connection begins those again, in their order, when
- * replies have left. Shut it stays until then, so that nothing overtakes a read that was put off.
+ * <p>The size of a reply is known only on the apply thread, which must not wait. So the first read that finds the
+ * budget spent closes it, and all later reads are deferred. The connection reopens the budget when replies have left,
+ * and repeats those reads in order. No request overtakes a deferred read.
+ *
+ * <p>The budget is thread-safe.
  */
 final class ReplyRoom {
 
@@ -21,7 +22,7 @@ final class ReplyRoom {
         this.bytesMax = bytesMax;
     }
 
-    /** Whether one more reply may be made; shuts it if not. Any thread. */
+    /** Returns whether another reply fits. If not, it closes the budget. */
     boolean admits() {
         if (!shut && bytes.get() >= bytesMax) {
             shut = true;
@@ -29,12 +30,12 @@ final class ReplyRoom {
         return !shut;
     }
 
-    /** So much more is made, or less than was taken before. Any thread. */
+    /** Takes bytes from the budget. A negative number returns bytes. */
     void take(long more) {
         bytes.addAndGet(more);
     }
 
-    /** That much has left. Any thread. */
+    /** Returns the bytes of a sent reply to the budget. */
     void give(long left) {
         bytes.addAndGet(-left);
     }
@@ -51,7 +52,7 @@ final class ReplyRoom {
         return !shut;
     }
 
-    /** To be called while no read is open. */
+    /** Reopens the budget. No read may be in flight. */
     void open() {
         shut = false;
     }

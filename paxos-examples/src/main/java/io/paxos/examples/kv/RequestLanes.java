@@ -7,18 +7,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps one connection's requests in order where nothing else does.
+ * Keeps the requests of one connection in order.
  *
- * <p>Writes are in order among themselves, for the node's session is. But a read does not go through the log: behind an
- * unanswered {@code SET} of the same connection it could miss it, and an unanswered {@code GET} could see the {@code SET} behind
- * it. So requests of one <em>lane</em> (writes, reads, the numbered commands of one client) may be under way together, and a
- * request of another lane waits until all before it are answered.
+ * <p>The node's session orders writes, but reads bypass the log. A {@code GET} could miss an earlier {@code SET} of its
+ * pipeline, or see a later one. So only requests of one <em>lane</em> are in flight together: writes, reads, or the
+ * commands of one {@code ONCE} name. A request of another lane waits until all earlier ones are answered.
  *
- * <p>A pipeline of one kind is as fast as it was; one that alternates pays for every change of lane.
+ * <p>All methods except {@link #ended} run on the event loop.
  */
 final class RequestLanes {
 
-    /** More than a connection ever has. */
+    /** A limit that no connection reaches. */
     private static final int OPEN_MAX = 1 << 16;
 
     private record Held(Object lane, Runnable request) {}
@@ -27,20 +26,20 @@ final class RequestLanes {
     private final AtomicInteger open = new AtomicInteger();
     private Object lane = "none";
 
-    /** So many may be open. */
+    /** The current maximum number of requests in flight. */
     private int openMax = OPEN_MAX;
 
-    /** So many have begun since that was raised. */
+    /** The number of requests started since the maximum was last raised. */
     private int begun;
 
-    /** Takes a request, which {@link #goOn} begins. On the event loop. */
+    /** Queues a request. {@link #goOn} starts it. */
     void add(Object ofLane, Runnable request) {
         held.add(new Held(ofLane, request));
     }
 
     /**
-     * Some that were begun, and that ended without an answer, go before all others: one by one at first, and twice as many
-     * together each time that as many have begun. On the event loop, while none is open.
+     * Queues deferred requests before all others. They start one at a time, and the limit then doubles with each round.
+     * No request may be in flight.
      */
     void again(List<Runnable> requests) {
         for (int i = requests.size() - 1; i >= 0; i--) {
@@ -50,15 +49,15 @@ final class RequestLanes {
         begun = 0;
     }
 
-    /** A request that was begun has ended. Any thread; {@link #goOn} must follow. */
+    /** Records the end of a request. Any thread may call it, and {@link #goOn} must follow. */
     void ended() {
         open.decrementAndGet();
     }
 
     /**
-     * Begins what may begin by now. On the event loop.
+     * Starts the requests that may start.
      *
-     * @param begins whether anything may begin at all; asked when what was open before has ended
+     * @param begins whether any request may start
      */
     void goOn(BooleanSupplier begins) {
         for (Held next = held.peek(); next != null && mayBegin(next.lane, begins); next = held.peek()) {
@@ -69,7 +68,7 @@ final class RequestLanes {
         }
     }
 
-    /** Whoever ends as the last says first that nothing may begin, if that is so: hence the order. */
+    /** Reads the count before it asks {@code begins}, because a read closes the budget before it ends. */
     private boolean mayBegin(Object next, BooleanSupplier begins) {
         int now = open.get();
         if (!(now == 0 || (next.equals(lane) && now < openMax)) || !begins.getAsBoolean()) {
@@ -82,12 +81,12 @@ final class RequestLanes {
         return true;
     }
 
-    /** Whether all that were begun have ended. */
+    /** Whether no request is in flight. */
     boolean noneIsOpen() {
         return open.get() == 0;
     }
 
-    /** Forgets what has not begun: the client is gone. */
+    /** Drops the queued requests of a client that has disconnected. */
     void clear() {
         held.clear();
     }

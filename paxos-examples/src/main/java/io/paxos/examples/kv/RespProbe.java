@@ -9,14 +9,14 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Asks a node on this machine one question, on a connection of its own. */
+/** Sends one command to a node on this machine, over a new connection. */
 final class RespProbe {
 
     private static final int TIMEOUT_MILLIS = 2_000;
 
     private RespProbe() {}
 
-    /** The whole reply to one inline command, or an empty text if there was none in two seconds. */
+    /** Returns the reply to an inline command, or an empty string if none arrives within two seconds. */
     static String ask(int port, String command) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
@@ -30,7 +30,7 @@ final class RespProbe {
         }
     }
 
-    /** The value of a field on an {@code INFO} page, or an empty text. */
+    /** Returns the value of an {@code INFO} field, or an empty string. */
     static String field(String page, String name) {
         return page.lines()
                 .filter(line -> line.startsWith(name + ":"))

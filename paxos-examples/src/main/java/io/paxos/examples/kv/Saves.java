@@ -14,23 +14,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Snapshots in Redis's words. Nothing is less durable without them: what was acknowledged is in the log. Any thread.
- */
+/** Answers the Redis commands about snapshots. Acknowledged writes are durable without them. Thread-safe. */
 final class Saves {
 
     private static final Logger LOG = LoggerFactory.getLogger(Saves.class);
 
     private static final byte[] STARTED = RespReply.status("Background saving started");
-    private static final byte[] UNDER_WAY = RespReply.error("ERR Background save already in progress");
+    private static final byte[] IN_PROGRESS = RespReply.error("ERR Background save already in progress");
     private static final byte[] NOTHING = RespReply.error("ERR nothing to save: this node has applied nothing yet");
-    private static final byte[] STARTING = RespReply.error("NOTREADY this node is reading its log, try again");
 
     private final Supplier<@Nullable PaxosNode> node;
     private final Path data;
 
     /**
-     * @param node null until it is started
+     * Creates the commands of a server.
+     *
+     * @param node returns null until the node has started
      * @param data the node's directory
      */
     Saves(Supplier<@Nullable PaxosNode> node, Path data) {
@@ -38,15 +37,15 @@ final class Saves {
         this.data = data;
     }
 
-    /** {@code BGSAVE}: this node alone begins a snapshot. */
+    /** Answers {@code BGSAVE}, which starts a snapshot on this node only. */
     byte[] begin() {
         PaxosNode running = node.get();
         if (running == null) {
-            return STARTING;
+            return LogErrors.LOADING;
         }
         NodeStatus status = running.status();
         if (status.isTakingSnapshot() || status.applied() == 0) {
-            return status.isTakingSnapshot() ? UNDER_WAY : NOTHING;
+            return status.isTakingSnapshot() ? IN_PROGRESS : NOTHING;
         }
         var unused = running.snapshot().whenComplete((slot, failure) -> {
             if (failure != null) {
@@ -56,7 +55,7 @@ final class Saves {
         return STARTED;
     }
 
-    /** {@code LASTSAVE}: when this node's newest snapshot was written or received, in seconds since 1970; 0 if it has none. */
+    /** Answers {@code LASTSAVE}: the Unix time in seconds of this node's newest snapshot, or 0. */
     byte[] last() {
         long newest = 0;
         try (DirectoryStream<Path> snapshots = Files.newDirectoryStream(data, "*.snap")) {
@@ -64,7 +63,7 @@ final class Saves {
                 newest = Math.max(newest, Files.getLastModifiedTime(each).to(TimeUnit.SECONDS));
             }
         } catch (IOException e) {
-            // Removed while it was looked at, or not there yet.
+            // The directory does not exist yet, or a file was just deleted.
             LOG.debug("cannot look for snapshots in {}: {}", data, e.toString());
         }
         return RespReply.integer(newest);

@@ -5,20 +5,20 @@ import io.paxos.examples.kv.resp.RespReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How large a node lets the store become. It is asked before a command enters the log and decides nothing after that: what is
- * in the log takes effect on every node, whatever their bounds, or their contents would differ. So what is under way when the
- * bound is met still comes on top of it, and a node also gets what the others let in: give all of them the same bound.
+ * Limits the size of the store. A node checks the limit before a command enters the log, because a logged command must
+ * take effect on every node. Commands in flight and commands from other nodes can exceed it, so give all nodes the same
+ * limit.
  *
- * @param bytesMax bytes of keys and values, each with {@link KvStore#ENTRY_OVERHEAD_BYTES} more
+ * @param bytesMax maximum size of keys, values and deadlines, with {@link KvStore#ENTRY_OVERHEAD_BYTES} for each entry
  */
 record StoreBound(long bytesMax) {
 
-    /** Half of the heap: the other half is for what a snapshot holds on to, for the log's cache and for garbage. */
+    /** Returns half of the heap. The other half is for snapshots, the log's cache and garbage. */
     static StoreBound ofThisHeap() {
         return new StoreBound(Runtime.getRuntime().maxMemory() / 2);
     }
 
-    /** The reply to a command that is not taken; null if it is. */
+    /** Returns the error reply for an encoded command, or null to accept it. */
     byte @Nullable [] refusal(byte[] command, long storeBytes) {
         return storeBytes < bytesMax || !KvCommand.mayGrow(command)
                 ? null

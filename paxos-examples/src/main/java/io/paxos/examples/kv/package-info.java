@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A replicated key-value server that speaks a subset of the Redis protocol, and its command line. It is not Redis.
- *
+ * A replicated key-value server that speaks a subset of the Redis protocol, and its command line.
  * <pre>
- *                 one node                                              every node
- *   client ─▶ RespDecoder ─▶ KvConnection ─▶ CommandTable      PaxosNode ─▶ KvStateMachine.apply
- *                                 │ ▲            │ answers itself   ▲ ▲          │       .read
- *                                 │ └────────────┘ (PING, INFO, …)  │ │          │ reply bytes
- *                                 └─▶ RequestLanes ─▶ NodeLog ─ submit, read     │
- *                                                        └─ OnceSessions ─┘ (ONCE)
- *   client ◀── replies in the order of the requests ◀────────────────────────────┘
+ *   client ─▶ RespDecoder ─▶ KvConnection: CommandTable ─▶ Transaction ─▶ RequestLanes
+ *                                 ▲                                           │
+ *                                 │ reply                                     ▼
+ *   Keyspace ◀─ KvStore ◀─ KvStateMachine ◀─ PaxosNode ◀─ (OnceSessions) ◀─ NodeLog
  * </pre>
  *
- * <p>What writes goes through the log. What reads does not, and is linearizable on any node all the same, unless the connection
- * asked for less with {@code READONLY}. What must never happen here: a reply out of order, a read that misses the write before
- * it on the same connection or sees the one behind it, a connection dropped because of an error that has a reply, a state
- * machine that throws because of what a client sent.
+ * <p>Writes go through the log. Reads do not, and are linearizable on every node unless the client sent
+ * {@code READONLY}.
+ *
+ * <p>These things must never happen:
+ * <ul>
+ *   <li>Replies leave out of order.
+ *   <li>A read misses an earlier write of its connection, or sees a later one.
+ *   <li>A command of an aborted transaction takes effect.
+ *   <li>The state depends on the clock or the settings of the node that applies a command.
+ *   <li>A client's input makes the state machine throw.
+ * </ul>
  */
 @NullMarked
 package io.paxos.examples.kv;

@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Against {@link TreeMap}, which is copied whole where the map is captured. */
+/** Compares the map with a {@link TreeMap}, which is copied for each capture. */
 class CapturableMapTest {
 
     private record Captured(CapturableMap.Contents contents, TreeMap<byte[], byte[]> copy) {}
@@ -79,7 +79,7 @@ class CapturableMapTest {
         }
     }
 
-    /** Keys in order, which is what makes a tree that does not balance a list. */
+    /** Ascending keys would turn an unbalanced tree into a list. */
     @Test
     void keysInOrderDoNotMakeItDeep() {
         CapturableMap map = new CapturableMap();

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +21,8 @@ class CommandTableTest {
 
     private final CommandTable table = new CommandTable(
             new HandshakeCommands("1.2.3", () -> "the page"), new Saves(() -> null, Path.of("absent")), 100_000);
+
+    private final ClientOptions client = new ClientOptions();
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -31,20 +36,19 @@ class CommandTableTest {
             INFO server         | $8 the page
             COMMAND             | *0
             COMMAND DOCS get    | *0
-            COMMAND COUNT       | :25
+            COMMAND COUNT       | :53
             LASTSAVE            | :0
             LASTSAVE x          | -ERR wrong number of arguments for 'lastsave' command
-            BGSAVE              | -NOTREADY this node is reading its log, try again
+            BGSAVE              | -LOADING not applied: this node is reading its log, try again
             CONFIG GET save     | *2 $4 save $0
             CONFIG GET nothing  | *0
             CONFIG GET appendonly save | *4 $10 appendonly $3 yes $4 save $0
-            CONFIG SET save x   | -ERR unknown subcommand 'SET' of CONFIG, this server answers only a few
+            CONFIG SET save x   | -ERR unknown subcommand 'SET' of CONFIG
             CLIENT SETNAME me   | +OK
             CLIENT SETINFO LIB-NAME jedis | +OK
             CLIENT GETNAME      | $-1
-            CLIENT ID           | :0
-            CLIENT KILL all     | -ERR unknown subcommand 'KILL' of CLIENT, this server answers only a few
-            HELLO 3             | -NOPROTO unsupported protocol version
+            CLIENT KILL all     | -ERR unknown subcommand 'KILL' of CLIENT
+            HELLO 4             | -NOPROTO unsupported protocol version
             HELLO x             | -ERR Protocol version is not an integer or out of range
             HELLO 2 AUTH u p    | -ERR AUTH called, but this server has no users and no passwords
             HELLO 2 SETNAME     | -ERR Syntax error in HELLO option 'setname'
@@ -59,18 +63,20 @@ class CommandTableTest {
             SET a b NX XX       | -ERR syntax error
             SET a b XX nx       | -ERR syntax error
             SET a b what        | -ERR syntax error
-            SET a b EX 10       | -ERR SET option EX is not supported, only NX and XX are
+            SET a b EX 0        | -ERR invalid expire time in 'set' command
+            AUTH secret         | -ERR AUTH called, but this server has no users and no passwords
+            ONCE c 1 BGSAVE     | -ERR ONCE takes one command that writes, such as SET or INCR
             INCRBY a 1.5        | -ERR value is not an integer or out of range
             INCRBY a 9223372036854775808 | -ERR value is not an integer or out of range
             READONLY x          | -ERR wrong number of arguments for 'readonly' command
             FAILOVER n2         | -ERR syntax error
-            FAILOVER TO x       | -ERR 'x' is no node: they are n1, n2, ...
+            FAILOVER TO x       | -ERR 'x' is not a node id such as n1
             ONCE c 1            | -ERR wrong number of arguments for 'once' command
             ONCE c 0 SET a b    | -ERR sequence is not an integer in the allowed range 1..4611686018427387904
             ONCE c x SET a b    | -ERR sequence is not an integer in the allowed range 1..4611686018427387904
-            ONCE c 1 GET a      | -ERR ONCE takes a command that writes: SET, DEL, INCR, DECR, INCRBY or CAS
-            ONCE c 1 QUIT       | -ERR ONCE takes a command that writes: SET, DEL, INCR, DECR, INCRBY or CAS
-            ONCE c 1 ONCE c 2 INCR n | -ERR ONCE takes a command that writes: SET, DEL, INCR, DECR, INCRBY or CAS
+            ONCE c 1 GET a      | -ERR ONCE takes one command that writes, such as SET or INCR
+            ONCE c 1 QUIT       | -ERR ONCE takes one command that writes, such as SET or INCR
+            ONCE c 1 ONCE c 2 INCR n | -ERR ONCE takes one command that writes, such as SET or INCR
             ONCE c 1 SET a      | -ERR wrong number of arguments for 'set' command
             FLUSHALL            | -ERR unknown command 'FLUSHALL', with args beginning with:
             nope a bc           | -ERR unknown command 'nope', with args beginning with: 'a' 'bc'
@@ -80,11 +86,21 @@ class CommandTableTest {
     }
 
     @Test
+    void manualListsEveryCommand() throws IOException {
+        String page = Files.readString(Path.of("..", "docs", "examples.md"));
+        assertEquals(
+                List.of(),
+                table.names().stream()
+                        .filter(name -> !page.contains("`" + name + "`"))
+                        .toList());
+    }
+
+    @Test
     void helloDescribesTheServer() {
         for (String hello : List.of("HELLO", "HELLO 2", "HELLO 2 SETNAME me")) {
             assertEquals(
-                    "*14 $6 server $8 paxos-kv $7 version $5 1.2.3 $5 proto :2 $2 id :0 $4 mode $10 standalone"
-                            + " $4 role $6 master $7 modules *0",
+                    "*14 $6 server $8 paxos-kv $7 version $5 1.2.3 $5 proto :2 $2 id :" + client.id()
+                            + " $4 mode $10 standalone" + " $4 role $6 master $7 modules *0",
                     answer(hello).strip());
         }
     }
@@ -97,6 +113,8 @@ class CommandTableTest {
             DEL a b         | DEL a b
             CAS k old new   | CAS k old new
             INCR n          | ADD n 1
+            UNLINK a b      | DEL a b
+            DECRBY n 3      | ADD n -3
             DECR n          | ADD n -1
             INCRBY n -7     | ADD n -7
             INCRBY n -9223372036854775808 | ADD n -9223372036854775808
@@ -205,9 +223,17 @@ class CommandTableTest {
         return answer(table.interpret(words(call)));
     }
 
-    private static String answer(CommandTable.Action action) {
-        byte[] reply =
-                assertInstanceOf(CommandTable.Action.Answer.class, action).reply();
+    private String answer(CommandTable.Action action) {
+        byte[] reply;
+        if (action instanceof CommandTable.Action.Reject reject) {
+            reply = RespReply.error(reject.error());
+        } else if (action instanceof CommandTable.Action.Local local) {
+            reply = local.reply().apply(client);
+        } else if (action instanceof CommandTable.Action.Describe describe) {
+            reply = describe.reply().apply(client);
+        } else {
+            reply = assertInstanceOf(CommandTable.Action.Answer.class, action).reply();
+        }
         return new String(reply, StandardCharsets.ISO_8859_1).replace("\r\n", " ");
     }
 

@@ -40,16 +40,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Real sockets, the real store, and a log of one node in memory that completes when the test says so. */
+/** Uses real sockets and the real store. The test decides when the in-memory log completes a request. */
 class KvConnectionTest {
 
     private static final int TIMEOUT_MILLIS = 20_000;
 
     /** A submission that the test completes. */
-    @SuppressWarnings("ArrayRecordComponent") // handed on, not compared
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Submission(KvCommand command, Supplier<byte[]> reply, CompletableFuture<byte[]> result) {}
 
-    /** What a connection asks for, as words. */
+    /** Descriptions of the requests that reached the log. */
     private final List<String> asked = Collections.synchronizedList(new ArrayList<>());
 
     private final KvLog log = new KvLog() {
@@ -86,7 +86,7 @@ class KvConnectionTest {
     private final LinkedBlockingQueue<Submission> submissions = new LinkedBlockingQueue<>();
     private final AtomicInteger submitted = new AtomicInteger();
 
-    /** Reads that the store did; one that was put off is asked for again. */
+    /** The number of reads that ran. Deferred reads do not count. */
     private final AtomicInteger done = new AtomicInteger();
 
     private final ExecutorService apply = Executors.newSingleThreadExecutor();
@@ -198,7 +198,7 @@ class KvConnectionTest {
         try (Socket client = connect()) {
             client.setReceiveBufferSize(64 << 10);
             send(client, "GET k\r\n".repeat(1_000));
-            // Half a gigabyte was asked for; what was read is some 4 MiB here, and what Netty and the sockets hold.
+            // The client asked for 500 MB. The server reads only about 4 MiB more than Netty and the sockets buffer.
             int seen = 0;
             for (int i = 0; i < 1_000; i++) {
                 String header = read(client, 9);
@@ -211,7 +211,7 @@ class KvConnectionTest {
         }
     }
 
-    /** A few hundred reads of a few megabytes each filled the heap: the node reads all it has at once, and tells then. */
+    /** The node runs all waiting reads before it completes any, so hundreds of large replies could fill the heap. */
     @Test
     void readsWhoseRepliesFindNoRoomArePutOffAndAnsweredInTheirOrder() throws Exception {
         byHand = true;
@@ -244,7 +244,7 @@ class KvConnectionTest {
         }
     }
 
-    /** The last read in flight ends without a reply, and nothing is in flight then. */
+    /** The last read in flight is deferred, so no other request is in flight. */
     @Test
     void writeBehindAReadThatWasPutOffWaitsForIt() throws Exception {
         byHand = true;
@@ -272,7 +272,7 @@ class KvConnectionTest {
         channel.finishAndReleaseAll();
     }
 
-    /** What it waits behind would never leave otherwise. */
+    /** Otherwise the replies that fill the budget could never leave. */
     @Test
     void readThatAllOthersWaitForNeedsNoRoom() throws Exception {
         byHand = true;
@@ -298,7 +298,7 @@ class KvConnectionTest {
         channel.finishAndReleaseAll();
     }
 
-    /** A read that has timed out is done all the same, later; what it finds is nobody's by then. */
+    /** The node may still run a read that has timed out. Its result is dropped. */
     @Test
     void readThatIsDoneTooLateTakesNoRoom() throws Exception {
         byHand = true;
@@ -319,7 +319,7 @@ class KvConnectionTest {
         channel.finishAndReleaseAll();
     }
 
-    /** A read does not go through the log: begun too soon, it would miss the write before it, or see the one behind it. */
+    /** A read bypasses the log. If it started too early, it could miss an earlier write or see a later one. */
     @Test
     void readBehindAWriteWaitsForItAndAWriteBehindAReadToo() throws Exception {
         byHand = true;
@@ -433,7 +433,7 @@ class KvConnectionTest {
         }
     }
 
-    /** The reply was lost, and each one behind it was taken for the one before. */
+    /** After a lost reply, the client would match all later replies to the wrong requests. */
     @Test
     void connectionWhoseRepliesFindNoBufferIsClosedAndNoReplyTakesThePlaceOfAnother() throws Exception {
         byHand = true;

@@ -155,7 +155,7 @@ class KvStoreTest {
                     0,
                     2,
                     'v',
-                    'w', //
+                    'w', // the key k
                     0,
                     0,
                     0,
@@ -178,7 +178,7 @@ class KvStoreTest {
         run(Operation.SET, "a", "other");
         run(Operation.SET, "c", "3");
         run(Operation.DEL, "b");
-        store.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
+        store.keyspace().restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
         assertEquals(bytes, store.storeBytes());
         assertEquals(":2\r\n", run(Operation.DBSIZE));
         assertEquals("*3\r\n$1\r\n1\r\n$1\r\n2\r\n$-1\r\n", run(Operation.MGET, "a", "b", "c"));
@@ -187,7 +187,7 @@ class KvStoreTest {
 
     @Test
     void whatIsNoSnapshotIsRefusedAndNamed() {
-        assertNoSnapshot("snapshot version 2 is unknown, this is 1", 2);
+        assertNoSnapshot("snapshot version 3 is unknown: this release reads versions 1 and 2", 3);
         assertNoSnapshot("entries: -1 is outside the allowed range 0..2147483647", 1, -1, -1, -1, -1);
         assertNoSnapshot("key: 65537 is outside the allowed range 0..65536", 1, 0, 0, 0, 1, 0, 1, 0, 1);
         assertNoSnapshot(
@@ -225,7 +225,7 @@ class KvStoreTest {
             KvStateMachine restored = new KvStateMachine();
             for (int i = 1; i <= 50; i++) {
                 original.apply(entry(i, randomCommand(random)));
-                restored.apply(entry(i, randomCommand(random))); // dirt
+                restored.apply(entry(i, randomCommand(random))); // state that the restore must replace
             }
             Snapshot captured = original.snapshot();
             List<byte[]> replies = new ArrayList<>();
@@ -235,7 +235,7 @@ class KvStoreTest {
                 replies.add(original.apply(entry(i, commands.get(i - 51))));
             }
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            captured.writeTo(new DataOutputStream(out)); // as late as may be
+            captured.writeTo(new DataOutputStream(out)); // after further changes
             restored.restore(new DataInputStream(new ByteArrayInputStream(out.toByteArray())));
             for (int i = 51; i <= 100; i++) {
                 assertArrayEquals(replies.get(i - 51), restored.apply(entry(i, commands.get(i - 51))));
@@ -255,15 +255,14 @@ class KvStoreTest {
         }
         assertEquals(
                 reason,
-                assertThrows(
-                                IOException.class,
-                                () -> store.restore(new DataInputStream(new ByteArrayInputStream(bytes))))
+                assertThrows(IOException.class, () -> store.keyspace()
+                                .restore(new DataInputStream(new ByteArrayInputStream(bytes))))
                         .getMessage());
     }
 
     private byte[] snapshot() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        KvStore.write(store.capture(), new DataOutputStream(out));
+        store.keyspace().capture().writeTo(new DataOutputStream(out));
         return out.toByteArray();
     }
 
@@ -306,7 +305,9 @@ class KvStoreTest {
                 new byte[] {1, 7, 0, 2, 0, 0, 0, 1, 'n', 0, 0, 0, 8, -1, -1, -1, -1, -1, -1, -1, -2},
                 KvCommand.add(bytes("n"), -2).encode());
         StringBuilder codes = new StringBuilder();
-        for (Operation operation : Operation.values()) {
+        for (Operation operation : Arrays.stream(Operation.values())
+                .filter(each -> !each.isExtended())
+                .toList()) {
             byte[][] arguments = new byte[operation == Operation.DBSIZE ? 0 : operation == Operation.CAS ? 3 : 1][8];
             if (List.of(Operation.SET, Operation.SET_NX, Operation.SET_XX, Operation.ADD)
                     .contains(operation)) {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** One client's session, told by the test what the node tells. */
+/** Drives one session with the events that a node would send. */
 class OnceSessionTest {
 
     private final List<Command> sent = new ArrayList<>();
@@ -84,7 +84,8 @@ class OnceSessionTest {
             gateway,
             Runnable::run,
             () -> CompletableFuture.completedFuture(null),
-            any -> null);
+            any -> null,
+            any -> true);
 
     private CompletableFuture<byte[]> call(long sequence) {
         KvCommand command = KvCommand.of(KvCommand.Operation.DEL, "k".getBytes(StandardCharsets.US_ASCII));
@@ -97,7 +98,7 @@ class OnceSessionTest {
         return new String(reply.join(), StandardCharsets.US_ASCII);
     }
 
-    /** It was sent, took effect, and the session expired behind it: all of that in a snapshot, of which only the end is seen. */
+    /** The command took effect, and then the session expired. The node sees only a snapshot of the final state. */
     @Test
     void whatBecameOfACommandIsNotClaimedWhereASnapshotHidesIt() {
         session.attached(3, List.of());

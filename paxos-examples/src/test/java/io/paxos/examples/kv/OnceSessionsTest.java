@@ -4,11 +4,13 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.ClientGateway;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes in this JVM, and clients that change between them, lose answers, and make mistakes. */
+/** Uses real nodes in this JVM. The clients switch nodes, lose replies and send wrong numbers. */
 @Timeout(120)
 class OnceSessionsTest {
 
@@ -97,6 +99,34 @@ class OnceSessionsTest {
     }
 
     @Test
+    void newNamesLeaveAQuarterOfTheSessionsToOtherClients() throws Exception {
+        assertEquals(":1", incremented(0, "known", 1));
+        KvCluster.await(
+                "sessions of three nodes and one name", () -> nodes[0].clients().sessionCount() == 4);
+        ClientGateway real = nodes[0].clients();
+        int others = 49_152 - 4 - 2;
+        ClientGateway almostFull = (ClientGateway) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClientGateway.class},
+                (proxy, method, arguments) -> method.getName().equals("sessionCount")
+                        ? others + real.sessionCount()
+                        : method.invoke(real, arguments));
+        sessions[0].close();
+        sessions[0] = new OnceSessions(
+                almostFull,
+                () -> nodes[0].read(ReadLevel.LINEARIZABLE, () -> ""),
+                any -> null,
+                Duration.ofHours(1),
+                PATIENCE);
+        assertEquals(":2", incremented(0, "second", 1));
+        assertEquals(":3", incremented(0, "third", 1));
+        String refusal = incremented(0, "fourth", 1);
+        assertTrue(refusal.startsWith("-OVERLOADED") && refusal.contains("one name per client"), refusal);
+        assertEquals(":4", incremented(0, "known", 2));
+        assertEquals(6, real.sessionCount());
+    }
+
+    @Test
     void retryIsAnsweredWithTheFirstAnswerOnWhicheverNode() throws Exception {
         assertEquals(":1", incremented(0, "c", 1));
         assertEquals(":2", incremented(1, "c", 2));
@@ -132,7 +162,7 @@ class OnceSessionsTest {
         }
     }
 
-    /** "Not allowed" is no answer to a command that took effect: its client would do something else in its place. */
+    /** A command that took effect must never be refused, because its client would act on the refusal. */
     @Test
     void retryIsAnsweredWithTheFirstAnswerThoughTheStoreIsFullByNow() throws Exception {
         assertEquals(":1", incremented(0, "c", 1));
@@ -168,7 +198,7 @@ class OnceSessionsTest {
         assertTrue(gone.startsWith("-APPLIED sequence 2 of client 'c' was applied before"), gone);
     }
 
-    /** Agreed time moves with the log, so somebody else's commands make it pass. */
+    /** Agreed time advances with the log, so another client writes meanwhile. */
     @Test
     void clientThatWasSilentForTooLongIsForgottenAndMayBeginAgain() throws Exception {
         try (OnceSessions brief = sessions(nodes[0], FORGOTTEN_AFTER)) {

@@ -5,17 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tools of Debian's {@code redis-tools}, where they are installed. */
+/** Runs {@code redis-cli} and {@code redis-benchmark}, if they are installed. */
 class RedisToolsIT {
 
     private static final long END_SECONDS = 90;
@@ -23,12 +21,12 @@ class RedisToolsIT {
     @TempDir
     Path home;
 
+    private String redisCli;
+
     @Test
     void redisCliAndRedisBenchmarkRunClean() throws Exception {
-        if (!isInstalled("redis-cli") || !isInstalled("redis-benchmark")) {
-            System.out.println("RedisToolsIT: skipped, redis-cli and redis-benchmark are not installed");
-            Assumptions.abort("redis-cli and redis-benchmark are not installed");
-        }
+        redisCli = RedisPrograms.require("redis-cli", "redis-cli", "--version");
+        String redisBenchmark = RedisPrograms.require("redis-benchmark", "redis-benchmark", "--version");
         try (KvCluster cluster = KvCluster.start(home)) {
             assertEquals("OK\n", cli(cluster, 0, "set", "k", "v"));
             assertEquals("v\n", cli(cluster, 1, "get", "k"));
@@ -38,9 +36,10 @@ class RedisToolsIT {
                     "ERR unknown command 'lpush', with args beginning with: 'a' 'b' \n\n",
                     cli(cluster, 0, "lpush", "a", "b"));
             assertTrue(cli(cluster, 1, "info").contains("known_chosen_slot:"));
+            assertEquals("k\n", cli(cluster, 2, "-3", "--scan"));
             for (String pipeline : List.of("1", "16")) {
                 String printed = run(
-                        "redis-benchmark",
+                        redisBenchmark,
                         "-p",
                         "" + cluster.port(0),
                         "-t",
@@ -61,7 +60,7 @@ class RedisToolsIT {
     }
 
     private String cli(KvCluster cluster, int node, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of("redis-cli", "-p", "" + cluster.port(node)));
+        List<String> command = new ArrayList<>(List.of(redisCli, "-p", "" + cluster.port(node)));
         command.addAll(List.of(arguments));
         return run(command.toArray(new String[0]));
     }
@@ -78,18 +77,5 @@ class RedisToolsIT {
         String printed = Files.readString(out);
         assertEquals(0, process.exitValue(), printed);
         return printed;
-    }
-
-    private static boolean isInstalled(String tool) throws InterruptedException {
-        try {
-            return new ProcessBuilder(tool, "--version")
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .start()
-                            .waitFor()
-                    == 0;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

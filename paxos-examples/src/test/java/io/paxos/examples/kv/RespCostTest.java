@@ -17,9 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a SET of 256 bytes, one of a pipeline of 16, allocates in the server beside what the log does: from the bytes that arrive
- * to those of the reply. Bounds are about 1.3 times what was recorded on JDK 17 on
- * 2026-11-21.
+ * Limits what the server allocates for a SET of 256 bytes in a pipeline of 16, without the log. The limits are about
+ * 1.3 times the values measured on JDK 17.
  */
 class RespCostTest {
 
@@ -38,7 +37,7 @@ class RespCostTest {
 
     private final byte[] requests = SetBurst.requests();
 
-    /** Watched buffers take note of each station, which is a hundred times what they cost otherwise. */
+    /** The leak detector records each use of a buffer, which would dominate the measurement. */
     @BeforeAll
     static void buffersAreNotWatched() {
         level = ResourceLeakDetector.getLevel();

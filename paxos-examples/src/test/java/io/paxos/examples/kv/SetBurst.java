@@ -13,15 +13,15 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A pipeline of SETs of 256 bytes, and the server's side of a connection over a store that nobody replicates. */
+/** A pipeline of SETs of 256 bytes, and a server connection over a store without replication. */
 final class SetBurst {
 
-    /** How many there are in a burst. */
+    /** The number of commands in a burst. */
     static final int COMMANDS = 16;
 
     private SetBurst() {}
 
-    /** As the client writes them. */
+    /** Returns the bytes that the client sends. */
     static byte[] requests() {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < COMMANDS; i++) {
@@ -39,7 +39,7 @@ final class SetBurst {
         return new EmbeddedChannel(new RespDecoder(RespLimits.DEFAULT), new KvConnection(table, new NoLog()));
     }
 
-    /** Applies at once, on the caller's thread, what is submitted. */
+    /** Applies each command at once, on the caller's thread. */
     private static final class NoLog implements KvLog {
 
         private final KvStateMachine machine = new KvStateMachine();

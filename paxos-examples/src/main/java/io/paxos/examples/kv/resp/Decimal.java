@@ -3,14 +3,14 @@ package io.paxos.examples.kv.resp;
 
 import java.util.OptionalLong;
 
-/** Decimal numbers as Redis reads them: one spelling each, so no {@code +1}, {@code 01}, {@code -0} or blank. */
+/** Parses decimal numbers as Redis does. It rejects {@code +1}, {@code 01}, {@code -0} and spaces. */
 public final class Decimal {
 
     private static final int CHARACTERS_MAX = 20;
 
     private Decimal() {}
 
-    /** The number, or nothing if the text is not the one spelling of a {@code long}. */
+    /** Returns the number, or empty if the text is not the canonical form of a {@code long}. */
     public static OptionalLong parse(String text) {
         int length = text.length();
         int start = text.startsWith("-") ? 1 : 0;
@@ -29,7 +29,7 @@ public final class Decimal {
         try {
             return OptionalLong.of(Long.parseLong(text));
         } catch (NumberFormatException e) {
-            return OptionalLong.empty(); // twenty digits may be too many
+            return OptionalLong.empty(); // outside the range of a long
         }
     }
 }

@@ -6,12 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A command typed as a line: words between blanks, with {@code "double"} quotes that know escapes and {@code 'single'}
- * quotes that know only {@code \'}, as Redis reads them.
+ * Splits a typed line into words, as Redis does. Double quotes allow escapes, and single quotes allow only {@code \'}.
  */
 final class InlineCommand {
 
-    /** A quote was opened and not closed, or text follows a closing quote without a blank. */
+    /** A quote is not closed, or text follows a closing quote without a space. */
     static final class UnbalancedQuotesException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -27,7 +26,7 @@ final class InlineCommand {
         this.line = line;
     }
 
-    /** The words of the line; none if it is blank. */
+    /** Returns the words of the line. A blank line has none. */
     static List<byte[]> split(byte[] line) throws UnbalancedQuotesException {
         InlineCommand command = new InlineCommand(line);
         List<byte[]> words = new ArrayList<>();

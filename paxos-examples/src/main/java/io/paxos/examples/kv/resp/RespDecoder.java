@@ -7,24 +7,22 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
- * Bytes to {@link RespRequest}s: arrays of bulk strings, and inline commands.
- *
+ * Decodes arrays of bulk strings and inline commands into {@link RespRequest}s.
  * <pre>
- *            first byte '*', a length                     '$', a length
- *   START ─────────────────────────────▶ BULK_LENGTH ─────────────────────▶ BULK ──┐ the last one:
- *     │ ▲                                     ▲  │ announced beyond a limit   │    │ a Call
- *     │ └─ any other: a line, a Call          │  └──────▶ SKIP (not kept) ────┤    ▼
- *     │                                       └─────────────── one more ──────┘  START
- *     └─ not the protocol, from any state ──▶ BROKEN: says so once, then drops every byte
+ *   START ── a line that does not begin with '*' ──▶ START, emits a request
+ *   START ── '*' and a count ──▶ BULK_LENGTH
+ *   BULK_LENGTH ── '$' and a length ──▶ BULK, or SKIP if the request exceeds a limit
+ *   BULK or SKIP ── an argument ──▶ BULK_LENGTH; after the last one START, emits a request
+ *   any state ── a protocol error ──▶ BROKEN, emits the error and drops all further bytes
  * </pre>
  *
- * <p>An argument is copied out when all of it has arrived, so a connection costs what it sent and not what it announced;
- * what is beyond a limit is dropped as it arrives. Line ends of lengths and arguments are exactly CR LF. An inline line
- * may end with a lone LF as well, as in Redis: people type these with netcat.
+ * <p>The decoder copies an argument only when it is complete, so an announced length allocates nothing. Lengths and
+ * arguments end with CR LF. An inline command may also end with LF alone, as netcat sends it.
  *
- * <p>One decoder a connection; called on its event loop only.
+ * <p>Each connection has its own decoder, which runs on its event loop.
  */
 public final class RespDecoder extends ByteToMessageDecoder {
 
@@ -36,22 +34,29 @@ public final class RespDecoder extends ByteToMessageDecoder {
         BROKEN
     }
 
-    /** Longest line of a length: a type, a sign and ten digits, with room to spare. */
+    /** Maximum length of a line that contains a count or a length, in bytes. */
     private static final int LENGTH_LINE_BYTES_MAX = 32;
+
+    /** Maximum length of a command name that a refusal reports, in bytes. */
+    private static final int NAME_BYTES_MAX = 32;
+
+    private static final byte[] NO_NAME = {};
 
     private final RespLimits limits;
 
     private State state = State.START;
 
-    /** How far the current line was searched for its end, so that a byte is looked at once however they trickle in. */
+    /** The bytes of the current line that were searched for its end. Each byte is inspected once. */
     private int searched;
 
     private int argumentsMissing;
+    private boolean nameIsNext;
+    private byte[] name = NO_NAME;
     private int bulkLength;
     private int requestBytes;
     private List<byte[]> arguments = new ArrayList<>();
 
-    /** Why the request being read will be refused; empty while it is fine. */
+    /** The error for the current request, or an empty string. */
     private String refusal = "";
 
     public RespDecoder(RespLimits limits) {
@@ -81,14 +86,16 @@ public final class RespDecoder extends ByteToMessageDecoder {
             return lineIsUnfinished(in, out, LENGTH_LINE_BYTES_MAX, "too big mbulk count string");
         }
         long count = readLength(in, end);
-        if (count > RespLimits.ANNOUNCED_ARGUMENTS_MAX || count < -1) {
+        if (count > RespLimits.ANNOUNCED_ARGUMENTS_MAX || count == Long.MIN_VALUE) {
             return broken(out, "invalid multibulk length");
         }
         if (count <= 0) {
-            return true; // as in Redis: nothing was asked, nothing is answered
+            return true; // Redis ignores such requests too
         }
         argumentsMissing = (int) count;
         requestBytes = 0;
+        nameIsNext = true;
+        name = NO_NAME;
         arguments = new ArrayList<>(Math.min(argumentsMissing, 16));
         if (argumentsMissing > limits.argumentsMax()) {
             refuse("ERR too many arguments: " + count + ", the limit is " + limits.argumentsMax());
@@ -116,7 +123,8 @@ public final class RespDecoder extends ByteToMessageDecoder {
         } else if (bulkLength > limits.requestBytesMax() - requestBytes) {
             refuse("ERR command is too large: its arguments exceed " + limits.requestBytesMax() + " bytes together");
         }
-        state = refusal.isEmpty() ? State.BULK : State.SKIP;
+        boolean isName = nameIsNext && bulkLength <= NAME_BYTES_MAX;
+        state = refusal.isEmpty() || isName ? State.BULK : State.SKIP;
         return true;
     }
 
@@ -128,6 +136,9 @@ public final class RespDecoder extends ByteToMessageDecoder {
         in.readBytes(argument);
         requestBytes += bulkLength;
         arguments.add(argument);
+        if (nameIsNext && bulkLength <= NAME_BYTES_MAX) {
+            name = argument;
+        }
         return endBulk(in, out);
     }
 
@@ -142,12 +153,13 @@ public final class RespDecoder extends ByteToMessageDecoder {
         if (in.readByte() != '\r' || in.readByte() != '\n') {
             return broken(out, "expected CRLF after a bulk string");
         }
+        nameIsNext = false;
         argumentsMissing--;
         if (argumentsMissing > 0) {
             state = State.BULK_LENGTH;
             return true;
         }
-        out.add(refusal.isEmpty() ? new RespRequest.Call(arguments) : new RespRequest.Refused(refusal));
+        out.add(refusal.isEmpty() ? new RespRequest.Call(arguments) : refused(refusal, name));
         arguments = new ArrayList<>();
         refusal = "";
         state = State.START;
@@ -172,15 +184,16 @@ public final class RespDecoder extends ByteToMessageDecoder {
             return broken(out, "unbalanced quotes in request");
         }
         if (words.size() > limits.argumentsMax()) {
-            out.add(new RespRequest.Refused(
-                    "ERR too many arguments: " + words.size() + ", the limit is " + limits.argumentsMax()));
+            out.add(refused(
+                    "ERR too many arguments: " + words.size() + ", the limit is " + limits.argumentsMax(),
+                    words.get(0)));
         } else if (!words.isEmpty()) {
             out.add(new RespRequest.Call(words));
         }
         return true;
     }
 
-    /** Index of the line's LF, or -1 if it is not within the first {@code max + 2} bytes, or has not arrived. */
+    /** Returns the index of the line's LF, or -1 if the first {@code max + 2} readable bytes contain none. */
     private int findLineFeed(ByteBuf in, int max) {
         int start = in.readerIndex();
         int length = Math.min(in.readableBytes(), max + 2);
@@ -193,7 +206,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
         return in.readableBytes() >= max + 2 && broken(out, problem);
     }
 
-    /** Reads a type byte, a decimal number, CR and LF; a number that is none reads as {@code Long.MIN_VALUE}. */
+    /** Reads a type byte, a decimal number, CR and LF. Returns {@code Long.MIN_VALUE} if the line is malformed. */
     private static long readLength(ByteBuf in, int end) {
         int start = in.readerIndex() + 1;
         in.readerIndex(end + 1);
@@ -205,12 +218,16 @@ public final class RespDecoder extends ByteToMessageDecoder {
                 .orElse(Long.MIN_VALUE);
     }
 
-    /** From here to the end of the request nothing is kept. The first reason is the one that is told. */
+    /** Drops the arguments of the current request. The client gets the first reason. */
     private void refuse(String reason) {
         if (refusal.isEmpty()) {
             refusal = reason;
             arguments = new ArrayList<>();
         }
+    }
+
+    private static RespRequest refused(String error, byte[] command) {
+        return new RespRequest.Refused(error, new String(command, StandardCharsets.ISO_8859_1));
     }
 
     private boolean broken(List<Object> out, String problem) {
@@ -220,12 +237,12 @@ public final class RespDecoder extends ByteToMessageDecoder {
         return true;
     }
 
-    /** Bytes of the unfinished request that are held, beside the arguments already copied out; for tests. */
+    /** Returns the number of buffered bytes, without the complete arguments. Tests use it. */
     int bytesKept() {
         return actualReadableBytes();
     }
 
     private static String printable(byte b) {
-        return b > ' ' && b < 127 ? String.valueOf((char) b) : String.format("\\x%02x", b);
+        return b > ' ' && b < 127 ? String.valueOf((char) b) : String.format(Locale.ROOT, "\\x%02x", b);
     }
 }

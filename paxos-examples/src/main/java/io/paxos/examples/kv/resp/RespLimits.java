@@ -2,20 +2,23 @@
 package io.paxos.examples.kv.resp;
 
 /**
- * What one request may cost. A request beyond the first three is read to its end without being kept, and refused; the
- * connection goes on. A line beyond the last ends the connection.
+ * The limits of one request. A request above one of the first three is refused, and the connection continues. A line
+ * above the last limit closes the connection.
  *
- * @param argumentsMax arguments of a request, its name among them
- * @param argumentBytesMax bytes of one argument
- * @param requestBytesMax bytes of all arguments of a request
- * @param inlineBytesMax bytes of an inline command's line
+ * @param argumentsMax maximum number of arguments, including the command's name
+ * @param argumentBytesMax maximum length of one argument, in bytes
+ * @param requestBytesMax maximum length of all arguments together, in bytes
+ * @param inlineBytesMax maximum length of an inline command, in bytes
  */
 public record RespLimits(int argumentsMax, int argumentBytesMax, int requestBytesMax, int inlineBytesMax) {
 
-    /** 1,024 arguments, 512 KiB each, together 1 MiB less 1 KiB for the log's own headers; lines of 64 KiB. */
+    /**
+     * Allows 1,024 arguments of 512 KiB, and lines of 64 KiB. A request may have 1 MiB, less 1 KiB for the log's
+     * headers.
+     */
     public static final RespLimits DEFAULT = new RespLimits(1_024, 512 << 10, (1 << 20) - 1_024, 64 << 10);
 
-    /** Most arguments and most bytes an argument may announce, as in Redis: beyond them nobody means it. */
+    /** As in Redis, a larger announced count or length is a protocol error. */
     static final int ANNOUNCED_ARGUMENTS_MAX = 1 << 20;
 
     static final int ANNOUNCED_BYTES_MAX = 512 << 20;
@@ -27,7 +30,7 @@ public record RespLimits(int argumentsMax, int argumentBytesMax, int requestByte
         require("inlineBytesMax", inlineBytesMax, 1 << 20);
     }
 
-    /** The same limits with another bound for one argument. */
+    /** Returns these limits with another maximum length of one argument. */
     public RespLimits withArgumentBytesMax(int argumentBytesMax) {
         return new RespLimits(argumentsMax, argumentBytesMax, requestBytesMax, inlineBytesMax);
     }

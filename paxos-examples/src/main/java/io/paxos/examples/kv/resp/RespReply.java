@@ -1,23 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.resp;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Replies in RESP2, ready for the wire. Every array is new and belongs to the caller, but for the constants. */
+/** Encodes replies, in RESP2 unless stated otherwise. The caller owns the returned arrays. */
 public final class RespReply {
 
     private static final int ERROR_CHARACTERS_MAX = 512;
+    private static final byte[] RESP3_NULL = ascii("_\r\n");
 
     private RespReply() {}
 
-    /** A status such as {@code OK}. */
+    /** Returns a status such as {@code OK}. */
     public static byte[] status(String text) {
         return line('+', text);
     }
 
-    /** An error: a code in capitals, a space, a sentence. What a client sent may be quoted in it: line ends become spaces. */
+    /**
+     * Returns an error. The text is a code in capitals and a sentence. Line ends become spaces, so it may quote a
+     * client.
+     */
     public static byte[] error(String text) {
         return line('-', text);
     }
@@ -26,7 +31,7 @@ public final class RespReply {
         return ascii(":" + value + "\r\n");
     }
 
-    /** The bytes, or the null reply for null. */
+    /** Returns a bulk string, or the null reply for null. */
     public static byte[] bulk(byte @Nullable [] value) {
         if (value == null) {
             return ascii("$-1\r\n");
@@ -40,14 +45,67 @@ public final class RespReply {
         return reply;
     }
 
-    /** The text as UTF-8 bytes. */
+    /** Returns a bulk string of the text in UTF-8. */
     public static byte[] bulk(String text) {
         return bulk(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** An array of replies, each encoded already. */
+    /** Returns an array of encoded replies. */
     public static byte[] array(List<byte[]> replies) {
-        byte[] header = ascii("*" + replies.size() + "\r\n");
+        return concatenate(ascii("*" + replies.size() + "\r\n"), replies);
+    }
+
+    /** Returns the null array, which reports an aborted transaction. */
+    public static byte[] nullArray() {
+        return ascii("*-1\r\n");
+    }
+
+    /** Returns a RESP3 map of encoded keys and values, which alternate in the list. */
+    public static byte[] map(List<byte[]> keysAndValues) {
+        return concatenate(ascii("%" + keysAndValues.size() / 2 + "\r\n"), keysAndValues);
+    }
+
+    /** Returns a RESP3 verbatim string of plain text. */
+    public static byte[] verbatim(String text) {
+        byte[] reply = bulk("txt:" + text);
+        reply[0] = '=';
+        return reply;
+    }
+
+    /**
+     * Converts a well-formed reply to RESP3, by replacing its nulls at any depth. A reply without nulls is returned
+     * without a copy.
+     */
+    public static byte[] toResp3(byte[] reply) {
+        ByteArrayOutputStream converted = null;
+        int copied = 0;
+        int start = 0;
+        while (start < reply.length) {
+            byte type = reply[start];
+            int end = start + 1;
+            int length = 0;
+            while (reply[end] != '\r') {
+                length = length * 10 + (reply[end++] - '0');
+            }
+            end += 2;
+            if ((type == '$' || type == '*') && reply[start + 1] == '-') {
+                converted = converted == null ? new ByteArrayOutputStream(reply.length) : converted;
+                converted.write(reply, copied, start - copied);
+                converted.writeBytes(RESP3_NULL);
+                copied = end;
+            } else if (type == '$' || type == '=') {
+                end = Math.addExact(end + 2, Math.max(0, length));
+            }
+            start = end;
+        }
+        if (converted == null) {
+            return reply;
+        }
+        converted.write(reply, copied, reply.length - copied);
+        return converted.toByteArray();
+    }
+
+    private static byte[] concatenate(byte[] header, List<byte[]> replies) {
         int length = header.length;
         for (byte[] reply : replies) {
             length = Math.addExact(length, reply.length);
@@ -62,7 +120,7 @@ public final class RespReply {
         return array;
     }
 
-    /** A line must stay one line whatever a client sent: a CR or LF in it would forge the next reply. */
+    /** Replaces control characters, because a line end from a client would forge the next reply. */
     private static byte[] line(char type, String text) {
         StringBuilder line = new StringBuilder(text.length() + 3).append(type);
         int end = Math.min(text.length(), ERROR_CHARACTERS_MAX);

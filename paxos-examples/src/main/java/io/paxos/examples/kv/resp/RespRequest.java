@@ -3,7 +3,7 @@ package io.paxos.examples.kv.resp;
 
 import java.util.List;
 
-/** What the decoder made of the bytes of one request. */
+/** One decoded request. */
 public sealed interface RespRequest {
 
     /**
@@ -18,14 +18,21 @@ public sealed interface RespRequest {
     }
 
     /**
-     * A well-formed request beyond a limit. It was read to its end, so the connection can go on.
+     * A well-formed request that exceeds a limit. The decoder read all of it, so the connection can continue.
      *
      * @param error the reply's text, with its error code
+     * @param command the command's name, or an empty string if it is unknown
      */
-    record Refused(String error) implements RespRequest {}
+    record Refused(String error, String command) implements RespRequest {
+
+        /** Creates the refusal of a command whose name is unknown. */
+        public Refused(String error) {
+            this(error, "");
+        }
+    }
 
     /**
-     * Not the protocol: where the next request begins is unknown, so the connection ends after this reply.
+     * A protocol error. The start of the next request is unknown, so the connection closes after the reply.
      *
      * @param error the reply's text, with its error code
      */

@@ -46,7 +46,7 @@ class RespDecoderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\r\n", "\n", "   \r\n", "*0\r\n", "*-1\r\n"})
+    @ValueSource(strings = {"\r\n", "\n", "   \r\n", "*0\r\n", "*-1\r\n", "*-10\r\n"})
     void nothingAskedIsNothingAnswered(String nothing) {
         assertEquals(List.of("call PING"), decode(nothing + "PING\r\n"));
     }
@@ -57,7 +57,7 @@ class RespDecoderTest {
             *+1\\r\\n                         | invalid multibulk length
             *01\\r\\n                         | invalid multibulk length
             *\\r\\n                           | invalid multibulk length
-            *-2\\r\\n                         | invalid multibulk length
+            *-x\\r\\n                         | invalid multibulk length
             *1048577\\r\\n                    | invalid multibulk length
             *99999999999999999999\\r\\n       | invalid multibulk length
             *1\\n$4\\r\\nPING\\r\\n           | invalid multibulk length
@@ -122,7 +122,7 @@ class RespDecoderTest {
         byte[] header = bytes("*1048576\r\n$536870912\r\n");
         channel.writeInbound(Unpooled.wrappedBuffer(header));
         byte[] chunk = new byte[1 << 20];
-        // 64 MiB through a test heap that would also hold them: what must not grow is what the decoder keeps.
+        // The heap could hold these 64 MiB, so the test checks the decoder's buffer.
         for (int i = 0; i < 64; i++) {
             channel.writeInbound(Unpooled.wrappedBuffer(chunk));
             assertEquals(0, channel.pipeline().get(RespDecoder.class).bytesKept());
@@ -141,14 +141,16 @@ class RespDecoderTest {
 
     @Test
     void longInlineLineFedByteByByteIsSearchedOnlyOnce() {
-        // 64 KiB in single bytes: searched anew each time, this would be two billion steps.
+        // Searching the whole line again for each of its 65,536 bytes would take two billion steps.
         String line = "PING " + "x".repeat(60_000);
         assertEquals(
                 List.of("call PING|" + "x".repeat(60_000)),
                 decodeInPieces(RespLimits.DEFAULT, bytes(line + "\r\n"), new int[] {1}));
     }
 
-    /** Well-formed streams with bytes changed, removed and doubled: any cut into pieces reads the same, nothing throws. */
+    /**
+     * Changes, removes and doubles bytes of valid streams. Every fragmentation must decode alike, without an exception.
+     */
     @Test
     void damagedStreamsReadTheSameInAnyPiecesAndNeverThrow() {
         for (long seed = 1; seed <= 1_500; seed++) {

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Makes keys expire on an idle cluster. Agreed time advances only with log entries, so the leader writes a tick when a
+ * deadline has passed.
+ *
+ * <p>While any key has a deadline, the leader also writes a tick after each idle second. A new leader continues from
+ * the time of the last entry, so all idle time before an election would otherwise be lost.
+ *
+ * <p>One timer thread calls {@link #poll}. Any thread may call {@link #estimateMillis}.
+ */
+final class ExpiryTicker {
+
+    /** Maximum agreed time between two log entries while any key has a deadline. */
+    static final long IDLE_MILLIS_MAX = 1_000;
+
+    /** An agreed time, and the local time at which this node first saw it. */
+    private record Observation(long agreedMillis, long localNanos) {}
+
+    private final Keyspace keyspace;
+    private final BooleanSupplier isLeader;
+    private final Supplier<CompletableFuture<?>> submitTick;
+
+    private volatile Observation last;
+    private CompletableFuture<?> tick = CompletableFuture.completedFuture("");
+
+    ExpiryTicker(
+            Keyspace keyspace, BooleanSupplier isLeader, Supplier<CompletableFuture<?>> submitTick, long nowNanos) {
+        this.keyspace = keyspace;
+        this.isLeader = isLeader;
+        this.submitTick = submitTick;
+        this.last = new Observation(keyspace.nowMillis(), nowNanos);
+    }
+
+    /** Submits a tick if one is due and none is in flight. */
+    void poll(long nowNanos) {
+        long agreed = keyspace.nowMillis();
+        if (agreed != last.agreedMillis) {
+            last = new Observation(agreed, nowNanos);
+        }
+        long deadline = keyspace.nextDeadlineMillis();
+        long estimate = estimateMillis(nowNanos);
+        boolean due = deadline != Keyspace.NEVER && (estimate > deadline || estimate >= agreed + IDLE_MILLIS_MAX);
+        if (due && tick.isDone() && isLeader.getAsBoolean()) {
+            tick = submitTick.get();
+        }
+    }
+
+    /** Estimates the current agreed time. Without ticks the estimate stops, as agreed time does without a leader. */
+    long estimateMillis(long nowNanos) {
+        Observation seen = last;
+        return seen.agreedMillis + Math.min(IDLE_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(nowNanos - seen.localNanos));
+    }
+}

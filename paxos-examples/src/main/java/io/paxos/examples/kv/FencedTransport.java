@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.message.Frame;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Introduction;
+import io.paxos.transport.Transport;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Sends nothing to members of the first release once the log contains extended operations. Such a member then has no
+ * leader and refuses its clients, instead of serving a state that lacks those operations. See {@link UpgradeGuard}.
+ */
+final class FencedTransport implements Transport {
+
+    /** The first release that reads this frame version also applies extended operations. */
+    static final int EXTENDED_FRAME_VERSION = 2;
+
+    private final Transport delegate;
+    private final Keyspace keyspace;
+
+    FencedTransport(Transport delegate, Keyspace keyspace) {
+        this.delegate = delegate;
+        this.keyspace = keyspace;
+    }
+
+    private boolean isFenced(NodeId peer) {
+        return keyspace.isExtended() && delegate.frameVersion(peer) < EXTENDED_FRAME_VERSION;
+    }
+
+    @Override
+    public void send(NodeId to, Frame frame) {
+        if (!isFenced(to)) {
+            delegate.send(to, frame);
+        }
+    }
+
+    @Override
+    public boolean isReachable(NodeId node) {
+        return delegate.isReachable(node) && !isFenced(node);
+    }
+
+    @Override
+    public void start(Introduction self, Receiver receiver) throws IOException {
+        delegate.start(self, receiver);
+    }
+
+    @Override
+    public void flush() {
+        delegate.flush();
+    }
+
+    @Override
+    public int frameVersion(NodeId peer) {
+        return delegate.frameVersion(peer);
+    }
+
+    @Override
+    public Optional<Set<NodeId>> addressedNodes() {
+        return delegate.addressedNodes();
+    }
+
+    @Override
+    public int frameBytesMax() {
+        return delegate.frameBytesMax();
+    }
+
+    @Override
+    public boolean lendsThreads() {
+        return delegate.lendsThreads();
+    }
+
+    @Override
+    public void close() {
+        delegate.close();
+    }
+}

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.Snapshot;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated state: values, their deadlines in agreed time, and watched keys. It never contains an expired key.
+ *
+ * <p>A snapshot has version 1 until the log contains an extended operation, so that the first release can read it.
+ * Sizes are in bytes, and {@link MapCodec} describes the maps:
+ *
+ * <pre>
+ *   version 1:  version 1 · values
+ *   version 2:  version 1 · values · agreed time 8 · deadlines · last ticket 8 · tickets of watched keys
+ * </pre>
+ *
+ * <p>The apply thread owns the state. Any thread may call the methods that return a volatile field.
+ */
+final class Keyspace {
+
+    /** The deadline of a key that does not expire. */
+    static final long NEVER = Long.MAX_VALUE;
+
+    private static final byte BASIC_VERSION = 1;
+    private static final byte EXTENDED_VERSION = 2;
+
+    private final CapturableMap values = new CapturableMap();
+    private final CapturableMap deadlines = new CapturableMap();
+    private final TreeSet<RankedKey> byDeadline = new TreeSet<>(RankedKey.ORDER);
+    private WatchedKeys watched = new WatchedKeys();
+
+    /** Built by the first {@code SCAN}, so that other applications do not pay for it. */
+    private @Nullable ScanIndex scanIndex;
+
+    private volatile long bytes;
+    private volatile long nowMillis;
+    private volatile long nextDeadlineMillis = NEVER;
+    private volatile boolean extended;
+
+    int size() {
+        return values.size();
+    }
+
+    byte @Nullable [] get(byte[] key) {
+        return values.get(key);
+    }
+
+    /** Sets the value, and keeps the deadline. */
+    void put(byte[] key, byte[] value) {
+        byte[] old = values.put(key, value);
+        grow(cost(key, value) - cost(key, old));
+        watched.onChange(key);
+        if (old == null && scanIndex != null) {
+            scanIndex.add(key);
+        }
+    }
+
+    /** Returns the removed value, or null. */
+    byte @Nullable [] remove(byte[] key) {
+        persist(key);
+        byte[] old = values.remove(key);
+        if (old != null) {
+            grow(-cost(key, old));
+            watched.onChange(key);
+            if (scanIndex != null) {
+                scanIndex.remove(key);
+            }
+        }
+        return old;
+    }
+
+    /** Visits the keys in order until the visitor returns false. Returns whether it accepted all of them. */
+    boolean visitKeysWhile(Predicate<byte[]> visitor) {
+        return values.visitWhile((key, value) -> visitor.test(key));
+    }
+
+    ScanIndex scanIndex() {
+        if (scanIndex == null) {
+            ScanIndex index = new ScanIndex();
+            values.forEach((key, value) -> index.add(key));
+            scanIndex = index;
+        }
+        return scanIndex;
+    }
+
+    WatchedKeys watched() {
+        return watched;
+    }
+
+    /** Returns the agreed time of the last command. */
+    long nowMillis() {
+        return nowMillis;
+    }
+
+    /** Returns the earliest deadline, or {@link #NEVER}. */
+    long nextDeadlineMillis() {
+        return nextDeadlineMillis;
+    }
+
+    /** Sets agreed time, and removes the keys whose deadline has passed. */
+    void advanceTo(long agreedMillis) {
+        if (agreedMillis > nowMillis) {
+            while (nextDeadlineMillis < agreedMillis) {
+                remove(byDeadline.first().key());
+            }
+            nowMillis = agreedMillis;
+        }
+    }
+
+    /** Returns the last millisecond in which the key exists, or {@link #NEVER}. */
+    long deadlineOf(byte[] key) {
+        byte[] deadline = deadlines.get(key);
+        return deadline == null ? NEVER : KvCommand.numberOf(deadline);
+    }
+
+    long deadlineAfter(long lifetimeMillis) {
+        return nowMillis + Math.min(lifetimeMillis, NEVER - 1 - nowMillis);
+    }
+
+    /** Sets the deadline of an existing key. A lifetime of zero or less removes the key. */
+    void expireAfter(byte[] key, long lifetimeMillis) {
+        if (lifetimeMillis <= 0) {
+            remove(key);
+            return;
+        }
+        persist(key);
+        byte[] deadline = KvCommand.bytesOf(deadlineAfter(lifetimeMillis));
+        deadlines.put(key, deadline);
+        indexDeadline(key, deadline);
+        watched.onChange(key);
+    }
+
+    private void indexDeadline(byte[] key, byte[] deadline) {
+        byDeadline.add(new RankedKey(KvCommand.numberOf(deadline), key));
+        nextDeadlineMillis = byDeadline.first().rank();
+        grow(cost(key, deadline));
+    }
+
+    /** Removes the deadline of a key. Returns whether it had one. */
+    boolean persist(byte[] key) {
+        byte[] deadline = deadlines.remove(key);
+        if (deadline == null) {
+            return false;
+        }
+        byDeadline.remove(new RankedKey(KvCommand.numberOf(deadline), key));
+        nextDeadlineMillis = byDeadline.isEmpty() ? NEVER : byDeadline.first().rank();
+        grow(-cost(key, deadline));
+        watched.onChange(key);
+        return true;
+    }
+
+    /** Returns the estimated memory of keys, values and deadlines. */
+    long bytes() {
+        return bytes;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
+    private void grow(long delta) {
+        bytes += delta;
+    }
+
+    /** Returns the estimated memory of a map entry, or 0 for an absent one. */
+    static long cost(byte[] key, byte @Nullable [] value) {
+        return value == null ? 0 : (long) key.length + value.length + KvStore.ENTRY_OVERHEAD_BYTES;
+    }
+
+    /** Whether the log contained an extended operation. */
+    boolean isExtended() {
+        return extended;
+    }
+
+    void markExtended() {
+        extended = true;
+    }
+
+    /** Captures the state in constant time. Another thread may write the result while the state changes. */
+    Snapshot capture() {
+        byte version = extended ? EXTENDED_VERSION : BASIC_VERSION;
+        long capturedMillis = nowMillis;
+        CapturableMap.Contents capturedValues = values.capture();
+        CapturableMap.Contents capturedDeadlines = deadlines.capture();
+        Snapshot capturedWatches = watched.capture();
+        return out -> {
+            out.writeByte(version);
+            MapCodec.write(capturedValues, out);
+            if (version == EXTENDED_VERSION) {
+                out.writeLong(capturedMillis);
+                MapCodec.write(capturedDeadlines, out);
+                capturedWatches.writeTo(out);
+            }
+        };
+    }
+
+    /**
+     * Replaces the whole state.
+     *
+     * @throws IOException if the input is not a snapshot; the state is then unusable
+     */
+    void restore(DataInput in) throws IOException {
+        byte version = in.readByte();
+        if (version != BASIC_VERSION && version != EXTENDED_VERSION) {
+            throw new IOException("snapshot version " + version + " is unknown: this release reads versions "
+                    + BASIC_VERSION + " and " + EXTENDED_VERSION);
+        }
+        extended = version == EXTENDED_VERSION;
+        scanIndex = null;
+        deadlines.clear();
+        byDeadline.clear();
+        nextDeadlineMillis = NEVER;
+        MapCodec.read(in, values, 0, KvCommand.VALUE_BYTES_LIMIT);
+        bytes = 0;
+        values.forEach((key, value) -> grow(cost(key, value)));
+        if (extended) {
+            nowMillis = in.readLong();
+            MapCodec.read(in, deadlines, Long.BYTES, Long.BYTES);
+            deadlines.forEach(this::indexDeadline);
+            watched = WatchedKeys.read(in);
+        } else {
+            nowMillis = 0;
+            watched = new WatchedKeys();
+        }
+    }
+}

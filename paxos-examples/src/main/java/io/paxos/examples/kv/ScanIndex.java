@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.kv.resp.RespReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Orders keys by their hash, for {@code SCAN}. A cursor is the hash at which the next page begins.
+ *
+ * <p>A cursor therefore needs no state in the server. It is valid on every node and after a restart. An iteration
+ * returns each key exactly once that exists from its start to its end.
+ */
+final class ScanIndex {
+
+    /** A page ends early when its keys reach this size, in bytes. */
+    private static final int PAGE_BYTES_MAX = 1 << 20;
+
+    /** Some JavaScript clients keep the cursor in a double. */
+    private static final int CURSOR_BITS = 53;
+
+    private final TreeSet<RankedKey> keys = new TreeSet<>(RankedKey.ORDER);
+
+    void add(byte[] key) {
+        keys.add(new RankedKey(hash(key), key));
+    }
+
+    void remove(byte[] key) {
+        keys.remove(new RankedKey(hash(key), key));
+    }
+
+    /** Inspects about {@code count} keys, and returns the reply: the next cursor and the keys that match. */
+    byte[] page(long cursor, long count, byte[] pattern) {
+        List<byte[]> found = new ArrayList<>();
+        long inspected = 0;
+        long bytes = 0;
+        long lastHash = cursor;
+        for (RankedKey each : keys.tailSet(new RankedKey(cursor, new byte[0]))) {
+            // A cursor cannot point between two keys with the same hash.
+            if ((inspected >= count || bytes >= PAGE_BYTES_MAX) && each.rank() != lastHash) {
+                return reply(each.rank(), found);
+            }
+            inspected++;
+            lastHash = each.rank();
+            if (KeyPattern.matches(pattern, each.key())) {
+                byte[] bulk = RespReply.bulk(each.key());
+                found.add(bulk);
+                bytes += bulk.length;
+            }
+        }
+        return reply(0, found);
+    }
+
+    static byte[] reply(long cursor, List<byte[]> found) {
+        return RespReply.array(List.of(RespReply.bulk(Long.toString(cursor)), RespReply.array(found)));
+    }
+
+    /** FNV-1a. Cursors and the results of logged transactions depend on it, so it must not change. */
+    private static long hash(byte[] key) {
+        long hash = 0xcbf29ce484222325L;
+        for (byte b : key) {
+            hash = (hash ^ Byte.toUnsignedInt(b)) * 0x100000001b3L;
+        }
+        return hash >>> (Long.SIZE - CURSOR_BITS);
+    }
+}

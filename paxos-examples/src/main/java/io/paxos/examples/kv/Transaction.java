@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.kv.CommandTable.Action;
+import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.resp.RespLimits;
+import io.paxos.examples.kv.resp.RespReply;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The transaction of one connection. Every request passes through it, on the connection's event loop.
+ *
+ * <pre>
+ *   idle ── MULTI ──▶ open ── a rejected request ──▶ failed
+ *   open ── EXEC ──▶ idle       all commands become one log entry, or one read
+ *   failed ── EXEC ──▶ idle     no command runs
+ *   open or failed ── DISCARD ──▶ idle
+ * </pre>
+ *
+ * <p>No command reaches the store before {@code EXEC}. If a {@code WATCH} failed, the transaction does not run.
+ */
+final class Transaction {
+
+    /** Maximum size of the encoded commands and watched keys, in bytes. They must fit into one log entry. */
+    static final int BYTES_MAX = RespLimits.DEFAULT.requestBytesMax();
+
+    private static final Action OK = answer(RespReply.status("OK"));
+    private static final Action QUEUED = answer(RespReply.status("QUEUED"));
+    private static final Action NOT_ALLOWED = new Action.Reject("ERR Command not allowed inside a transaction");
+    private static final Action TOO_LARGE = new Action.Reject("ERR transaction is too large: the limits are "
+            + KvCommand.PARTS_MAX + " commands and watched keys, and " + BYTES_MAX + " bytes");
+
+    private final ClientOptions client;
+    private List<byte[]> commands = new ArrayList<>();
+    private List<Action.Watch> watches = new ArrayList<>();
+    private boolean open;
+    private boolean failed;
+    private boolean writes;
+    private int parts;
+    private int bytes;
+
+    Transaction(ClientOptions client) {
+        this.client = client;
+    }
+
+    /**
+     * Returns the action that the connection carries out in place of the requested one.
+     *
+     * @param name the command's name
+     */
+    Action intercept(byte[] name, Action requested) {
+        Action action = requested;
+        if (requested instanceof Action.Control control) {
+            action = control(control);
+        } else if (requested instanceof Action.Watch watch) {
+            action = open ? error("ERR WATCH inside MULTI is not allowed") : watch(watch);
+        } else if (open) {
+            action = queue(requested);
+        }
+        if (action instanceof Action.Reject) {
+            failed |= open || OptionParser.keyword(name).equals("WATCH");
+        }
+        return action;
+    }
+
+    private Action control(Action.Control control) {
+        return switch (control) {
+            case MULTI -> open ? error("ERR MULTI calls can not be nested") : begin();
+            case EXEC -> open ? resetAfter(execute()) : error("ERR EXEC without MULTI");
+            case DISCARD -> open ? resetAfter(OK) : error("ERR DISCARD without MULTI");
+            case UNWATCH -> open ? queue(OK) : resetAfter(OK);
+        };
+    }
+
+    private Action begin() {
+        open = true;
+        return OK;
+    }
+
+    private Action watch(Action.Watch watch) {
+        for (byte[] key : watch.command().arguments()) {
+            if (!reserve(condition(key, WatchedKeys.NO_TICKET))) {
+                return TOO_LARGE;
+            }
+        }
+        watches.add(watch);
+        return watch;
+    }
+
+    private Action queue(Action action) {
+        if (action instanceof Action.Submit submit) {
+            return add(submit.command());
+        } else if (action instanceof Action.Read read) {
+            return add(read.command());
+        } else if (action instanceof Action.Describe describe) {
+            return add(KvCommand.of(Operation.REPLY, describe.reply().apply(client)));
+        } else if (action instanceof Action.Answer answer) {
+            return answer.close() ? answer : add(KvCommand.of(Operation.REPLY, answer.reply()));
+        }
+        return action instanceof Action.Reject ? action : NOT_ALLOWED;
+    }
+
+    private Action add(KvCommand command) {
+        if (!failed) {
+            byte[] encoded = command.encode();
+            if (!reserve(encoded)) {
+                return TOO_LARGE;
+            }
+            commands.add(encoded);
+            writes |= !command.operation().isRead();
+        }
+        return QUEUED;
+    }
+
+    private boolean reserve(byte[] part) {
+        if (parts == KvCommand.PARTS_MAX || bytes + Integer.BYTES + part.length > BYTES_MAX) {
+            return false;
+        }
+        parts++;
+        bytes += Integer.BYTES + part.length;
+        return true;
+    }
+
+    private Action execute() {
+        if (failed) {
+            return error("EXECABORT Transaction discarded because of previous errors.");
+        }
+        if (parts == 0) {
+            return answer(RespReply.array(List.of()));
+        }
+        if (watches.isEmpty()) {
+            return writes
+                    ? new Action.Submit(new KvCommand(Operation.TRANSACTION, commands))
+                    : new Action.Read(new KvCommand(Operation.READ_TRANSACTION, commands));
+        }
+        List<Action.Watch> conditions = watches;
+        List<byte[]> queued = commands;
+        return new Action.Commit(() -> conditional(conditions, queued), bytes);
+    }
+
+    private static KvCommand conditional(List<Action.Watch> watches, List<byte[]> commands) {
+        List<byte[]> all = new ArrayList<>();
+        for (Action.Watch watch : watches) {
+            for (byte[] key : watch.command().arguments()) {
+                all.add(condition(key, watch.ticket().get()));
+            }
+        }
+        all.addAll(commands);
+        return new KvCommand(Operation.TRANSACTION, all);
+    }
+
+    private static byte[] condition(byte[] key, long ticket) {
+        return KvCommand.of(Operation.UNCHANGED, key, KvCommand.bytesOf(ticket)).encode();
+    }
+
+    /** Stores the ticket from the log's result, and returns the reply to {@code WATCH}. Any thread may call it. */
+    static byte[] onWatched(Action.Watch watch, byte[] result) {
+        if (result[0] != ':') {
+            return result;
+        }
+        watch.ticket().set(Long.parseLong(OptionParser.text(result).substring(1).strip()));
+        return RespReply.status("OK");
+    }
+
+    private Action resetAfter(Action action) {
+        commands = new ArrayList<>();
+        watches = new ArrayList<>();
+        open = false;
+        failed = false;
+        writes = false;
+        parts = 0;
+        bytes = 0;
+        return action;
+    }
+
+    private static Action error(String text) {
+        return answer(RespReply.error(text));
+    }
+
+    private static Action answer(byte[] reply) {
+        return new Action.Answer(reply, false);
+    }
+}

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.PaxosNode;
+import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps extended operations away from members of the first release. Those members skip an unknown operation and
+ * continue, so their state would differ unnoticed. Three rules prevent this:
+ *
+ * <ol>
+ *   <li>The first extended write is refused while a member is known to run the first release. Otherwise a tick, which
+ *       is harmless to skip, precedes the write and marks the store as extended.
+ *   <li>After the mark, {@link FencedTransport} isolates a member that returns with the first release.
+ *   <li>After the mark, each node takes a snapshot. The first release refuses to start from it.
+ * </ol>
+ *
+ * <p>Any thread may call {@link #enable}. One timer thread calls {@link #poll}.
+ */
+final class UpgradeGuard {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UpgradeGuard.class);
+
+    /** Time for running members to connect to a node that has just started. */
+    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** Time between repeated warnings, and between attempts to take the snapshot. */
+    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final PaxosNode node;
+    private final NodeId self;
+    private final KvStateMachine machine;
+    private final Transport transport;
+    private final ClusterOption cluster;
+    private final long startedNanos = System.nanoTime();
+
+    /** Whether each member could apply extended operations when it was last reachable. */
+    private final Map<NodeId, Boolean> upgraded = new ConcurrentHashMap<>();
+
+    private long warningDueNanos = startedNanos;
+    private long snapshotDueNanos = startedNanos;
+
+    /** Takes the transport below the fence. */
+    UpgradeGuard(PaxosNode node, KvStateMachine machine, Transport transport, ClusterOption cluster) {
+        this.node = node;
+        this.self = node.status().node();
+        this.machine = machine;
+        this.transport = transport;
+        this.cluster = cluster;
+        upgraded.put(self, true);
+    }
+
+    /** Marks the store as extended if that is safe. The future completes with an error reply, or empty on success. */
+    CompletableFuture<Optional<byte[]>> enable() {
+        List<NodeId> outdated = findOutdated();
+        if (!outdated.isEmpty()) {
+            return CompletableFuture.completedFuture(refusal("ERR not applied: " + outdated
+                    + " run an older release without this command. Upgrade them first. If they are lost, restart "
+                    + self));
+        }
+        List<NodeId> unseen = cluster.addresses().keySet().stream()
+                .filter(member -> !upgraded.containsKey(member))
+                .toList();
+        if (!unseen.isEmpty() && System.nanoTime() - startedNanos < CONNECT_NANOS) {
+            return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS))
+                    .thenCompose(waited -> enable());
+        }
+        // The fence must leave a quorum, even if all unseen members turn out to be outdated.
+        if (cluster.voters().stream().filter(upgraded::containsKey).count()
+                <= cluster.voters().size() / 2) {
+            return CompletableFuture.completedFuture(refusal("TRYAGAIN not applied: " + unseen + " are unreachable"));
+        }
+        return node.submit(KvCommand.of(Operation.TICK).encode())
+                .handle((result, failure) -> failure == null
+                        ? Optional.empty()
+                        : refusal("TRYAGAIN not applied: the log is unavailable: " + node.health()));
+    }
+
+    private static Optional<byte[]> refusal(String error) {
+        return Optional.of(RespReply.error(error));
+    }
+
+    private List<NodeId> findOutdated() {
+        List<NodeId> outdated = new ArrayList<>();
+        for (NodeId member : cluster.addresses().keySet()) {
+            if (!member.equals(self) && transport.isReachable(member)) {
+                int version = transport.frameVersion(member);
+                if (transport.isReachable(member)) { // a lost connection reports version 1
+                    upgraded.put(member, version >= FencedTransport.EXTENDED_FRAME_VERSION);
+                }
+            }
+            if (!upgraded.getOrDefault(member, true)) {
+                outdated.add(member);
+            }
+        }
+        return outdated;
+    }
+
+    /** Records the releases of the members, reports isolated ones, and takes the snapshot when it is due. */
+    void poll(long nowNanos) {
+        List<NodeId> outdated = findOutdated();
+        if (!machine.keyspace().isExtended()) {
+            return;
+        }
+        if (!outdated.isEmpty() && nowNanos - warningDueNanos >= 0) {
+            warningDueNanos = nowNanos + REPEAT_NANOS;
+            LOG.warn(
+                    "{}: {} run an older release that cannot apply this log. They are isolated; upgrade them",
+                    self,
+                    outdated);
+        }
+        if (nowNanos - snapshotDueNanos >= 0) {
+            snapshotDueNanos = nowNanos + REPEAT_NANOS;
+            if (node.status().snapshotSlot() < machine.firstExtendedSlot()) {
+                LOG.info("{}: the log contains extended commands; taking a snapshot that prevents a downgrade", self);
+                var unused = node.snapshot(); // a later poll repeats it if it fails
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.Snapshot;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The replicated state behind {@code WATCH}, so that all nodes agree whether a transaction runs.
+ *
+ * <p>Each {@code WATCH} draws a ticket. The table maps a key to the first ticket that watched its current value, and
+ * any change of the key removes the entry. A full table is cleared. The open transactions then fail as after a change,
+ * and their clients retry.
+ */
+final class WatchedKeys {
+
+    /** Maximum size of the table, in bytes. It is part of the log format, because it decides transactions. */
+    static final long BYTES_MAX = 16 << 20;
+
+    /** A ticket for which every key counts as changed. */
+    static final long NO_TICKET = 0;
+
+    private final CapturableMap tickets = new CapturableMap();
+    private long lastTicket = NO_TICKET;
+    private long bytes;
+
+    /** Returns the ticket. */
+    long watch(List<byte[]> keys) {
+        if (bytes >= BYTES_MAX) {
+            tickets.clear();
+            bytes = 0;
+        }
+        byte[] ticket = KvCommand.bytesOf(++lastTicket);
+        for (byte[] key : keys) {
+            if (tickets.get(key) == null) {
+                tickets.put(key, ticket);
+                bytes += Keyspace.cost(key, ticket);
+            }
+        }
+        return lastTicket;
+    }
+
+    void onChange(byte[] key) {
+        byte[] ticket = tickets.remove(key);
+        if (ticket != null) {
+            bytes -= Keyspace.cost(key, ticket);
+        }
+    }
+
+    boolean isUnchanged(byte[] key, long ticket) {
+        byte[] first = tickets.get(key);
+        return first != null && KvCommand.numberOf(first) <= ticket;
+    }
+
+    Snapshot capture() {
+        long last = lastTicket;
+        CapturableMap.Contents contents = tickets.capture();
+        return out -> {
+            out.writeLong(last);
+            MapCodec.write(contents, out);
+        };
+    }
+
+    static WatchedKeys read(DataInput in) throws IOException {
+        WatchedKeys watched = new WatchedKeys();
+        watched.lastTicket = in.readLong();
+        MapCodec.read(in, watched.tickets, Long.BYTES, Long.BYTES);
+        watched.tickets.forEach((key, ticket) -> watched.bytes += Keyspace.cost(key, ticket));
+        return watched;
+    }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+/** Options of {@code SET}, {@code GETEX} and {@code EXPIRE}. Their bits are part of the log format. */
+enum WriteOption {
+    /** The key must not exist. For {@code EXPIRE}, it must not have a deadline. */
+    NX(1),
+    /** The key must exist. For {@code EXPIRE}, it must have a deadline. */
+    XX(2),
+    /** The reply is the previous value. */
+    GET(4),
+    /** The key keeps its deadline. */
+    KEEPTTL(8),
+    /** The key expires after the lifetime that the command contains. */
+    EXPIRES(16),
+    /** The new deadline must be later than the current one. */
+    GT(32),
+    /** The new deadline must be earlier than the current one. */
+    LT(64);
+
+    private final long bit;
+
+    WriteOption(long bit) {
+        this.bit = bit;
+    }
+
+    long bit() {
+        return bit;
+    }
+
+    boolean isIn(long bits) {
+        return (bits & bit) != 0;
+    }
+}

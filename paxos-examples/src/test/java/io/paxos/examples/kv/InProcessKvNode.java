@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.examples.kv.resp.RespLimits;
+import io.paxos.model.NodeId;
+import io.paxos.transport.InProcessNetwork;
+import io.paxos.transport.Transport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** A key-value node in this JVM, with a real log and a real Redis port. */
+final class InProcessKvNode implements AutoCloseable {
+
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    final KvStateMachine machine = new KvStateMachine();
+    final NodeLog log = new NodeLog(machine, new StoreBound(64 << 20));
+    final PaxosNode node;
+    private final OnceSessions once;
+    private final KvListener listener;
+
+    /** Starts a cluster of one node, and waits until it is ready. */
+    static InProcessKvNode single(Path home) throws IOException {
+        InProcessKvNode single =
+                new InProcessKvNode(home, 1, 1, new InProcessNetwork().transport(new NodeId(1)), TIMEOUT);
+        single.node.awaitReady(TIMEOUT);
+        return single;
+    }
+
+    InProcessKvNode(Path home, int id, int members, Transport transport, Duration timeout) throws IOException {
+        ClusterOption cluster = ClusterOption.parse(String.join(
+                ",",
+                List.of("n1=localhost:1", "n2=localhost:2", "n3=localhost:3").subList(0, members)));
+        node = PaxosNode.builder()
+                .cluster("kv")
+                .node(new NodeId(id))
+                .voters(cluster.voters())
+                .directory(home.resolve("n" + id))
+                .formatIfEmpty(true)
+                .transport(new FencedTransport(transport, machine.keyspace()))
+                .stateMachine(machine)
+                .submitTimeout(timeout)
+                .start();
+        once = new OnceSessions(
+                node.clients(),
+                () -> node.read(ReadLevel.LINEARIZABLE, () -> ""),
+                any -> null,
+                Duration.ofHours(1),
+                timeout);
+        log.started(node, once, transport, cluster);
+        listener = KvListener.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), RespLimits.DEFAULT, table(), log);
+    }
+
+    static CommandTable table() {
+        return new CommandTable(
+                new HandshakeCommands("test", () -> "info"), new Saves(() -> null, Path.of("absent")), 512 << 10);
+    }
+
+    RespSocket connect() throws IOException {
+        return new RespSocket(listener.address().getPort());
+    }
+
+    /** Sends the commands on a connection of their own. */
+    String ask(String... commands) {
+        try (RespSocket client = connect()) {
+            return client.ask(commands);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        log.close();
+        node.close();
+        once.close();
+        listener.close();
+    }
+}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.Outcome;
+import io.paxos.ResultGoneException;
+import io.paxos.examples.kv.KvCommand.Operation;
+import io.paxos.model.NodeId;
+import io.paxos.transport.InProcessNetwork;
+import io.paxos.transport.Transport;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Expiry, upgrades and error codes on clusters in this JVM. */
+class NodeLogTest {
+
+    private static final NodeId THIRD = new NodeId(3);
+
+    @TempDir
+    Path home;
+
+    private final InProcessNetwork network = new InProcessNetwork();
+    private final List<InProcessKvNode> nodes = new ArrayList<>();
+    private volatile boolean thirdIsOutdated;
+
+    private InProcessKvNode start(int id, Duration timeout) throws IOException {
+        Transport real = network.transport(new NodeId(id));
+        Transport transport = (Transport) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Transport.class},
+                (proxy, method, arguments) ->
+                        thirdIsOutdated && method.getName().equals("frameVersion") && arguments[0].equals(THIRD)
+                                ? 1
+                                : method.invoke(real, arguments));
+        InProcessKvNode node = new InProcessKvNode(home, id, 3, transport, timeout);
+        nodes.add(node);
+        return node;
+    }
+
+    private void startAll() throws IOException {
+        for (int id = 1; id <= 3; id++) {
+            start(id, InProcessKvNode.TIMEOUT);
+        }
+        nodes.forEach(each -> each.node.awaitReady(InProcessKvNode.TIMEOUT));
+    }
+
+    @AfterEach
+    void stopAll() {
+        nodes.forEach(InProcessKvNode::close);
+        nodes.clear();
+    }
+
+    @Test
+    void keysExpireOnAnIdleClusterAfterARestart() throws IOException {
+        startAll();
+        assertEquals("+OK | +OK", nodes.get(0).ask("SET lasting v EX 9000", "SET in-snapshot v PX 1200"));
+        nodes.get(0).node.snapshot().join();
+        assertEquals("+OK", nodes.get(1).ask("SET in-log v PX 1200"));
+        stopAll();
+        startAll();
+        for (InProcessKvNode each : nodes) {
+            KvCluster.await("expiry", () -> each.ask("KEYS *").equals("*1 $7 lasting"));
+            long secondsLeft = Long.parseLong(each.ask("TTL lasting").substring(1));
+            assertTrue(secondsLeft > 8_000 && secondsLeft < 9_000, secondsLeft + " s");
+            assertFalse(each.log.isLoading());
+        }
+    }
+
+    @Test
+    void extendedWritesAreRefusedUntilAllMembersAreUpgraded() throws IOException {
+        thirdIsOutdated = true;
+        startAll();
+        InProcessKvNode first = nodes.get(0);
+        for (String write : List.of("SET k v EX 9", "ONCE me 1 APPEND k v", "WATCH k", "MULTI,INCR k,EXEC")) {
+            String reply = first.ask(write.split(","));
+            assertTrue(reply.contains("-ERR not applied: [n3] run an older release"), reply);
+        }
+        assertEquals(":-2 | :2", first.ask("DECRBY k 2", "STRLEN k"));
+        assertFalse(first.machine.keyspace().isExtended());
+
+        thirdIsOutdated = false;
+        assertEquals("+OK | :6", first.ask("MSET k 5", "INCR k"), "the first extended write keeps its place");
+        for (InProcessKvNode each : nodes) {
+            KvCluster.await("snapshot", () -> each.node.status().snapshotSlot() > 0);
+        }
+    }
+
+    @Test
+    void memberThatReturnsWithTheFirstReleaseReceivesNothingUntilItIsUpgraded() throws IOException {
+        startAll();
+        assertEquals(":1", nodes.get(0).ask("APPEND k a"));
+        nodes.remove(2).close();
+        assertEquals(":2", nodes.get(1).ask("APPEND k b"));
+        thirdIsOutdated = true;
+        InProcessKvNode third = start(3, Duration.ofMillis(500));
+        assertTrue(third.ask("GET k").matches("-(TRYAGAIN|LOADING) .*"));
+        assertNotEquals("+OK | $2 ab", third.ask("READONLY", "GET k"));
+        thirdIsOutdated = false;
+        KvCluster.await("catch-up", () -> third.ask("GET k").equals("$2 ab"));
+    }
+
+    @Test
+    void fenceForwardsEveryMethodOfTheTransport() throws NoSuchMethodException {
+        for (Method method : Transport.class.getMethods()) {
+            Method implementation = FencedTransport.class.getMethod(method.getName(), method.getParameterTypes());
+            assertEquals(FencedTransport.class, implementation.getDeclaringClass(), method.getName());
+        }
+    }
+
+    @Test
+    void errorsBeginWithTryAgainWithoutALeader() throws IOException {
+        InProcessKvNode alone = start(1, Duration.ofMillis(50));
+        for (String command : List.of("GET k", "SET k v", "SETEX k 9 v")) {
+            String reply = alone.ask(command);
+            assertTrue(reply.startsWith("-TRYAGAIN "), reply);
+        }
+    }
+
+    @Test
+    void errorsBeginWithLoadingBeforeTheNodeRuns() {
+        try (NodeLog log = new NodeLog(new KvStateMachine(), new StoreBound(1))) {
+            assertTrue(log.isLoading());
+            for (CompletableFuture<byte[]> reply : List.of(
+                    log.submit(KvCommand.add(new byte[0], 1)),
+                    log.read(KvCommand.of(Operation.DBSIZE), false, Supplier::get),
+                    log.handOver(null))) {
+                assertTrue(OptionParser.text(reply.join()).startsWith("-LOADING "));
+            }
+        }
+    }
+
+    @Test
+    void writeWhoseResultIsLostIsReportedAsApplied() {
+        ResultGoneException gone =
+                assertThrows(ResultGoneException.class, new Outcome.DoneResultGone(Optional.empty())::resultOrThrow);
+        assertTrue(OptionParser.text(LogErrors.reply(gone)).startsWith("-APPLIED the command took effect"));
+    }
+}
