@@ -19,6 +19,8 @@ module io.paxos {
     exports io.paxos.simulation.report;
     exports io.paxos.simulation.trace;
     exports io.paxos.transport;
+    exports io.paxos.callback to
+            io.paxos.transport.netty;
     exports io.paxos.session.client to
             io.paxos.transport.netty;
 }

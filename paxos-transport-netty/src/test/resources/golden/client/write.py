@@ -56,6 +56,7 @@ MESSAGES = {
     14: ("leader", leader(0, "", 0)),
     15: ("ping", u64(0x0011223344556677)),
     16: ("pong", u64(0x0011223344556677) + u64(123_457)),
+    17: ("rejected", SESSION + u64(44) + u8(1) + text("no such account")),
 }
 
 for kind, (name, body) in MESSAGES.items():

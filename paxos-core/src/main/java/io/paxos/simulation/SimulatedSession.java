@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Its connection breaks, with or without the node noticing.
- *   <li>It stays offline, sometimes until its session has expired.
+ *   <li>It goes offline with a command in flight, for longer than its session timeout.
  *   <li>Delayed copies of its commands reach any node, including commands of expired sessions.
  *   <li>Nodes reject some of its commands, and disagree about which ones, like different releases of a state machine.
  * </ul>
@@ -39,7 +39,7 @@ final class SimulatedSession implements ClientSession.Port {
     private static final int TICKS_PER_ELECTION_TIMEOUT = 8;
     private static final int LATE_COPIES_ONE_IN = 20;
     private static final int DISCONNECTS_ONE_IN = 30;
-    private static final int OUTAGES_ONE_IN = 3;
+    private static final int OUTAGES_ONE_IN = 20;
     private static final int REJECTIONS_ONE_IN = 8;
     private static final int FORWARDED_MAX = 2_000;
     private static final int WINDOW_MAX = 64;
@@ -61,6 +61,7 @@ final class SimulatedSession implements ClientSession.Port {
 
     private @Nullable SimulatedConnection connection;
     private long offlineUntilMillis;
+    private boolean outagePlanned;
     private boolean faultsEnded;
     private boolean stopped;
 
@@ -68,7 +69,8 @@ final class SimulatedSession implements ClientSession.Port {
         this.cluster = cluster;
         this.world = cluster.world();
         this.random = random;
-        this.sessionTimeoutMillis = random.nextLong(SessionOpening.TIMEOUT_MILLIS_MIN, 4_000);
+        this.outagePlanned = random.nextBoolean();
+        this.sessionTimeoutMillis = random.nextLong(SessionOpening.TIMEOUT_MILLIS_MIN, outagePlanned ? 1_500 : 4_000);
         this.hasRejections = random.nextInt(3) == 0;
         int electionMillis = Math.toIntExact(cluster.config().electionTimeoutMaxMillis());
         int answerMillis = random.nextInt(electionMillis / 2, electionMillis + 1);
@@ -130,9 +132,6 @@ final class SimulatedSession implements ClientSession.Port {
         }
         if (connection != null && random.nextInt(DISCONNECTS_ONE_IN) == 0) {
             disconnect();
-            if (random.nextInt(OUTAGES_ONE_IN) == 0) {
-                offlineUntilMillis = nowMillis() + random.nextLong(2 * sessionTimeoutMillis);
-            }
         }
     }
 
@@ -179,7 +178,7 @@ final class SimulatedSession implements ClientSession.Port {
                 && (Payload.operationOf(command.payload()) + node.id().number()) % REJECTIONS_ONE_IN == 0;
     }
 
-    /** Records a command that may reach the log from here on. */
+    /** Records a command that may reach the log from here on. An outage begins at this moment, if at all. */
     void onForwarded(Command command) {
         if (forwarded.size() < FORWARDED_MAX) {
             forwarded.add(command);
@@ -192,6 +191,11 @@ final class SimulatedSession implements ClientSession.Port {
                             command.session(),
                             command.sequence(),
                             Payload.operationOf(command.payload())));
+            if (outagePlanned && !faultsEnded && random.nextInt(OUTAGES_ONE_IN) == 0) {
+                outagePlanned = false;
+                offlineUntilMillis = nowMillis() + random.nextLong(sessionTimeoutMillis, 2 * sessionTimeoutMillis);
+                disconnect();
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.build.Effort;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * refused was not, effects are in the order in which the commands were given, and in the end everybody was told.
  */
 class ClientSessionModelTest {
-    private static final int RUNS = 1_000;
+    private static final int RUNS = Effort.of(500, 2_000);
     private static final int NODES = 3;
     private static final long FAULTS_MILLIS = 6_000;
     private static final int COPY_DELAY_MILLIS_MAX = 3_000;

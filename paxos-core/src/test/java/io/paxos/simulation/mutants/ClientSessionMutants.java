@@ -49,8 +49,6 @@ final class ClientSessionMutants {
                                 "C5",
                                 "a rejection frees a sequence that another node forwarded")
                         .in(SESSION, "neverForwarded && sequence >= exclusiveFrom", "neverForwarded"),
-                Mutant.of("client-fence-leaks", "C3", "a node forwards the commands after a rejected one")
-                        .in("session/client/RejectionFence", "sequence >= blockedFrom", "sequence == blockedFrom"),
                 Mutant.of(
                                 "client-result-by-arrival",
                                 "C5",
@@ -68,6 +66,11 @@ final class ClientSessionMutants {
                         .caughtBy(
                                 TEST + "resultOfAnEarlierSessionIsIgnored",
                                 "a connection delivers such results before the new session has commands"),
+                Mutant.of("client-fence-leaks", "C3", "a node forwards the commands after a rejected one")
+                        .in("session/client/RejectionFence", "sequence >= blockedFrom", "sequence == blockedFrom")
+                        .caughtBy(
+                                "io.paxos.session.client.RejectionFenceTest#rejectionBlocksAllLaterSequences",
+                                "the log skips them, unless a copy arrives just when its sequence is due"),
                 Mutant.of("client-ignores-gap", "C3", "commands that the log skipped are not resent")
                         .in(SESSION, "cursor.onGap(due, nowMillis);", "")
                         .caughtBy(TEST + "repeatedReportsOfAGapCauseOneResend", ONLY_SLOWER),

@@ -3,27 +3,21 @@ package io.paxos.transport.netty.client;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.paxos.Outcome;
-import io.paxos.model.Command;
 import io.paxos.model.NodeId;
-import io.paxos.model.SessionId;
 import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.ClientSession;
-import io.paxos.session.client.CommandOutcome;
-import io.paxos.session.client.NodeLimits;
 import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
-import io.paxos.session.client.RetryBackoff;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.client.wire.FramePacking;
+import io.paxos.transport.netty.client.wire.HandshakeExecutor;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +31,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * all connections live. A turn of it: what arrived, what was submitted, what time it is; then everything goes out with one
  * flush a connection, and all callers are told with one task.
  */
-final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.Port {
+final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLoop.class);
 
     private static final long CLOSE_SECONDS_MAX = 5;
@@ -56,8 +49,8 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     private static final int IDLE_TICK_MILLIS = 50;
     private static final int RESOLVERS_MAX = 4;
 
-    /** Addresses that nodes told, beside those of the application. */
-    private static final int LEARNT_MAX = 16;
+    /** Addresses that nodes completer, beside those of the application. */
+    private static final int DISCOVERED_MAX = 16;
 
     private static final ReadAnswer CLOSED =
             new ReadAnswer(0, ReadStatus.CLOSED, 0, -1, "the client is closed".getBytes(StandardCharsets.US_ASCII));
@@ -66,7 +59,8 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final ThreadPoolExecutor resolver;
-    private final Told told;
+    private final HandshakeExecutor handshakes;
+    private final Told completer;
     private final InFlightRoom room;
 
     // Any thread.
@@ -78,13 +72,11 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     // The event loop's.
     private final ClientSession session;
     private final OpenReads reads;
-    private final HomeChoice choice;
+    private final HomeChoice selector;
     private final List<NodeLink> links = new ArrayList<>();
-    private final List<NodeLimits> limits = new ArrayList<>();
-    private final List<NodeId> nodes = new ArrayList<>();
+    private final SessionRouter router;
     private final List<List<ReadRequest>> readsOut = new ArrayList<>();
-    private List<Command> commandsOut = new ArrayList<>();
-    private int home = NONE;
+    private final List<ReadyWaiter> readyWaiters = new ArrayList<>();
     private long closeByMillis = Long.MAX_VALUE;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -100,18 +92,14 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
                 new LinkedBlockingQueue<>(),
                 EventLoops.daemons(settings.name() + "-resolve"));
         resolver.allowCoreThreadTimeOut(true);
-        this.told = new Told(settings.name(), settings.executor());
+        this.completer = new Told(settings.name(), settings.executor());
         this.room = new InFlightRoom(settings);
-        SecureRandom random = new SecureRandom();
-        this.session = new ClientSession(
-                this,
-                settings.sessionSettings(),
-                settings.budget(2 * settings.commandsMax()),
-                new RetryBackoff(settings.retryMillisMin(), settings.retryMillisMax(), random.nextLong()),
-                random::nextLong);
+        this.handshakes = new HandshakeExecutor(settings.name());
         this.reads = new OpenReads(
                 this, settings.budget(2 * settings.readsMax()), settings.answerMillis(), settings.retryMillisMin());
-        this.choice = new HomeChoice(settings.answerMillis(), ClientSettings::randomBelow);
+        this.selector = new HomeChoice(settings.answerMillis(), ClientSettings::randomBelow);
+        this.router = new SessionRouter(settings, links, selector);
+        this.session = router.session();
     }
 
     void start() {
@@ -122,11 +110,9 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     }
 
     private void addLink(Address address) {
-        links.add(new NodeLink(links.size(), address, settings, loop, resolver, this));
-        limits.add(NodeLimits.NONE);
-        nodes.add(NodeId.NONE);
+        links.add(new NodeLink(links.size(), address, settings, loop, resolver, handshakes, this));
         readsOut.add(new ArrayList<>());
-        choice.add();
+        selector.add();
         reads.addNode();
     }
 
@@ -138,8 +124,8 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     }
 
     /** A {@link PendingCommand}, {@link OutcomeQuery} or {@link PendingRead} for which room was taken. */
-    void submit(Object something) {
-        submitted.add(something);
+    void submit(Object request) {
+        submitted.add(request);
         if (woken.compareAndSet(false, true)) {
             wake();
         }
@@ -148,17 +134,14 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
         }
     }
 
-    /** Returns a callback that releases the capacity of a command, and completes its future on the executor. */
-    Consumer<CommandOutcome> completerOf(CompletableFuture<Outcome> future, int bytes) {
-        return outcome -> {
-            room.giveCommand(bytes);
-            Runnable completion = () -> future.complete(Outcomes.of(outcome));
-            if (ended) {
-                told.run(completion);
-            } else {
-                told.add(completion);
-            }
-        };
+    /** Creates the callback for a command or outcome query, whose capacity the caller has reserved. */
+    CommandCompletion newCompletion(int bytes) {
+        return new CommandCompletion(room, completer, bytes);
+    }
+
+    /** Returns whether too many callbacks are blocked to accept further requests. */
+    boolean isSaturated() {
+        return completer.isSaturated();
     }
 
     private void wake() {
@@ -179,8 +162,9 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
             } else if (next instanceof OutcomeQuery query) {
                 query.completeAsUnknown();
             } else if (next instanceof PendingRead read) {
-                room.giveRead();
-                told.run(read.settled(CLOSED));
+                settle(read, CLOSED);
+            } else if (next instanceof ReadyWaiter waiter) {
+                waiter.onClosed();
             }
         }
     }
@@ -194,12 +178,12 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     }
 
     /** Sends what was taken, for so long at most, and ends; completes on the event loop. */
-    CompletableFuture<Void> close(Duration patience) {
+    CompletableFuture<Void> close(Duration timeout) {
         try {
             loop.execute(() -> {
                 drain();
                 session.close();
-                closeByMillis = Math.min(closeByMillis, settings.nowMillis() + patience.toMillis());
+                closeByMillis = Math.min(closeByMillis, settings.nowMillis() + timeout.toMillis());
                 turn();
             });
         } catch (RejectedExecutionException closing) {
@@ -217,12 +201,16 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     void shutDown() {
         EventLoops.shutDown(group, CLOSE_SECONDS_MAX);
         resolver.shutdown();
+        handshakes.shutDown();
     }
 
     // ---- the event loop ------------------------------------------------------------------------------------------
 
     private void drain() {
         woken.set(false);
+        if (ended) {
+            return;
+        }
         for (Object next = submitted.poll(); next != null; next = submitted.poll()) {
             if (next instanceof PendingCommand command) {
                 session.submit(command);
@@ -230,6 +218,8 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
                 session.query(query);
             } else if (next instanceof PendingRead read) {
                 reads.offer(read);
+            } else if (next instanceof ReadyWaiter waiter) {
+                readyWaiters.add(waiter);
             }
         }
     }
@@ -248,7 +238,7 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
             drain(); // a turn that threw may have left something
             turn();
         } catch (Throwable thrown) { // no memory, say: time goes on all the same, or no caller would ever be told
-            LOG.warn("{}: goes on behind", settings.name(), thrown);
+            LOG.warn("{}: unexpected error in the event loop; continuing", settings.name(), thrown);
         }
         if (!ended) {
             int millis = session.isBusy() || reads.isBusy() ? BUSY_TICK_MILLIS : IDLE_TICK_MILLIS;
@@ -263,66 +253,41 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
             return;
         }
         long now = settings.nowMillis();
-        chooseHome(now);
-        session.flush(now);
-        chooseHome(now);
+        router.flush(now);
         reads.pump(now);
-        packCommands();
+        if (!readyWaiters.isEmpty()) {
+            completeReadyWaiters(now);
+        }
         for (int i = 0; i < links.size(); i++) {
             packReads(i);
             links.get(i).flush();
         }
-        told.flush();
+        completer.flush();
         if (closeByMillis != Long.MAX_VALUE && (session.isClosed() || now >= closeByMillis)) {
             end();
         }
     }
 
     private void end() {
-        ended = true;
         session.abandon();
         reads.abandon(CLOSED);
+        readyWaiters.forEach(ReadyWaiter::onClosed);
+        completer.close();
+        ended = true; // from here on, other threads use the completer too
         refuseSubmitted();
-        told.end();
         links.forEach(NodeLink::close);
         closed.complete(null);
     }
 
-    private void chooseHome(long now) {
-        int next = choice.choose(home, now);
-        if (next == home) {
-            return;
-        }
-        LOG.debug("{}: home is {} now", settings.name(), next == NONE ? "nowhere" : links.get(next));
-        leaveLink();
-        home = next;
-        if (home != NONE) {
-            session.onHomeConnected(limits.get(home), now);
-        }
-    }
-
-    /** What becomes of the session is of no interest any more on the connection that was home. */
-    private void leaveLink() {
-        packCommands();
-        if (home != NONE) {
-            session.onHomeLost();
-            if (links.get(home).isOpen()) {
-                links.get(home).send(new ClientMessage.Detach(session.id()));
+    private void completeReadyWaiters(long now) {
+        for (ReadyWaiter waiter : readyWaiters) {
+            if (selector.isLeaderKnown()) {
+                waiter.onReady();
+            } else if (now >= waiter.deadlineMillis()) {
+                waiter.onTimeout(router.describeAddresses());
             }
         }
-        home = NONE;
-    }
-
-    private void packCommands() {
-        if (commandsOut.isEmpty()) {
-            return;
-        }
-        List<Command> all = commandsOut;
-        commandsOut = new ArrayList<>(all.size());
-        if (home == NONE) {
-            return; // the connection is gone, and they are sent again elsewhere
-        }
-        FramePacking.commands(all, limits.get(home).frameBytesMax(), links.get(home)::send);
+        readyWaiters.removeIf(waiter -> waiter.failure().isDone());
     }
 
     private void packReads(int link) {
@@ -331,37 +296,25 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
             return;
         }
         readsOut.set(link, new ArrayList<>());
-        FramePacking.reads(all, limits.get(link).frameBytesMax(), links.get(link)::send);
+        FramePacking.reads(all, links.get(link).limits().frameBytesMax(), links.get(link)::send);
     }
 
     // ---- what the links tell -------------------------------------------------------------------------------------
 
     @Override
     public void opened(int link, ClientMessage.Welcome welcome) {
-        NodeLimits told = new NodeLimits(
-                welcome.commandsMax(),
-                welcome.bytesMax(),
-                welcome.readsMax(),
-                welcome.commandBytesMax(),
-                welcome.frameBytesMax());
-        limits.set(link, told);
-        nodes.set(link, welcome.node());
-        choice.opened(link, welcome.node(), welcome.leader().node());
+        selector.opened(link, welcome.node(), welcome.leader().node());
         reads.opened(link, welcome.readsMax(), FramePacking.queryBytesMax(welcome.frameBytesMax()));
         learn(welcome.leader());
     }
 
     @Override
-    public void closed(int link, String why) {
-        choice.closed(link);
+    public void closed(int link) {
+        selector.closed(link);
         reads.closed(link, settings.nowMillis());
         readsOut.get(link).clear();
-        if (home == link) {
-            session.onHomeLost();
-            home = NONE;
-            commandsOut.clear();
-        }
-        leadingMayHaveChanged();
+        router.onClosed(link);
+        updateLeader();
     }
 
     @Override
@@ -370,33 +323,11 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
         if (message instanceof ClientMessage.Answers answers) {
             answers.answers().forEach(answer -> reads.answered(answer, now));
         } else if (message instanceof ClientMessage.Leader changed) {
-            choice.leaderSaid(link, changed.leader().node());
+            selector.leaderSaid(link, changed.leader().node());
             learn(changed.leader());
-            leaderNamed(link, changed.leader().node(), now);
-        } else if (link == home) {
-            receivedFromHome(message, now);
-        }
-    }
-
-    /** If another one leads that is connected, the session will move there, and send again what is due there. */
-    private void leaderNamed(int link, NodeId leader, long now) {
-        boolean movesThere = !leader.equals(nodes.get(link)) && choice.isOpenTo(leader);
-        if (link == home && !leader.isNone() && !movesThere) {
-            session.onLeaderChanged(now);
-        }
-    }
-
-    private void receivedFromHome(ClientMessage message, long now) {
-        if (message instanceof ClientMessage.Results results) {
-            session.onResults(results.session(), results.results(), now);
-        } else if (message instanceof ClientMessage.Attached attached) {
-            session.onAttached(attached.session(), attached.due(), attached.agreedTimeMillis(), now);
-        } else if (message instanceof ClientMessage.Gap gap) {
-            session.onGap(gap.session(), gap.due(), now);
-        } else if (message instanceof ClientMessage.Refused refused) {
-            session.onRefused(refused.session(), refused.first(), refused.why(), now);
-        } else if (message instanceof ClientMessage.Ended ended) {
-            session.onEnded(ended.session(), ended.text());
+            router.onLeaderChanged(link, changed.leader().node(), now);
+        } else {
+            router.onMessage(link, message, now);
         }
     }
 
@@ -405,66 +336,33 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
         // Callers are told before more is sent: where they are told on this thread, what they ask for next goes out in
         // this very turn, and needs no task of its own.
         woken.set(true);
-        told.flush();
+        completer.flush();
         drain();
         turn();
     }
 
     private void learn(LeaderHint hint) {
-        leadingMayHaveChanged();
-        if (hint.host().isEmpty() || nodes.contains(hint.node())) {
+        updateLeader();
+        if (hint.host().isEmpty() || links.stream().anyMatch(link -> link.node().equals(hint.node()))) {
             return;
         }
         Address address = new Address(hint.host(), hint.port());
         boolean known = links.stream().anyMatch(link -> link.address().equals(address));
-        if (!known && links.size() < settings.addresses().size() + LEARNT_MAX) {
-            LOG.debug("{}: {} is said to lead, at {}", settings.name(), hint.node(), address);
+        if (!known && links.size() < settings.addresses().size() + DISCOVERED_MAX) {
+            LOG.debug("{}: the reported leader {} is at {}", settings.name(), hint.node(), address);
             addLink(address);
         }
     }
 
-    private void leadingMayHaveChanged() {
-        int leading = choice.leading();
+    private void updateLeader() {
+        int leading = selector.leading();
         reads.leading(leading);
-        leader = leading == NONE ? Optional.empty() : Optional.of(nodes.get(leading));
+        leader = leading == NONE
+                ? Optional.empty()
+                : Optional.of(links.get(leading).node());
     }
 
     // ---- what the session and the reads want ---------------------------------------------------------------------
-
-    @Override
-    public void attach(SessionId id, long boot) {
-        if (home != NONE) {
-            packCommands();
-            links.get(home).send(new ClientMessage.Attach(id, boot));
-        }
-    }
-
-    @Override
-    public void detach(SessionId id) {
-        if (home != NONE) {
-            packCommands();
-            links.get(home).send(new ClientMessage.Detach(id));
-        }
-    }
-
-    @Override
-    public void send(Command command) {
-        commandsOut.add(command);
-    }
-
-    @Override
-    public void leaveHome(String why) {
-        if (home != NONE) {
-            LOG.debug("{}: leaves {}: {}", settings.name(), links.get(home), why);
-            choice.left(home, settings.nowMillis());
-            leaveLink();
-        }
-    }
-
-    @Override
-    public String describeMissingHome() {
-        return "no node could be reached within its deadline";
-    }
 
     @Override
     public void send(int node, ReadRequest read) {
@@ -474,6 +372,11 @@ final class ClientLoop implements NodeLink.Owner, ClientSession.Port, OpenReads.
     @Override
     public void settle(PendingRead read, ReadAnswer answer) {
         room.giveRead();
-        told.add(read.settled(answer));
+        completer.add(read.settled(answer.equals(PendingRead.UNANSWERED) ? unanswered() : answer));
+    }
+
+    private ReadAnswer unanswered() {
+        String text = "no node answered in time: " + router.describeAddresses();
+        return new ReadAnswer(0, ReadStatus.NO_LEADER, 0, -1, text.getBytes(StandardCharsets.US_ASCII));
     }
 }

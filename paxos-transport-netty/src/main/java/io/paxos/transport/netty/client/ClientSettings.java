@@ -29,6 +29,7 @@ record ClientSettings(
         String name,
         @Nullable Tls tls,
         Sockets sockets,
+        HostAddresses.Resolver resolver,
         @Nullable Executor executor,
         int commandsMax,
         int commandBytesMax,
@@ -51,14 +52,12 @@ record ClientSettings(
     ClientSettings {
         addresses = List.copyOf(addresses);
         if (addresses.isEmpty()) {
-            throw new IllegalArgumentException("addresses: none, say where at least one node serves clients");
+            throw new IllegalArgumentException("addresses: none; call address(host, port) for at least one node");
         }
         SettingRange.require("inFlightCommandsMax", commandsMax, 1, 1_000_000);
         SettingRange.require("inFlightBytesMax", commandBytesMax, 1, 1 << 30);
         SettingRange.require("inFlightReadsMax", readsMax, 1, 1_000_000);
         SettingRange.require("frameBytesMax", frameBytesMax, ClientCodec.HELLO_BYTES_MAX, 256 << 20);
-        SettingRange.require("timeout in ms", timeoutMillis, 1, 24L * HOUR_MILLIS);
-        SettingRange.require("sessionTimeout in ms", sessionTimeoutMillis, 1_000, 24L * HOUR_MILLIS);
         SettingRange.require("connectTimeoutMillis", connectTimeoutMillis, 10, HOUR_MILLIS);
         SettingRange.require("answerMillis", answerMillis, 10, HOUR_MILLIS);
         SettingRange.require("silenceMillis", silenceMillis, 40, HOUR_MILLIS);

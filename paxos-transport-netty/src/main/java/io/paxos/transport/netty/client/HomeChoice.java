@@ -93,6 +93,11 @@ final class HomeChoice {
         return candidates.stream().anyMatch(candidate -> candidate.open && candidate.node.equals(node));
     }
 
+    /** Returns whether a connected node knows a leader. */
+    boolean isLeaderKnown() {
+        return candidates.stream().anyMatch(candidate -> candidate.open && !candidate.leader.isNone());
+    }
+
     /** Which one says that it leads; {@link #NONE} if none does. */
     int leading() {
         int best = NONE;

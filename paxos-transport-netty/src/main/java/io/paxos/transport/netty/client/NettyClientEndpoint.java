@@ -19,15 +19,19 @@ import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.endpoint.ClientConnection;
 import io.paxos.transport.netty.client.endpoint.EndpointLimits;
 import io.paxos.transport.netty.client.endpoint.Served;
+import io.paxos.transport.netty.client.wire.HandshakeExecutor;
 import io.paxos.transport.netty.client.wire.Tls;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
+import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.connect.KeepAlive;
 import io.paxos.transport.netty.guard.Complaints;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -58,18 +62,41 @@ public final class NettyClientEndpoint implements AutoCloseable {
     private static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(1 << 20, 4 << 20);
 
     private final Served served;
-    private final @Nullable EventLoopGroup own;
-    private final ChannelGroup accepted;
+    private final @Nullable EventLoopGroup ownGroup;
+    private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+    private final HandshakeExecutor handshakes;
     private final Channel server;
-    private final Runnable endOfWatch;
+    private final Runnable stopWatchingLeader;
+    private final Future<?> stallChecks;
 
-    private NettyClientEndpoint(
-            Served served, @Nullable EventLoopGroup own, ChannelGroup accepted, Channel server, Runnable endOfWatch) {
-        this.served = served;
-        this.own = own;
-        this.accepted = accepted;
-        this.server = server;
-        this.endOfWatch = endOfWatch;
+    NettyClientEndpoint(
+            Address address,
+            ClientGateway gateway,
+            EndpointLimits limits,
+            Map<NodeId, Address> addresses,
+            @Nullable Tls tls,
+            Sockets sockets,
+            @Nullable EventLoopGroup sharedGroup)
+            throws IOException {
+        String threadName = "paxos-" + gateway.node() + "-clients";
+        served = new Served(gateway, limits, new TreeMap<>(addresses), new Complaints(LOG, System::nanoTime));
+        handshakes = new HandshakeExecutor(threadName);
+        EventLoopGroup group =
+                sharedGroup != null ? sharedGroup : EventLoops.of(limits.ioThreads(), threadName, sockets.ioHandlers());
+        ownGroup = sharedGroup == null ? group : null;
+        try {
+            server = bind(address, sockets, group, tls);
+        } catch (IOException | RuntimeException | Error failed) {
+            if (sharedGroup == null) {
+                EventLoops.shutDown(group, CLOSE_SECONDS_MAX);
+            }
+            throw failed;
+        }
+        warnIfOpenToOthers(served, localAddress(), tls);
+        stopWatchingLeader = gateway.watchLeader(leader -> served.tellLeader(leader.orElse(null)));
+        int seconds = EndpointLimits.STALL_CHECK_SECONDS;
+        stallChecks = server.eventLoop()
+                .scheduleWithFixedDelay(served::closeStalledConnections, seconds, seconds, TimeUnit.SECONDS);
     }
 
     /**
@@ -82,42 +109,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         return new NettyClientEndpointBuilder(Address.checked("bind", host, port, 0));
     }
 
-    static NettyClientEndpoint start(
-            Address bind,
-            ClientGateway gateway,
-            EndpointLimits limits,
-            Map<NodeId, Address> addresses,
-            @Nullable Tls tls,
-            Sockets sockets,
-            @Nullable EventLoopGroup given)
-            throws IOException {
-        Complaints complaints = new Complaints(LOG, System::nanoTime);
-        Served served = new Served(gateway, limits, new TreeMap<>(addresses), complaints);
-        EventLoopGroup group = given != null
-                ? given
-                : EventLoops.of(limits.ioThreads(), "paxos-" + gateway.node() + "-clients", sockets.ioHandlers());
-        ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
-        Channel server = null;
-        try {
-            server = bind(bind, served, sockets, group, accepted, tls);
-        } finally {
-            if (server == null && given == null) {
-                EventLoops.shutDown(group, CLOSE_SECONDS_MAX);
-            }
-        }
-        warnIfOpenToOthers(served, (InetSocketAddress) server.localAddress(), tls);
-        Runnable endOfWatch = gateway.watchLeader(leader -> served.tellLeader(leader.orElse(null)));
-        return new NettyClientEndpoint(served, given == null ? group : null, accepted, server, endOfWatch);
-    }
-
-    private static Channel bind(
-            Address address,
-            Served served,
-            Sockets sockets,
-            EventLoopGroup group,
-            ChannelGroup accepted,
-            @Nullable Tls tls)
-            throws IOException {
+    private Channel bind(Address address, Sockets sockets, EventLoopGroup group, @Nullable Tls tls) throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
                 .channelFactory(sockets.listening())
@@ -136,20 +128,21 @@ public final class NettyClientEndpoint implements AutoCloseable {
                             ChannelFuture unused = channel.close();
                             return;
                         }
+                        KeepAlive.CLIENTS.applyTo(channel);
                         if (tls != null) {
-                            channel.pipeline().addLast(tls.handler(channel.alloc(), "", 0));
+                            channel.pipeline()
+                                    .addLast(handshakes.newHandler(channel, tls.newEngine(channel.alloc(), "", 0)));
                         }
                         channel.pipeline().addLast(new ClientConnection(served));
                     }
                 })
-                .bind(new InetSocketAddress(address.host(), address.port()));
+                .bind(address.resolveForBind());
         if (!bound.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
             ChannelFuture unused = bound.channel().close();
             throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");
         }
         if (!bound.isSuccess()) {
-            throw new IOException(
-                    "cannot bind " + address + ": " + bound.cause().getMessage(), bound.cause());
+            throw new IOException("cannot bind " + address + ": " + FailureText.of(bound.cause()), bound.cause());
         }
         return bound.channel();
     }
@@ -181,7 +174,8 @@ public final class NettyClientEndpoint implements AutoCloseable {
         if (!served.close()) {
             return;
         }
-        endOfWatch.run();
+        stopWatchingLeader.run();
+        stallChecks.cancel(false);
         server.close();
         accepted.forEach(NettyClientEndpoint::farewell);
         EventLoops.awaitClosed(List.of(server), CLOSE_SECONDS_MAX);
@@ -189,7 +183,8 @@ public final class NettyClientEndpoint implements AutoCloseable {
             accepted.close();
             EventLoops.awaitClosed(accepted, CLOSE_SECONDS_MAX);
         }
-        EventLoopGroup loops = own;
+        handshakes.shutDown();
+        EventLoopGroup loops = ownGroup;
         if (loops != null) {
             EventLoops.shutDown(loops, CLOSE_SECONDS_MAX);
         } else {

@@ -8,8 +8,10 @@ import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.endpoint.EndpointLimits;
 import io.paxos.transport.netty.client.wire.Tls;
 import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.SettingRange;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.net.ssl.SSLContext;
@@ -52,6 +54,12 @@ public final class NettyClientEndpointBuilder {
      */
     public NettyClientEndpointBuilder clientAddress(NodeId node, String host, int port) {
         addresses.put(node, Address.checked("client address of " + node, host, port, 1));
+        return this;
+    }
+
+    /** Calls {@link #clientAddress} for each entry of a list such as {@code n1=host:7400,n2=[::1]:7400}. */
+    public NettyClientEndpointBuilder clientAddresses(String list) {
+        addresses.putAll(Address.parseList("clientAddresses", list));
         return this;
     }
 
@@ -109,7 +117,13 @@ public final class NettyClientEndpointBuilder {
         return this;
     }
 
-    /** How long a client may take to say hello, TLS included, in milliseconds; 10 to an hour, 3,000 by default. */
+    /** Sets how long a client may take to send its hello, including TLS. Range: 10 ms to 1 hour. Default: 3 s. */
+    public NettyClientEndpointBuilder helloTimeout(Duration timeout) {
+        return helloTimeoutMillis(
+                SettingRange.requireMillis("helloTimeout", timeout, Duration.ofMillis(10), Duration.ofHours(1)));
+    }
+
+    /** Same as {@link #helloTimeout}, in milliseconds. */
     public NettyClientEndpointBuilder helloTimeoutMillis(int millis) {
         helloTimeoutMillis = millis;
         return this;
@@ -161,6 +175,6 @@ public final class NettyClientEndpointBuilder {
                 answerBytesMax,
                 helloTimeoutMillis,
                 ioThreads);
-        return NettyClientEndpoint.start(bind, node, limits, addresses, tls, sockets, eventLoopGroup);
+        return new NettyClientEndpoint(bind, node, limits, addresses, tls, sockets, eventLoopGroup);
     }
 }

@@ -11,22 +11,29 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.DecoderException;
 import io.paxos.message.MalformedFrameException;
+import io.paxos.model.NodeId;
+import io.paxos.session.client.NodeLimits;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessageKind;
 import io.paxos.transport.netty.client.wire.Frames;
+import io.paxos.transport.netty.client.wire.HandshakeExecutor;
 import io.paxos.transport.netty.client.wire.Tls;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.Backoff;
 import io.paxos.transport.netty.connect.Dialling;
+import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.connect.KeepAlive;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,11 +52,14 @@ import org.slf4j.LoggerFactory;
 final class NodeLink {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLink.class);
 
+    private static final String PORT_HINT =
+            "check that this is the port for PaxosClient, and that the TLS settings match";
+
     /** What a link tells the client. */
     interface Owner {
         void opened(int link, ClientMessage.Welcome welcome);
 
-        void closed(int link, String why);
+        void closed(int link);
 
         void received(int link, ClientMessage message);
 
@@ -70,25 +80,41 @@ final class NodeLink {
     private final ClientSettings settings;
     private final EventLoop loop;
     private final Executor resolver;
+    private final HandshakeExecutor handshakes;
+    private final HostAddresses hostAddresses = new HostAddresses();
     private final Owner owner;
     private final Backoff pause;
     private final Frames frames = new Frames();
 
     private State state = State.WAITING;
     private @Nullable Channel channel;
-    private long nextDialMillis;
+    private NodeId node = NodeId.NONE;
+    private NodeLimits limits = NodeLimits.NONE;
+
+    /** Why the session has left this connection, or null if it has not. */
+    private @Nullable String leaveReason;
+
+    private long nextDialMillis = Long.MIN_VALUE;
     private long sinceMillis;
     private long heardMillis;
     private long pingedMillis;
     private long pings;
     private boolean outageTold;
 
-    NodeLink(int index, Address address, ClientSettings settings, EventLoop loop, Executor resolver, Owner owner) {
+    NodeLink(
+            int index,
+            Address address,
+            ClientSettings settings,
+            EventLoop loop,
+            Executor resolver,
+            HandshakeExecutor handshakes,
+            Owner owner) {
         this.index = index;
         this.address = address;
         this.settings = settings;
         this.loop = loop;
         this.resolver = resolver;
+        this.handshakes = handshakes;
         this.owner = owner;
         this.pause = settings.reconnectPause();
     }
@@ -99,6 +125,38 @@ final class NodeLink {
 
     boolean isOpen() {
         return state == State.OPEN;
+    }
+
+    /** Returns the node of the latest welcome, or {@link NodeId#NONE}. */
+    NodeId node() {
+        return node;
+    }
+
+    /** Returns the limits of the latest welcome. */
+    NodeLimits limits() {
+        return limits;
+    }
+
+    /** Records that the node could not serve the session. Another address of the host may lead to a better node. */
+    void onSessionLeft(String reason) {
+        leaveReason = reason;
+    }
+
+    void onSessionArrived() {
+        leaveReason = null;
+    }
+
+    /** Describes the address, and its state or last failure, for an error message. */
+    String describe() {
+        String status;
+        if (state == State.OPEN) {
+            status = "connected to " + node + (leaveReason == null ? "" : ", but " + leaveReason);
+        } else {
+            status = Objects.requireNonNullElse(
+                    hostAddresses.describeFailures(),
+                    state == State.GREETING ? "no welcome yet; " + PORT_HINT : "still connecting");
+        }
+        return address + " (" + status + ")";
     }
 
     void send(ClientMessage message) {
@@ -123,7 +181,12 @@ final class NodeLink {
             }
             case DIALLING, GREETING -> {
                 if (nowMillis - sinceMillis >= settings.connectTimeoutMillis()) {
-                    lost("no welcome in " + settings.connectTimeoutMillis() + " ms", nowMillis);
+                    String within = " within " + settings.connectTimeoutMillis() + " ms";
+                    lost(
+                            state == State.GREETING
+                                    ? "no welcome" + within + "; " + PORT_HINT
+                                    : "no connection" + within,
+                            nowMillis);
                 }
             }
             case OPEN -> listen(nowMillis);
@@ -132,8 +195,10 @@ final class NodeLink {
     }
 
     private void listen(long nowMillis) {
-        if (nowMillis - heardMillis >= settings.silenceMillis()) {
-            lost("nothing heard for " + (nowMillis - heardMillis) + " ms", nowMillis);
+        if (leaveReason != null && hostAddresses.hasSeveral()) {
+            lost(leaveReason, nowMillis);
+        } else if (nowMillis - heardMillis >= settings.silenceMillis()) {
+            lost("nothing received for " + (nowMillis - heardMillis) + " ms", nowMillis);
         } else if (nowMillis - Math.max(heardMillis, pingedMillis) >= settings.silenceMillis() / 4) {
             pingedMillis = nowMillis;
             send(new ClientMessage.Ping(++pings));
@@ -155,7 +220,7 @@ final class NodeLink {
     }
 
     private void resolveAndConnect(long attempt) {
-        InetAddress resolved = resolve();
+        List<InetAddress> resolved = resolve();
         try {
             loop.execute(() -> connect(resolved, attempt));
         } catch (RejectedExecutionException closed) {
@@ -163,20 +228,20 @@ final class NodeLink {
         }
     }
 
-    private @Nullable InetAddress resolve() {
+    private List<InetAddress> resolve() {
         try {
-            return InetAddress.getByName(address.host());
+            return List.of(settings.resolver().resolve(address.host()));
         } catch (UnknownHostException unknown) {
-            return null;
+            return List.of();
         }
     }
 
-    private void connect(@Nullable InetAddress resolved, long attempt) {
+    private void connect(List<InetAddress> resolved, long attempt) {
         if (state != State.DIALLING || attempt != sinceMillis) {
             return;
         }
-        if (resolved == null) {
-            lost("the host is unknown", settings.nowMillis());
+        if (resolved.isEmpty()) {
+            lost("unknown host", settings.nowMillis());
             return;
         }
         Tls tls = settings.tls();
@@ -188,8 +253,10 @@ final class NodeLink {
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel opened) {
+                        KeepAlive.CLIENTS.applyTo(opened);
                         if (tls != null) {
-                            opened.pipeline().addLast(tls.handler(opened.alloc(), address.host(), address.port()));
+                            SSLEngine engine = tls.newEngine(opened.alloc(), address.host(), address.port());
+                            opened.pipeline().addLast(handshakes.newHandler(opened, engine));
                         }
                         opened.pipeline().addLast(new Connection());
                     }
@@ -197,8 +264,8 @@ final class NodeLink {
         channel = Dialling.dial(
                 connection,
                 loop,
-                new InetSocketAddress(resolved, address.port()),
-                failure -> failed(attempt, String.valueOf(failure.getMessage())));
+                new InetSocketAddress(hostAddresses.select(resolved), address.port()),
+                failure -> failed(attempt, FailureText.of(failure)));
     }
 
     private void failed(long attempt, String why) {
@@ -210,7 +277,9 @@ final class NodeLink {
     private void lost(String why, long nowMillis) {
         boolean wasOpen = state == State.OPEN;
         state = State.WAITING;
-        nextDialMillis = nowMillis + pause.nextMillis();
+        leaveReason = null;
+        hostAddresses.onFailure(why);
+        nextDialMillis = nowMillis + (hostAddresses.hasUntried() ? 0 : pause.nextMillis());
         frames.clear();
         Channel old = channel;
         channel = null;
@@ -219,10 +288,10 @@ final class NodeLink {
         }
         if (!outageTold) {
             outageTold = true;
-            LOG.info("{}: no connection to {}: {}; dialling again", settings.name(), address, why);
+            LOG.info("{}: no connection to {}: {}; retrying", settings.name(), address, why);
         }
         if (wasOpen) {
-            owner.closed(index, why);
+            owner.closed(index);
         }
     }
 
@@ -253,8 +322,8 @@ final class NodeLink {
             }
             state = State.GREETING;
             frames.add(new ClientMessage.Hello(
-                    ClientCodec.VERSION,
-                    ClientCodec.VERSION,
+                    ClientCodec.VERSION_MIN,
+                    ClientCodec.VERSION_MAX,
                     settings.frameBytesMax(),
                     settings.cluster(),
                     settings.name()));
@@ -293,6 +362,13 @@ final class NodeLink {
                 owner.received(index, message);
             } else if (message instanceof ClientMessage.Welcome welcome) {
                 state = State.OPEN;
+                node = welcome.node();
+                limits = new NodeLimits(
+                        welcome.commandsMax(),
+                        welcome.bytesMax(),
+                        welcome.readsMax(),
+                        welcome.commandBytesMax(),
+                        welcome.frameBytesMax());
                 pause.reset();
                 outageTold = false;
                 LOG.debug("{}: {} is {}", settings.name(), address, welcome.node());
@@ -319,19 +395,34 @@ final class NodeLink {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            Throwable reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
             if (isCurrent(ctx)) {
-                lost(String.valueOf(reason), settings.nowMillis());
+                lost(describeFailure(FailureText.unwrap(cause)), settings.nowMillis());
             } else {
                 ctx.close();
             }
+        }
+
+        private String describeFailure(Throwable failure) {
+            String text = FailureText.of(failure);
+            if (state == State.OPEN) {
+                return text;
+            }
+            if (failure instanceof SSLException) {
+                return "the TLS handshake failed: " + text;
+            }
+            return (failure instanceof MalformedFrameException ? "the server uses another protocol" : text) + "; "
+                    + PORT_HINT;
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) throws Exception {
             super.channelInactive(ctx);
             if (isCurrent(ctx)) {
-                lost("the node closed the connection", settings.nowMillis());
+                lost(
+                        state == State.OPEN
+                                ? "the node closed the connection"
+                                : "closed before the welcome; " + PORT_HINT,
+                        settings.nowMillis());
                 owner.readComplete();
             }
         }

@@ -2,19 +2,26 @@
 package io.paxos.transport.netty.client;
 
 import io.paxos.CommandToken;
+import io.paxos.NoLeaderException;
+import io.paxos.NodeClosedException;
 import io.paxos.Outcome;
+import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
+import io.paxos.UnknownOutcomeException;
+import io.paxos.callback.CallbackDispatcher;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
+import io.paxos.transport.netty.connect.SettingRange;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,9 +47,10 @@ import org.slf4j.LoggerFactory;
 public final class PaxosClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosClient.class);
 
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(1);
     private static final Duration TIMEOUT_MAX = Duration.ofDays(1);
+    private static final String SATURATED = "too many callbacks of this client are blocked; do not wait in callbacks";
 
     private final ClientSettings settings;
     private final Duration defaultTimeout;
@@ -76,13 +84,14 @@ public final class PaxosClient implements AutoCloseable {
      */
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
         long timeoutMillis = requireTimeout(timeout);
-        if (command.length > settings.commandBytesMax()) {
-            return CompletableFuture.completedFuture(Outcomes.tooLarge(command.length, settings.commandBytesMax()));
+        Outcome refusal = immediateRefusal(command);
+        if (refusal != null) {
+            return CompletableFuture.completedFuture(refusal);
         }
         if (!loop.room().takeCommand(command.length)) {
             return CompletableFuture.completedFuture(Outcomes.tooMany());
         }
-        return submit(command, loop.nowMillis() + timeoutMillis);
+        return enqueue(command, loop.nowMillis() + timeoutMillis);
     }
 
     /**
@@ -92,23 +101,74 @@ public final class PaxosClient implements AutoCloseable {
      */
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
         long deadlineMillis = loop.nowMillis() + requireTimeout(timeout);
-        if (command.length > settings.commandBytesMax()) {
-            return Outcomes.tooLarge(command.length, settings.commandBytesMax());
+        Outcome refusal = immediateRefusal(command);
+        if (refusal != null) {
+            return refusal;
         }
+        beforeWaiting();
         if (!loop.room().takeCommand(command.length, timeout.toNanos())) {
             return Outcomes.tooMany();
         }
         try {
-            return submit(command, deadlineMillis).get();
+            return enqueue(command, deadlineMillis).get();
         } catch (ExecutionException impossible) {
-            throw new IllegalStateException("an outcome is no exception", impossible);
+            throw new IllegalStateException("the future of a command failed unexpectedly", impossible);
         }
     }
 
-    private CompletableFuture<Outcome> submit(byte[] command, long deadlineMillis) {
-        CompletableFuture<Outcome> future = new CompletableFuture<>();
-        loop.submit(new PendingCommand(command.clone(), deadlineMillis, loop.completerOf(future, command.length)));
-        return future;
+    private CompletableFuture<Outcome> enqueue(byte[] command, long deadlineMillis) {
+        CommandCompletion completion = loop.newCompletion(command.length);
+        loop.submit(new PendingCommand(command.clone(), deadlineMillis, completion));
+        return completion.future();
+    }
+
+    private @Nullable Outcome immediateRefusal(byte[] command) {
+        if (command.length > settings.commandBytesMax()) {
+            return Outcomes.tooLarge(command.length, settings.commandBytesMax());
+        }
+        return loop.isSaturated() ? new Outcome.Refused(Outcome.Reason.OVERLOADED, SATURATED) : null;
+    }
+
+    /** Same as {@link #submit(byte[], Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
+    public CompletableFuture<byte[]> submit(byte[] command) {
+        return submit(command, defaultTimeout);
+    }
+
+    /**
+     * Same as {@link #execute(byte[], Duration)}, but returns only the state machine's result. That method also shows
+     * how to limit a loop with a semaphore.
+     *
+     * @return fails with a {@link PaxosException} for every outcome except {@link Outcome.Done}
+     */
+    public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        // thenApply would wrap the exception, and callbacks would see another type than with PaxosNode.
+        var unused = execute(command, timeout).thenAccept(outcome -> {
+            try {
+                result.complete(outcome.resultOrThrow());
+            } catch (PaxosException failure) {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    /**
+     * Same as {@link #executeAndWait}, but returns only the state machine's result.
+     *
+     * @throws PaxosException for every outcome except {@link Outcome.Done}. An interrupted caller gets an
+     *     {@link UnknownOutcomeException}, and keeps its interrupt status
+     */
+    public byte[] submitAndWait(byte[] command, Duration timeout) {
+        Outcome outcome;
+        try {
+            outcome = executeAndWait(command, timeout);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            outcome =
+                    new Outcome.Unknown(Optional.empty(), "the caller was interrupted while it waited for the result");
+        }
+        return outcome.resultOrThrow();
     }
 
     /**
@@ -120,25 +180,25 @@ public final class PaxosClient implements AutoCloseable {
      */
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         long timeoutMillis = requireTimeout(timeout);
-        if (!loop.room().takeCommand(0)) {
+        if (loop.isSaturated() || !loop.room().takeCommand(0)) {
             return CompletableFuture.completedFuture(Outcomes.unknown(token));
         }
-        CompletableFuture<Outcome> future = new CompletableFuture<>();
-        loop.submit(new OutcomeQuery(
-                token.session(),
-                token.boot(),
-                token.sequence(),
-                loop.nowMillis() + timeoutMillis,
-                loop.completerOf(future, 0)));
-        return future;
+        CommandCompletion completion = loop.newCompletion(0);
+        long deadlineMillis = loop.nowMillis() + timeoutMillis;
+        loop.submit(new OutcomeQuery(token.session(), token.boot(), token.sequence(), deadlineMillis, completion));
+        return completion.future();
     }
 
     private static long requireTimeout(Duration timeout) {
-        if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
-            throw new IllegalArgumentException(
-                    "timeout: " + timeout + " is outside the allowed range PT0.001S.." + TIMEOUT_MAX);
+        return SettingRange.requireMillis("timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
+    }
+
+    private void beforeWaiting() {
+        if (loop.isCurrent()) {
+            throw new IllegalStateException(
+                    "a callback cannot wait on the client's I/O thread; use the asynchronous method, or remove completeInline()");
         }
-        return timeout.toMillis();
+        CallbackDispatcher.beforeBlocking();
     }
 
     // ---- reads ---------------------------------------------------------------------------------------------------
@@ -158,10 +218,10 @@ public final class PaxosClient implements AutoCloseable {
      */
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         long timeoutMillis = requireTimeout(timeout);
-        if (!loop.room().takeRead()) {
+        if (loop.isSaturated() || !loop.room().takeRead()) {
             return CompletableFuture.failedFuture(tooManyReads());
         }
-        return ask(level, query, loop.nowMillis() + timeoutMillis);
+        return enqueueRead(level, query, loop.nowMillis() + timeoutMillis);
     }
 
     /**
@@ -173,30 +233,52 @@ public final class PaxosClient implements AutoCloseable {
     public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
             throws InterruptedException {
         long deadlineMillis = loop.nowMillis() + requireTimeout(timeout);
+        if (loop.isSaturated()) {
+            throw tooManyReads();
+        }
+        beforeWaiting();
         if (!loop.room().takeRead(timeout.toNanos())) {
             throw tooManyReads();
         }
         try {
-            return ask(level, query, deadlineMillis).get();
+            return enqueueRead(level, query, deadlineMillis).get();
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof RemoteReadException refused) {
                 throw refused;
             }
-            throw new IllegalStateException("a read fails in one way only", failed);
+            throw new IllegalStateException("the future of a read failed unexpectedly", failed);
         }
     }
 
-    private static RemoteReadException tooManyReads() {
-        return new RemoteReadException(ReadRefusal.OVERLOADED, "as many reads of this client are in flight as may be");
+    private RemoteReadException tooManyReads() {
+        return new RemoteReadException(
+                ReadRefusal.OVERLOADED,
+                loop.isSaturated() ? SATURATED : "the client has reached inFlightReadsMax; wait for earlier reads");
     }
 
-    private CompletableFuture<ReadResult<byte[]>> ask(ReadLevel level, byte[] query, long deadlineMillis) {
+    private CompletableFuture<ReadResult<byte[]>> enqueueRead(ReadLevel level, byte[] query, long deadlineMillis) {
         CompletableFuture<ReadResult<byte[]>> future = new CompletableFuture<>();
         loop.submit(new PendingRead(level, query.clone(), deadlineMillis, future));
         return future;
     }
 
     // ---- the rest ------------------------------------------------------------------------------------------------
+
+    /**
+     * Waits until the client is connected to a node that knows a leader. Commands and reads wait for that anyway. Call
+     * this method to detect a wrong address or certificate at startup.
+     *
+     * @param timeout from 1 ms to 1 day
+     * @throws NoLeaderException if the time is up, or the caller was interrupted. The message has the last failure of
+     *     each address
+     * @throws NodeClosedException if the client is closed
+     */
+    public void awaitReady(Duration timeout) {
+        ReadyWaiter waiter = new ReadyWaiter(loop.nowMillis() + requireTimeout(timeout), new CompletableFuture<>());
+        beforeWaiting();
+        loop.submit(waiter);
+        waiter.await();
+    }
 
     /** The node that says of itself that it leads, as far as this client has heard. */
     public Optional<NodeId> leader() {
@@ -206,7 +288,7 @@ public final class PaxosClient implements AutoCloseable {
     /** {@link #close(Duration)} with five seconds. */
     @Override
     public void close() {
-        close(CLOSE_PATIENCE);
+        close(CLOSE_TIMEOUT);
     }
 
     /**
@@ -214,18 +296,19 @@ public final class PaxosClient implements AutoCloseable {
      * is settled with what is known then. Idempotent. Called by a continuation on the client's I/O thread, where an executor ran
      * it, it ends without waiting, and the client soon after.
      */
-    public void close(Duration patience) {
-        CompletableFuture<Void> closed = loop.close(patience);
+    public void close(Duration timeout) {
+        CompletableFuture<Void> closed = loop.close(timeout);
         if (loop.isCurrent()) {
             var unused = closed.thenRun(loop::shutDown);
             return;
         }
+        CallbackDispatcher.beforeBlocking();
         try {
-            closed.get(patience.toMillis() + CLOSE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            closed.get(timeout.toMillis() + CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException stuck) {
-            LOG.warn("{} did not end in time", settings.name(), stuck);
+            LOG.warn("{} did not close in time", settings.name(), stuck);
         }
         loop.shutDown();
     }

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.callback.CallbackDispatcher;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.wire.Tls;
 import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.SettingRange;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,12 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PaxosClientBuilder {
     private static final AtomicInteger CLIENTS = new AtomicInteger();
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration DAY = Duration.ofDays(1);
 
     private final List<Address> addresses = new ArrayList<>();
     private String cluster = "";
     private String name = "paxos-client-" + CLIENTS.incrementAndGet();
     private @Nullable Tls tls;
     private Sockets sockets = Sockets.NIO;
+    private HostAddresses.Resolver resolver = InetAddress::getAllByName;
     private @Nullable Executor executor;
     private int inFlightCommandsMax = 4_096;
     private int inFlightBytesMax = 16 << 20;
@@ -46,6 +52,12 @@ public final class PaxosClientBuilder {
     /** Where a node serves clients; to be called for each. One is enough if the nodes know each other's client addresses. */
     public PaxosClientBuilder address(String host, int port) {
         addresses.add(Address.checked("address", host, port, 1));
+        return this;
+    }
+
+    /** Calls {@link #address} for each entry of a list such as {@code n1=host:7400,n2=[::1]:7400}. */
+    public PaxosClientBuilder addresses(String list) {
+        addresses.addAll(Address.parseList("addresses", list).values());
         return this;
     }
 
@@ -82,6 +94,17 @@ public final class PaxosClientBuilder {
     /** Where futures complete; a thread of the client's own by default. */
     public PaxosClientBuilder executor(Executor executor) {
         this.executor = executor;
+        return this;
+    }
+
+    /** x */
+    public PaxosClientBuilder completeInline() {
+        return executor(CallbackDispatcher.INLINE);
+    }
+
+    /** Replaces the name service, for tests. */
+    PaxosClientBuilder resolver(HostAddresses.Resolver resolver) {
+        this.resolver = resolver;
         return this;
     }
 
@@ -124,31 +147,47 @@ public final class PaxosClientBuilder {
         return this;
     }
 
-    /** How long a connection may take, TLS and welcome included, in milliseconds; 10 to an hour, 2,000 by default. */
+    /** x */
+    public PaxosClientBuilder connectTimeout(Duration timeout) {
+        return connectTimeoutMillis(SettingRange.requireMillis("connectTimeout", timeout, Duration.ofMillis(10), HOUR));
+    }
+
+    /** Same as {@link #connectTimeout}, in milliseconds. */
     public PaxosClientBuilder connectTimeoutMillis(int millis) {
         connectTimeoutMillis = millis;
         return this;
     }
 
-    /**
-     * When nothing is answered for this long, in milliseconds, commands are sent again; after twice that, and reads at once,
-     * to another node. 10 to an hour, 1,000 by default: it should be longer than an election.
-     */
+    /** x */
+    public PaxosClientBuilder answerTimeout(Duration timeout) {
+        return answerMillis(SettingRange.requireMillis("answerTimeout", timeout, Duration.ofMillis(10), HOUR));
+    }
+
+    /** Same as {@link #answerTimeout}, in milliseconds. */
     public PaxosClientBuilder answerMillis(int millis) {
         answerMillis = millis;
         return this;
     }
 
-    /** A node that says nothing at all for this long, in milliseconds, is dialled anew; 40 to an hour, 2,000 by default. */
+    /** x */
+    public PaxosClientBuilder silenceTimeout(Duration timeout) {
+        return silenceMillis(SettingRange.requireMillis("silenceTimeout", timeout, Duration.ofMillis(40), HOUR));
+    }
+
+    /** Same as {@link #silenceTimeout}, in milliseconds. */
     public PaxosClientBuilder silenceMillis(int millis) {
         silenceMillis = millis;
         return this;
     }
 
-    /**
-     * First and longest pause before something is tried again, in milliseconds; 1 to an hour, 10 and 1,000 by default. The
-     * pause doubles, and each is shortened by up to a half at random.
-     */
+    /** x */
+    public PaxosClientBuilder retry(Duration min, Duration max) {
+        return retryMillis(
+                SettingRange.requireMillis("retry min", min, Duration.ofMillis(1), HOUR),
+                SettingRange.requireMillis("retry max", max, min, HOUR));
+    }
+
+    /** Same as {@link #retry}, in milliseconds. */
     public PaxosClientBuilder retryMillis(int min, int max) {
         retryMillisMin = min;
         retryMillisMax = max;
@@ -177,13 +216,14 @@ public final class PaxosClientBuilder {
                 name,
                 tls,
                 sockets,
+                resolver,
                 executor,
                 inFlightCommandsMax,
                 inFlightBytesMax,
                 inFlightReadsMax,
                 frameBytesMax,
-                timeout.toMillis(),
-                sessionTimeout.toMillis(),
+                SettingRange.requireMillis("timeout", timeout, Duration.ofMillis(1), DAY),
+                SettingRange.requireMillis("sessionTimeout", sessionTimeout, Duration.ofSeconds(1), DAY),
                 connectTimeoutMillis,
                 answerMillis,
                 silenceMillis,

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class PendingRead implements Runnable {
     private static final Optional<Duration> NOT_OLD = Optional.of(Duration.ZERO);
 
-    private static final ReadAnswer NOT_ASKED = new ReadAnswer(
+    /** The last answer of a read that no node has answered. */
+    static final ReadAnswer UNANSWERED = new ReadAnswer(
             0, ReadStatus.NO_LEADER, 0, -1, "no node answered in time".getBytes(StandardCharsets.US_ASCII));
 
     private final ReadLevel level;
@@ -29,7 +30,7 @@ final class PendingRead implements Runnable {
     private int node = HomeChoice.NONE;
     private long sentMillis;
     private int lastFailed = HomeChoice.NONE;
-    private ReadAnswer lastAnswer = NOT_ASKED;
+    private ReadAnswer lastAnswer = UNANSWERED;
     private long notBeforeMillis = Long.MIN_VALUE;
 
     PendingRead(ReadLevel level, byte[] query, long deadlineMillis, CompletableFuture<ReadResult<byte[]>> future) {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.PaxosException;
 import io.paxos.ReadRefusal;
 import org.jspecify.annotations.Nullable;
 
 /** A read got no answer. It had no effect, and may be asked for again. */
-public final class RemoteReadException extends RuntimeException {
+public final class RemoteReadException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
@@ -19,5 +20,11 @@ public final class RemoteReadException extends RuntimeException {
     /** Why. */
     public ReadRefusal reason() {
         return reason;
+    }
+
+    /** Returns false, because a read has no effect. */
+    @Override
+    public boolean mayHaveBeenApplied() {
+        return false;
     }
 }

@@ -1,103 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import io.paxos.transport.netty.connect.EventLoops;
+import io.paxos.callback.CallbackDispatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Completes futures, on the application's executor and never on an I/O thread: all of a turn as one task. An executor that
- * refuses is replaced by a thread of the client's own; when that cannot be had either, who is to be told waits for the next turn.
- */
+/** Collects the futures that one iteration of the event loop completes, and dispatches them together. */
 final class Told {
     private static final Logger LOG = LoggerFactory.getLogger(Told.class);
-    private static final long IDLE_SECONDS = 5;
 
-    private final String name;
-    private final Executor own;
-    private final Executor executor;
-    private final AtomicBoolean fellBack = new AtomicBoolean();
-    private List<Runnable> collected = new ArrayList<>();
+    private final CallbackDispatcher dispatcher;
+    private final List<Runnable> collected = new ArrayList<>();
+    private volatile boolean closed;
 
     Told(String name, @Nullable Executor executor) {
-        this(name, executor, singleThread(name));
+        dispatcher = new CallbackDispatcher(
+                name, executor, failure -> LOG.warn("{}: error while completing futures; continuing", name, failure));
     }
 
-    /** @param own where the application gave no executor, or where that refuses */
-    Told(String name, @Nullable Executor executor, Executor own) {
-        this.name = name;
-        this.own = own;
-        this.executor = executor == null ? own : executor;
-    }
-
-    private static Executor singleThread(String name) {
-        ThreadPoolExecutor single = new ThreadPoolExecutor(
-                1,
-                1,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                EventLoops.daemons(name + "-callbacks"));
-        single.allowCoreThreadTimeOut(true);
-        return single;
-    }
-
-    /** On the event loop. */
+    /** Adds a task that completes one future. Until {@link #close}, only the event loop may call this. */
     void add(Runnable completion) {
-        collected.add(completion);
+        if (closed) {
+            dispatcher.execute(completion);
+        } else {
+            collected.add(completion);
+        }
     }
 
-    /** Hands over what was collected. On the event loop. */
     void flush() {
-        if (collected.isEmpty()) {
-            return;
-        }
-        List<Runnable> all = collected;
-        collected = new ArrayList<>(all.size());
-        if (!isTaken(() -> all.forEach(Runnable::run))) {
-            all.addAll(collected);
-            collected = all;
-        }
+        dispatcher.executeAll(collected);
+        collected.clear();
     }
 
-    /** There is no next turn: what nobody takes is run here. On the event loop. */
-    void end() {
+    /** Returns whether blocked callbacks occupy almost all threads. The client must then refuse new requests. */
+    boolean isSaturated() {
+        return dispatcher.isSaturated();
+    }
+
+    /** Dispatches the collected tasks. Later tasks are dispatched at once. */
+    void close() {
+        closed = true;
         flush();
-        List<Runnable> left = collected;
-        collected = new ArrayList<>();
-        left.forEach(Runnable::run);
-    }
-
-    /** When the client has ended. Any thread, which runs it itself if nobody takes it. */
-    void run(Runnable completion) {
-        if (!isTaken(completion)) {
-            completion.run();
-        }
-    }
-
-    private boolean isTaken(Runnable completions) {
-        try {
-            executor.execute(completions);
-            return true;
-        } catch (Throwable refused) { // an error, too: a thread that cannot be had now
-            if (fellBack.compareAndSet(false, true)) {
-                LOG.warn("{}: the executor refuses; results go to a thread of the client", name, refused);
-            }
-        }
-        try {
-            own.execute(completions);
-            return true;
-        } catch (Throwable noThread) {
-            LOG.debug("{}: no thread can be had for results now", name, noThread);
-            return false;
-        }
+        dispatcher.close();
     }
 }

@@ -324,12 +324,9 @@ class RemoteClientTest {
                 builder(proxy.port()).sessionTimeout(Duration.ofMinutes(1)).connect());
         assertAllDone(0, execute(client, 0, 10));
         cluster.node(1).loses = true;
-        List<CompletableFuture<Outcome>> sent = execute(client, 10, 12);
         int before = cluster.node(1).submitted.get();
-        until(
-                "they were sent",
-                () -> cluster.node(1).submitted.get() > before
-                        || cluster.node(1).submitted.get() >= 12);
+        List<CompletableFuture<Outcome>> sent = execute(client, 10, 12);
+        until("they were sent", () -> cluster.node(1).submitted.get() >= before + 2);
         cluster.pass(120_000);
         proxy.cut();
         cluster.node(1).loses = false;
@@ -340,6 +337,16 @@ class RemoteClientTest {
         List<String> expected = new ArrayList<>(names(0, 10));
         expected.addAll(names(12, 20));
         assertEquals(expected, cluster.effects());
+    }
+
+    @Test
+    void commandsAreRepeatedIfTheSessionExpiredWhileTheClientWasIdle() throws Exception {
+        PaxosClient client =
+                opened(builder(port(1)).answerTimeout(LONG).silenceTimeout(LONG).connect());
+        assertAllDone(0, execute(client, 0, 5));
+        cluster.pass(Duration.ofHours(1).toMillis());
+        assertAllDone(5, execute(client, 5, 50));
+        assertEquals(names(0, 50), cluster.effects());
     }
 
     @Test
@@ -407,7 +414,7 @@ class RemoteClientTest {
     /** It waited for the thread that it was called on. */
     @Test
     void aClientIsClosedByAContinuationOnItsOwnThread() throws Exception {
-        PaxosClient client = opened(builder(port(1)).executor(Runnable::run).connect());
+        PaxosClient client = opened(builder(port(1)).completeInline().connect());
         CompletableFuture<Void> closed = client.execute(bytes("c0")).thenRun(client::close);
         closed.get(4, TimeUnit.SECONDS);
         until("it is gone", () -> endpoints.get(0).connections() == 0);

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import java.io.InputStream;
@@ -14,18 +18,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Key;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** TLS between client and endpoint, with certificates that the JDK's keytool makes here. */
 @Timeout(60)
@@ -33,10 +46,16 @@ class TlsTest {
     private static final String PASSWORD = "changeit";
     private static final Duration LONG = Duration.ofSeconds(20);
 
+    private static final String WRONG_NAME = "TLS handshake failed: .*127.0.0.1";
+
+    /** The node's alert and the end of the connection can arrive in either order. */
+    private static final String REFUSED_BY_NODE = "TLS handshake failed|[(](?!no welcome).*TLS settings match";
+
     @TempDir
     private static Path directory;
 
     private final FakeCluster cluster = new FakeCluster(1);
+    private final Set<String> verifyingThreads = ConcurrentHashMap.newKeySet();
 
     @BeforeAll
     static void makeCertificates() throws Exception {
@@ -95,7 +114,7 @@ class TlsTest {
     }
 
     /** Shows one certificate, and trusts another one. */
-    private static SSLContext context(String own, String trusted) throws Exception {
+    private SSLContext context(String own, String trusted) throws Exception {
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(store(own), PASSWORD.toCharArray());
         KeyStore known = KeyStore.getInstance("PKCS12");
@@ -104,8 +123,29 @@ class TlsTest {
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(known);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        TrustManager recording = new RecordingTrust((X509TrustManager) trust.getTrustManagers()[0], verifyingThreads);
+        context.init(keys.getKeyManagers(), new TrustManager[] {recording}, null);
         return context;
+    }
+
+    /** Records the threads that verify certificates. */
+    private record RecordingTrust(X509TrustManager trust, Set<String> threads) implements X509TrustManager {
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+            threads.add(Thread.currentThread().getName());
+            trust.checkClientTrusted(chain, type);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+            threads.add(Thread.currentThread().getName());
+            trust.checkServerTrusted(chain, type);
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return trust.getAcceptedIssuers();
+        }
     }
 
     @AfterEach
@@ -142,12 +182,9 @@ class TlsTest {
         }
     }
 
-    private static void assertKeptOut(PaxosClientBuilder builder) throws Exception {
+    private static void assertKeptOut(PaxosClientBuilder builder, String reason) {
         try (PaxosClient client = builder.connect()) {
-            Outcome outcome = client.executeAndWait(new byte[1], Duration.ofMillis(700));
-            assertEquals(
-                    Outcome.Reason.NO_LEADER,
-                    assertInstanceOf(Outcome.Refused.class, outcome).reason());
+            ConnectingTest.awaitRefusal(client, reason);
         }
     }
 
@@ -164,8 +201,8 @@ class TlsTest {
         try (NettyClientEndpoint endpoint =
                 endpoint().tls(context("node", "client"), true).start()) {
             assertWorks(client(endpoint).tls(context("client", "node")));
-            assertKeptOut(client(endpoint).tls(context("stranger", "node")));
-            assertKeptOut(client(endpoint).tls(file("node.crt")));
+            assertKeptOut(client(endpoint).tls(context("stranger", "node")), REFUSED_BY_NODE);
+            assertKeptOut(client(endpoint).tls(file("node.crt")), REFUSED_BY_NODE);
         }
     }
 
@@ -173,12 +210,12 @@ class TlsTest {
     void aNodeThatIsNotTrustedOrNotOfThatNameGetsNoCommand() throws Exception {
         try (NettyClientEndpoint endpoint =
                 endpoint().tls(file("node.crt"), file("node.key")).start()) {
-            assertKeptOut(client(endpoint).tls(file("client.crt")));
+            assertKeptOut(client(endpoint).tls(file("client.crt")), "TLS handshake failed: .*certificate");
         }
         try (NettyClientEndpoint endpoint =
                 endpoint().tls(file("stranger.crt"), file("stranger.key")).start()) {
-            assertKeptOut(client(endpoint).tls(file("stranger.crt")));
-            assertKeptOut(client(endpoint).tls(context("client", "stranger")));
+            assertKeptOut(client(endpoint).tls(file("stranger.crt")), WRONG_NAME);
+            assertKeptOut(client(endpoint).tls(context("client", "stranger")), WRONG_NAME);
         }
         assertEquals(List.of(), cluster.effects());
     }
@@ -187,10 +224,10 @@ class TlsTest {
     void plainAndTlsDoNotMix() throws Exception {
         try (NettyClientEndpoint endpoint =
                 endpoint().tls(file("node.crt"), file("node.key")).start()) {
-            assertKeptOut(client(endpoint));
+            assertKeptOut(client(endpoint), REFUSED_BY_NODE);
         }
         try (NettyClientEndpoint endpoint = endpoint().start()) {
-            assertKeptOut(client(endpoint).tls(file("node.crt")));
+            assertKeptOut(client(endpoint).tls(file("node.crt")), REFUSED_BY_NODE);
         }
     }
 
@@ -198,7 +235,39 @@ class TlsTest {
     void filesThatCannotBeUsedAreNamed() {
         IllegalArgumentException unusable = assertThrows(
                 IllegalArgumentException.class, () -> endpoint().tls(file("node.crt"), file("missing.key")));
-        assertTrue(unusable.getMessage().contains("missing.key"), unusable.getMessage());
+        assertTrue(unusable.getMessage().contains("missing.key: no such file"), unusable.getMessage());
         assertThrows(IllegalArgumentException.class, () -> PaxosClient.builder().tls(file("node.key")));
+    }
+
+    @Test
+    void handshakesRunOutsideTheEventLoopsOfBothEnds() throws Exception {
+        try (NettyClientEndpoint endpoint =
+                endpoint().tls(context("node", "client"), true).start()) {
+            assertWorks(client(endpoint).name("till").tls(context("client", "node")));
+        }
+        assertEquals(
+                Set.of("paxos-n1-clients-tls", "till-tls"),
+                verifyingThreads.stream()
+                        .map(name -> name.replaceAll("-\\d+$", ""))
+                        .collect(Collectors.toSet()));
+    }
+
+    @Test
+    void endpointLogsAFailedHandshake() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(NettyClientEndpoint.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        logger.addAppender(log);
+        try (NettyClientEndpoint endpoint = endpoint()
+                .tls(file("node.crt"), file("node.key"))
+                .helloTimeout(LONG)
+                .start()) {
+            assertKeptOut(client(endpoint).connectTimeout(LONG).tls(file("client.crt")), "TLS handshake failed");
+            eventually("a warning", () -> log.list.stream()
+                    .anyMatch(line -> line.getFormattedMessage().contains("the TLS handshake failed")));
+        } finally {
+            logger.detachAppender(log);
+        }
     }
 }

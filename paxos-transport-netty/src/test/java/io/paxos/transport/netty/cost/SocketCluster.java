@@ -74,7 +74,7 @@ final class SocketCluster implements Closeable {
             dialling.address(LOOPBACK, endpoint.localAddress().getPort());
         }
         client = dialling.cluster("cost")
-                .executor(Runnable::run)
+                .completeInline()
                 .inFlightCommandsMax(8_192)
                 .connect();
     }

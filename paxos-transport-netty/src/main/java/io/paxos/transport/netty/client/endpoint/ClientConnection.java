@@ -8,13 +8,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.DecoderException;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
 import io.paxos.transport.netty.client.wire.ClientMessageKind;
 import io.paxos.transport.netty.client.wire.Frames;
+import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.Complaints;
 import io.paxos.transport.netty.guard.Stranger;
 import java.util.List;
@@ -25,6 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,7 @@ public final class ClientConnection extends ByteToMessageDecoder {
     private final ServedSessions sessions;
     private final ServedReads reads;
     private final Frames frames = new Frames();
+    private final StallDetector stalls = new StallDetector();
     private final Queue<Object> news = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean told = new AtomicBoolean();
 
@@ -70,6 +72,7 @@ public final class ClientConnection extends ByteToMessageDecoder {
     private String name = "";
     private @Nullable Future<?> timer;
     private int clientFrameBytesMax = ClientCodec.HELLO_BYTES_MAX;
+    private int version;
     private int arrivingLength;
 
     private boolean reading = true;
@@ -158,9 +161,11 @@ public final class ClientConnection extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        Throwable reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
-        if (!(reason instanceof MalformedFrameException)) {
-            // A reset, mostly, or a TLS handshake that failed. Anything else is a bug of ours.
+        Throwable reason = FailureText.unwrap(cause);
+        if (state == State.STRANGER && reason instanceof SSLException) {
+            closeStranger(ctx, "the TLS handshake failed: " + FailureText.of(reason));
+        } else if (!(reason instanceof MalformedFrameException)) {
+            // Usually the client has reset the connection.
             LOG.debug("{}: the connection from {} failed", served.name(), remote, reason);
             close(ctx);
         } else if (state == State.SERVING) {
@@ -239,24 +244,39 @@ public final class ClientConnection extends ByteToMessageDecoder {
         served.unidentified().remove(ctx.channel());
         cancelTimer();
         name = hello.name();
+        version = Math.min(hello.versionMax(), ClientCodec.VERSION_MAX);
         String cluster = served.gateway().cluster().name();
         if (!hello.cluster().isEmpty() && !hello.cluster().equals(cluster)) {
-            refuse(ctx, Reason.OTHER_CLUSTER, "this is cluster " + cluster + ", not " + hello.cluster());
-        } else if (hello.versionMin() > ClientCodec.VERSION || hello.versionMax() < ClientCodec.VERSION) {
-            refuse(ctx, Reason.VERSION, "this node speaks version " + ClientCodec.VERSION + " only");
+            refuseHello(ctx, Reason.OTHER_CLUSTER, "this is cluster " + cluster + ", not " + hello.cluster());
+        } else if (version < Math.max(hello.versionMin(), ClientCodec.VERSION_MIN)) {
+            refuseHello(
+                    ctx,
+                    Reason.VERSION,
+                    "this node supports protocol versions " + ClientCodec.VERSION_MIN + " to "
+                            + ClientCodec.VERSION_MAX);
         } else if (!served.admit(this)) {
-            complain(
-                    Complaints.Kind.REFUSED,
-                    "refused client '" + name + "' from " + remote + ": there are "
-                            + served.limits().connectionsMax() + " connections");
-            refuse(ctx, Reason.TOO_MANY_CONNECTIONS, "as many clients as are allowed");
+            refuseHello(
+                    ctx,
+                    Reason.TOO_MANY_CONNECTIONS,
+                    "the node has reached connectionsMax, which is "
+                            + served.limits().connectionsMax());
         } else {
             state = State.SERVING;
             clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
             LOG.debug("{}: client '{}' is connected from {}", served.name(), name, remote);
-            frames.add(served.welcome());
+            frames.add(served.welcome(version));
             frames.flush(ctx.channel());
         }
+    }
+
+    private void refuseHello(ChannelHandlerContext ctx, Reason reason, String text) {
+        complain(Complaints.Kind.REFUSED, "refused client '" + name + "' from " + remote + ": " + text);
+        refuse(ctx, reason, text);
+    }
+
+    /** Returns the protocol version of this connection. */
+    int version() {
+        return version;
     }
 
     private void serve(ChannelHandlerContext ctx, ClientMessage message) {
@@ -305,13 +325,13 @@ public final class ClientConnection extends ByteToMessageDecoder {
             return;
         }
         try {
-            if (!intake.offer()) {
+            if (!intake.offer(sessions)) {
                 retryLater();
             }
         } catch (IllegalArgumentException impossible) {
             ChannelHandlerContext ctx = context;
             if (ctx != null) {
-                misbehaved(ctx, String.valueOf(impossible.getMessage()));
+                misbehaved(ctx, "a command that the node cannot accept: " + FailureText.of(impossible));
             }
         }
     }
@@ -436,14 +456,27 @@ public final class ClientConnection extends ByteToMessageDecoder {
         answers.finish();
         frames.flush(ctx.channel());
         if (frames.bytesOnTheirWay() > served.limits().answerBytesMax()) {
-            complain(
-                    Complaints.Kind.MISBEHAVING_PEER,
-                    "closed the connection of client '" + name + "' from " + remote
-                            + ": it does not read its answers, of which " + frames.bytesOnTheirWay() + " bytes wait");
-            close(ctx);
+            closeUnread(ctx);
         }
         goOnReading(ctx);
         readOrNot();
+    }
+
+    /** Closes the connection if the client has stopped reading. Any thread may call this. */
+    void closeIfStalled() {
+        onLoop(ctx -> {
+            if (stalls.check(ctx.channel(), frames)) {
+                closeUnread(ctx);
+            }
+        });
+    }
+
+    private void closeUnread(ChannelHandlerContext ctx) {
+        complain(
+                Complaints.Kind.MISBEHAVING_PEER,
+                "closed the connection of client '" + name + "' from " + remote + ": it leaves "
+                        + frames.bytesOnTheirWay() + " bytes of answers unread");
+        close(ctx);
     }
 
     private void goOnReading(ChannelHandlerContext ctx) {

@@ -52,9 +52,16 @@ final class CommandIntake {
      * @return false if the node has no room: then this {@link #isRefused}
      * @throws IllegalArgumentException if the node can take such commands from nobody
      */
-    boolean offer() {
-        refused = !gateway.submit(batch);
+    boolean offer(ServedSessions sessions) {
+        try {
+            refused = !gateway.submit(batch);
+        } catch (IllegalArgumentException invalid) {
+            // The gateway accepts all commands or none, and does not report which one is invalid.
+            batch = sessions.rejectInvalid(batch);
+            refused = !batch.isEmpty() && !gateway.submit(batch);
+        }
         if (!refused) {
+            sessions.onForwarded(batch);
             batch = new ArrayList<>(batch.size()); // the node keeps the other one
             batchBytes = 0;
             pauseMillis = EndpointLimits.RETRY_MILLIS_MIN;

@@ -19,8 +19,11 @@ public record EndpointLimits(
     public static final EndpointLimits DEFAULT =
             new EndpointLimits(1_024, 16, 4_096, 16 << 20, 1_024, 4 << 20, 64 << 20, 3_000, 1);
 
-    /** Connections that have not said hello, at most. */
-    static final int UNIDENTIFIED_MAX = 256;
+    /** The endpoint closes a connection whose client has unread answers, and reads nothing for this long. */
+    static final int STALL_SECONDS_MAX = 60;
+
+    /** How often the endpoint checks all connections for that. */
+    public static final int STALL_CHECK_SECONDS = 10;
 
     /** How long commands rest for which the node has no room, at first and at most. */
     static final int RETRY_MILLIS_MIN = 1;
@@ -43,5 +46,10 @@ public record EndpointLimits(
         SettingRange.require("answerBytesMax", answerBytesMax, frameBytesMax, 1 << 30);
         SettingRange.require("helloTimeoutMillis", helloTimeoutMillis, 10, 3_600_000);
         SettingRange.require("ioThreads", ioThreads, 1, 64);
+    }
+
+    /** Returns how many connections may wait for their hello. After an outage, all clients connect at once. */
+    int unidentifiedMax() {
+        return Math.max(256, Math.min(connectionsMax, 4_096));
     }
 }

@@ -3,7 +3,6 @@ package io.paxos.transport.netty.client.endpoint;
 
 import io.paxos.ClientGateway;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.ClientMessage.Welcome;
@@ -23,7 +22,7 @@ public final class Served {
     private final EndpointLimits limits;
     private final Map<NodeId, Address> addresses;
     private final Complaints complaints;
-    private final UnidentifiedConnections unidentified = new UnidentifiedConnections(EndpointLimits.UNIDENTIFIED_MAX);
+    private final UnidentifiedConnections unidentified;
     private final Set<ClientConnection> welcomed = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -35,6 +34,7 @@ public final class Served {
         this.limits = limits;
         this.addresses = addresses;
         this.complaints = complaints;
+        this.unidentified = new UnidentifiedConnections(limits.unidentifiedMax());
     }
 
     public ClientGateway gateway() {
@@ -67,7 +67,7 @@ public final class Served {
     }
 
     /** False if there are as many connections as are allowed. */
-    boolean admit(ClientConnection connection) {
+    synchronized boolean admit(ClientConnection connection) {
         if (welcomed.size() >= limits.connectionsMax()) {
             return false;
         }
@@ -89,6 +89,11 @@ public final class Served {
         }
     }
 
+    /** Closes the connections whose clients have stopped reading. See {@link EndpointLimits#STALL_CHECK_SECONDS}. */
+    public void closeStalledConnections() {
+        welcomed.forEach(ClientConnection::closeIfStalled);
+    }
+
     LeaderHint hint(@Nullable NodeId leader) {
         if (leader == null) {
             return LeaderHint.NONE;
@@ -97,9 +102,9 @@ public final class Served {
         return address == null ? new LeaderHint(leader, "", 0) : new LeaderHint(leader, address.host(), address.port());
     }
 
-    Welcome welcome() {
+    Welcome welcome(int version) {
         return new Welcome(
-                ClientCodec.VERSION,
+                version,
                 gateway.cluster().name(),
                 gateway.node(),
                 limits.frameBytesMax(),

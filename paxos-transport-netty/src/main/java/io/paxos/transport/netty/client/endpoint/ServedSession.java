@@ -4,8 +4,11 @@ package io.paxos.transport.netty.client.endpoint;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.session.client.RejectionFence;
+import io.paxos.transport.netty.client.wire.ClientMessage;
 import java.util.ArrayDeque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One session attached through one connection: passes on what the node tells of it, and counts what is on its way. The node's
@@ -27,6 +30,8 @@ final class ServedSession implements SessionReceiver {
 
         record Refused(ServedSession session, long first, Refusal why) implements News {}
 
+        record Rejected(ServedSession session, ClientMessage.Rejected message) implements News {}
+
         record Ended(ServedSession session, String why) implements News {}
     }
 
@@ -43,6 +48,14 @@ final class ServedSession implements SessionReceiver {
 
     /** The last of those on their way, or any before them. */
     private long lastSent;
+
+    private final RejectionFence fence = new RejectionFence();
+
+    /** The next sequence that the log expects, as far as it has been reported to the client. */
+    private long due;
+
+    /** A rejection for a client of protocol version 1 that waits for the results of earlier commands. */
+    private ClientMessage.@Nullable Rejected deferredRejection;
 
     ServedSession(SessionId id, ClientConnection connection) {
         this.id = id;
@@ -100,6 +113,41 @@ final class ServedSession implements SessionReceiver {
         run.commands++;
         run.bytes += bytes;
         load.add(1, bytes);
+    }
+
+    RejectionFence fence() {
+        return fence;
+    }
+
+    /** Rejects an invalid command, and blocks the later ones. */
+    void reject(long sequence, String reason) {
+        connection.tell(
+                new News.Rejected(this, new ClientMessage.Rejected(id, sequence, fence.block(sequence), reason)));
+    }
+
+    void advanceDue(long sequence) {
+        due = Math.max(due, sequence);
+    }
+
+    void deferRejection(ClientMessage.Rejected rejection) {
+        deferredRejection = rejection;
+    }
+
+    /**
+     * Reports a deferred rejection as an expired session, because protocol version 1 has no better message. The client
+     * then refuses all commands without a result. That is correct only after the earlier commands have their results.
+     */
+    void reportDeferredRejection(Answers answers) {
+        ClientMessage.Rejected rejection = deferredRejection;
+        if (rejection == null || due < rejection.sequence()) {
+            return;
+        }
+        deferredRejection = null;
+        if (!rejection.neverForwarded()) {
+            answers.attached(id, due, List.of()); // makes the client report "unknown" instead of "refused"
+        }
+        answers.results(
+                id, List.of(new SessionResult(rejection.sequence(), SessionResult.Status.EXPIRED, null, new byte[0])));
     }
 
     /** Everything up to that one has an answer. */

@@ -4,10 +4,15 @@ package io.paxos.transport.netty.client.endpoint;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.guard.Complaints;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,7 +99,7 @@ final class ServedSessions {
         for (Command command : commands) {
             boolean same = session != null && session.id().equals(command.session());
             session = same ? session : sessions.get(command.session());
-            if (session == null) {
+            if (session == null || session.fence().isBlocked(command.sequence())) {
                 continue;
             }
             if (!isOfClient(command)) {
@@ -104,6 +109,41 @@ final class ServedSessions {
             intake.add(command);
         }
         return null;
+    }
+
+    /** Rejects the first invalid command of each session. Returns the commands that may still reach the log. */
+    List<Command> rejectInvalid(List<Command> commands) {
+        List<Command> valid = new ArrayList<>();
+        for (Command command : commands) {
+            ServedSession session = sessions.get(command.session());
+            if (session == null || session.fence().isBlocked(command.sequence())) {
+                continue;
+            }
+            Optional<String> reason = command.kind() == Command.Kind.COMMAND
+                    ? served.gateway().validate(command.payload())
+                    : Optional.empty();
+            if (reason.isPresent()) {
+                session.reject(command.sequence(), reason.get());
+            } else {
+                session.fence().onForwarded(command.sequence());
+                valid.add(command);
+            }
+        }
+        return valid;
+    }
+
+    /** Records that the node has accepted the commands. */
+    void onForwarded(List<Command> commands) {
+        ServedSession session = null;
+        for (int i = 0; i < commands.size(); i++) {
+            Command command = commands.get(i);
+            if (session == null || !session.id().equals(command.session())) {
+                session = sessions.get(command.session());
+            }
+            if (session != null) {
+                session.fence().onForwarded(command.sequence());
+            }
+        }
     }
 
     private boolean isOfClient(Command command) {
@@ -129,10 +169,13 @@ final class ServedSessions {
             return;
         }
         if (news instanceof ServedSession.News.Results results) {
-            session.answered(highest(results.results()), load);
+            long highest = highest(results.results());
+            session.answered(highest, load);
+            session.advanceDue(highest + 1);
             answers.results(session.id(), results.results());
         } else if (news instanceof ServedSession.News.Attached attached) {
             session.forget(load);
+            session.advanceDue(attached.due());
             answers.attached(session.id(), attached.due(), attached.cached());
         } else if (news instanceof ServedSession.News.Gap gap) {
             session.forget(load);
@@ -143,6 +186,21 @@ final class ServedSessions {
         } else if (news instanceof ServedSession.News.Ended ended) {
             forget(session);
             answers.message(new ClientMessage.Ended(session.id(), ended.why()));
+        } else if (news instanceof ServedSession.News.Rejected rejected) {
+            session.forget(load);
+            if (connection.version() >= ClientCodec.VERSION_WITH_REJECTED) {
+                answers.message(rejected.message());
+            } else {
+                served.complaints()
+                        .warn(
+                                Complaints.Kind.REFUSED,
+                                served.name() + ": ended session " + session.id()
+                                        + " of an old client, which sees SESSION_EXPIRED: "
+                                        + FailureText.printable(
+                                                rejected.message().text()));
+                session.deferRejection(rejected.message());
+            }
         }
+        session.reportDeferredRejection(answers);
     }
 }

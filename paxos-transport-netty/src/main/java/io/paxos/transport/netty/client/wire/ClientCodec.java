@@ -26,11 +26,22 @@ public final class ClientCodec {
     /** The first four bytes of every frame; no text protocol starts with f1. */
     public static final int MAGIC = 0xf150_5841;
 
-    public static final int VERSION = 1;
+    /** The oldest protocol version that a connection can use. */
+    public static final int VERSION_MIN = 1;
+
+    /** The first protocol version with {@link ClientMessage.Rejected}. */
+    public static final int VERSION_WITH_REJECTED = 2;
+
+    /** The newest protocol version. */
+    public static final int VERSION_MAX = 2;
+
     public static final int HEADER_BYTES = 20;
 
     /** Longest frame before both sides have told what they take. */
     public static final int HELLO_BYTES_MAX = 4_096;
+
+    /** The version of the header. All protocol versions use the same header. */
+    private static final int FRAME_VERSION = 1;
 
     private static final int VERSION_OFFSET = 4;
     private static final int KIND_OFFSET = 6;
@@ -56,7 +67,7 @@ public final class ClientCodec {
         ClientFields.write(message, out);
         int end = out.position();
         out.putInt(start, MAGIC);
-        out.putShort(start + VERSION_OFFSET, (short) VERSION);
+        out.putShort(start + VERSION_OFFSET, (short) FRAME_VERSION);
         out.putShort(start + KIND_OFFSET, (short) ClientMessageKind.of(message).code());
         out.putInt(start + LENGTH_OFFSET, end - start);
         out.putInt(start + BODY_CHECKSUM_OFFSET, checksum(out, start + HEADER_BYTES, end));
@@ -84,9 +95,9 @@ public final class ClientCodec {
             throw new MalformedFrameException(String.format("client frame magic: %08x, expected %08x", magic, MAGIC));
         }
         int version = Short.toUnsignedInt(in.getShort(start + VERSION_OFFSET));
-        if (version != VERSION) {
+        if (version != FRAME_VERSION) {
             throw new MalformedFrameException(
-                    "client frame version: " + version + " is unknown to this version, which knows " + VERSION);
+                    "client frame version: " + version + " is unknown to this version, which knows " + FRAME_VERSION);
         }
         int length = in.getInt(start + LENGTH_OFFSET);
         if (length < HEADER_BYTES || length > frameBytesMax) {

@@ -96,6 +96,9 @@ public final class ClientFields {
         if (message instanceof ClientMessage.Ended ended) {
             return SESSION_BYTES + textLength(ended.text());
         }
+        if (message instanceof ClientMessage.Rejected rejected) {
+            return SESSION_BYTES + 8 + 1 + textLength(rejected.text());
+        }
         if (message instanceof ClientMessage.Leader leader) {
             return hintLength(leader.leader());
         }
@@ -205,6 +208,10 @@ public final class ClientFields {
         } else if (message instanceof ClientMessage.Ended ended) {
             write(ended.session(), out);
             write(ended.text(), out);
+        } else if (message instanceof ClientMessage.Rejected rejected) {
+            write(rejected.session(), out);
+            out.putLong(rejected.sequence()).put((byte) (rejected.neverForwarded() ? 1 : 0));
+            write(rejected.text(), out);
         } else {
             throw new IllegalStateException("no bytes stand for " + message);
         }
@@ -258,6 +265,9 @@ public final class ClientFields {
             case REFUSED ->
                 new ClientMessage.Refused(readSession(in), positive("first", in.getLong()), refusalOf(in.get()));
             case ENDED -> new ClientMessage.Ended(readSession(in), readText(in));
+            case REJECTED ->
+                new ClientMessage.Rejected(
+                        readSession(in), positive("sequence", in.getLong()), readFlag(in), readText(in));
             case READS -> new ClientMessage.Reads(readReads(in));
             case ANSWERS -> new ClientMessage.Answers(readAnswers(in));
             case LEADER -> new ClientMessage.Leader(readHint(in));
@@ -352,6 +362,14 @@ public final class ClientFields {
         byte[] bytes = new byte[length];
         in.get(bytes);
         return bytes;
+    }
+
+    private static boolean readFlag(ByteBuffer in) {
+        byte flag = in.get();
+        if (flag != 0 && flag != 1) {
+            throw new MalformedFrameException("flag: " + flag + " is outside the allowed range 0..1");
+        }
+        return flag == 1;
     }
 
     private static SessionId readSession(ByteBuffer in) {

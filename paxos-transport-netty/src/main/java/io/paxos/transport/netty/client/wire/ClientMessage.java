@@ -93,6 +93,14 @@ public sealed interface ClientMessage {
     /** The session is no longer attached here. */
     record Ended(SessionId session, String text) implements ClientMessage {}
 
+    /**
+     * The state machine rejects a command as invalid. The node drops this sequence and all later ones until the client
+     * attaches again. Requires protocol version 2.
+     *
+     * @param neverForwarded whether this attachment has forwarded neither the command nor a later one
+     */
+    record Rejected(SessionId session, long sequence, boolean neverForwarded, String text) implements ClientMessage {}
+
     /** Reads; each is answered once, in any order. */
     record Reads(List<ReadRequest> reads) implements ClientMessage {}
 

@@ -20,7 +20,8 @@ public enum ClientMessageKind {
     ANSWERS(13, ClientMessage.Answers.class),
     LEADER(14, ClientMessage.Leader.class),
     PING(15, ClientMessage.Ping.class),
-    PONG(16, ClientMessage.Pong.class);
+    PONG(16, ClientMessage.Pong.class),
+    REJECTED(17, ClientMessage.Rejected.class);
 
     private static final ClientMessageKind[] ALL = values();
 

@@ -17,7 +17,8 @@ public final class Frames {
     private static final int BUFFER_BYTES = 256 << 10;
 
     private final List<ClientMessage> collected = new ArrayList<>();
-    private long bytesOnTheirWay;
+    private long bytesWritten;
+    private long bytesSent;
 
     public void add(ClientMessage message) {
         collected.add(message);
@@ -30,7 +31,12 @@ public final class Frames {
 
     /** Bytes that were written and that the operating system has not taken. */
     public long bytesOnTheirWay() {
-        return bytesOnTheirWay;
+        return bytesWritten - bytesSent;
+    }
+
+    /** Returns how many bytes the operating system has accepted so far. */
+    public long bytesSent() {
+        return bytesSent;
     }
 
     /** Writes and flushes what was collected. */
@@ -67,8 +73,8 @@ public final class Frames {
             buffer.release();
             throw failed;
         }
-        bytesOnTheirWay += bytes;
+        bytesWritten += bytes;
         ChannelFuture written = channel.write(buffer);
-        ChannelFuture unused = written.addListener(done -> bytesOnTheirWay -= bytes);
+        ChannelFuture unused = written.addListener(done -> bytesSent += bytes);
     }
 }

@@ -4,8 +4,8 @@ package io.paxos.transport.netty.client.wire;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import io.paxos.transport.netty.connect.FailureText;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -21,18 +21,20 @@ public interface Tls {
      *
      * @param host the other end as it was dialled; on the accepting end without meaning
      */
-    SslHandler handler(ByteBufAllocator allocator, String host, int port);
+    SSLEngine newEngine(ByteBufAllocator allocator, String host, int port);
 
     /** The accepting end, with a certificate chain and a private key in PEM files. */
     static Tls accepting(Path certificateChain, Path privateKey) {
+        FailureText.requireReadable("tls", certificateChain);
+        FailureText.requireReadable("tls", privateKey);
         try {
             SslContext context = SslContextBuilder.forServer(certificateChain.toFile(), privateKey.toFile())
                     .sslProvider(SslProvider.JDK)
                     .build();
-            return (allocator, host, port) -> context.newHandler(allocator);
+            return (allocator, host, port) -> context.newEngine(allocator);
         } catch (SSLException | IllegalArgumentException unusable) {
             throw new IllegalArgumentException(
-                    "tls: " + certificateChain + " and " + privateKey + " cannot be used: " + unusable.getMessage(),
+                    "tls: " + certificateChain + " and " + privateKey + " cannot be used: " + FailureText.of(unusable),
                     unusable);
         }
     }
@@ -43,21 +45,22 @@ public interface Tls {
             SSLEngine engine = context.createSSLEngine();
             engine.setUseClientMode(false);
             engine.setNeedClientAuth(clientCertificates);
-            return new SslHandler(engine);
+            return engine;
         };
     }
 
     /** The dialling end, which trusts the certificates in a PEM file, if they are of the host that was dialled. */
     static Tls dialling(Path trusted) {
+        FailureText.requireReadable("tls", trusted);
         try {
             SslContext context = SslContextBuilder.forClient()
                     .trustManager(trusted.toFile())
                     .sslProvider(SslProvider.JDK)
                     .build();
-            return context::newHandler;
+            return context::newEngine;
         } catch (SSLException | IllegalArgumentException unusable) {
             throw new IllegalArgumentException(
-                    "tls: " + trusted + " cannot be used: " + unusable.getMessage(), unusable);
+                    "tls: " + trusted + " cannot be used: " + FailureText.of(unusable), unusable);
         }
     }
 
@@ -69,7 +72,7 @@ public interface Tls {
             SSLParameters parameters = engine.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             engine.setSSLParameters(parameters);
-            return new SslHandler(engine);
+            return engine;
         };
     }
 }

@@ -11,6 +11,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.ReadLevel;
 import io.paxos.ReadReceiver;
+import io.paxos.build.Effort;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
@@ -38,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * than the bytes that came, and what is read as a message is written as the same bytes.
  */
 class ClientStreamFuzzTest {
-    private static final int STREAMS = 100_000;
-    private static final int FRAMES = 200_000;
+    private static final int STREAMS = Effort.of(5_000, 100_000);
+    private static final int FRAMES = Effort.of(50_000, 200_000);
 
     private static final ClientMessage.Submit SUBMIT =
             (ClientMessage.Submit) ClientSamples.goldens().get("submit");

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.ClientGateway;
 import io.paxos.transport.netty.client.wire.ClientCodec;
@@ -23,13 +25,19 @@ final class EmbeddedClient implements AutoCloseable {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final ClientMessage.Welcome welcome;
+    private final Served context;
 
     EmbeddedClient(ClientGateway node, EndpointLimits limits) {
+        this(node, limits, ClientCodec.VERSION_MAX);
+    }
+
+    EmbeddedClient(ClientGateway node, EndpointLimits limits, int versionMax) {
         Complaints complaints = new Complaints(LoggerFactory.getLogger(EmbeddedClient.class), System::nanoTime);
         channel.freezeTime();
-        channel.pipeline().addLast(new ClientConnection(new Served(node, limits, Map.of(), complaints)));
+        context = new Served(node, limits, Map.of(), complaints);
+        channel.pipeline().addLast(new ClientConnection(context));
         channel.pipeline().fireChannelActive();
-        send(new ClientMessage.Hello(1, 1, 1 << 16, "", "test"));
+        send(new ClientMessage.Hello(1, versionMax, 1 << 16, "", "test"));
         List<ClientMessage> said = said();
         assertEquals(1, said.size(), said::toString);
         welcome = assertInstanceOf(ClientMessage.Welcome.class, said.get(0));
@@ -51,7 +59,11 @@ final class EmbeddedClient implements AutoCloseable {
             byte[] bytes = new byte[next.readableBytes()];
             next.readBytes(bytes);
             next.release();
-            said.add(ClientCodec.decode(ByteBuffer.wrap(bytes)));
+            for (int at = 0; at < bytes.length; ) {
+                int length = ClientCodec.lengthOf(ByteBuffer.wrap(bytes, at, bytes.length - at), bytes.length);
+                said.add(ClientCodec.decode(ByteBuffer.wrap(bytes, at, length)));
+                at += length;
+            }
         }
         return said;
     }
@@ -65,6 +77,28 @@ final class EmbeddedClient implements AutoCloseable {
             said.addAll(said());
         }
         return said;
+    }
+
+    /** From here on, the endpoint's answers stay in its buffer. */
+    void stopReading() {
+        channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext ctx) {}
+        });
+    }
+
+    /** Reads the answers that have piled up after {@link #stopReading}. */
+    void readOnce() {
+        channel.pipeline().firstContext().flush();
+    }
+
+    /** Runs the endpoint's periodic check several times, and returns how many connections are left. */
+    int connectionsAfterStallChecks(int checks) {
+        for (int i = 0; i < checks; i++) {
+            context.closeStalledConnections();
+            channel.runPendingTasks();
+        }
+        return context.connections();
     }
 
     @Override

@@ -73,6 +73,7 @@ public final class ClientSamples {
         all.put("leader", new ClientMessage.Leader(LeaderHint.NONE));
         all.put("ping", new ClientMessage.Ping(0x0011_2233_4455_6677L));
         all.put("pong", new ClientMessage.Pong(0x0011_2233_4455_6677L, 123_457));
+        all.put("rejected", new ClientMessage.Rejected(SESSION, 44, true, "no such account"));
         return all;
     }
 }

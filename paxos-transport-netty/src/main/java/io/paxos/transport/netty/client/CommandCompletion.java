@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.Outcome;
+import io.paxos.session.client.CommandOutcome;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Receives the outcome of a command, releases its capacity, and then completes its future on a callback thread. */
+final class CommandCompletion implements Consumer<CommandOutcome>, Runnable {
+    private final InFlightRoom limiter;
+    private final Told completer;
+    private final int bytes;
+    private final CompletableFuture<Outcome> future = new CompletableFuture<>();
+    private @Nullable Outcome outcome;
+
+    CommandCompletion(InFlightRoom limiter, Told completer, int bytes) {
+        this.limiter = limiter;
+        this.completer = completer;
+        this.bytes = bytes;
+    }
+
+    CompletableFuture<Outcome> future() {
+        return future;
+    }
+
+    @Override
+    public void accept(CommandOutcome result) {
+        outcome = Outcomes.of(result);
+        limiter.giveCommand(bytes);
+        completer.add(this);
+    }
+
+    @Override
+    public void run() {
+        future.complete(Objects.requireNonNull(outcome));
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.Outcome;
+import io.paxos.PaxosException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * A caller of {@link PaxosClient#awaitReady}.
+ *
+ * @param failure completes on the event loop: empty if the client is ready, and with the reason otherwise
+ */
+record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcome>> failure) {
+
+    /** Blocks until the client is ready, or throws the {@link PaxosException} that explains why it is not. */
+    void await() {
+        try {
+            failure.get();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            fail(Outcome.Reason.NO_LEADER, "interrupted before the client was ready");
+        } catch (ExecutionException impossible) {
+            throw new IllegalStateException("the future of awaitReady failed unexpectedly", impossible);
+        }
+        failure.join().ifPresent(Outcome::resultOrThrow);
+    }
+
+    void onReady() {
+        failure.complete(Optional.empty());
+    }
+
+    void onTimeout(String addresses) {
+        fail(Outcome.Reason.NO_LEADER, "no reachable node knows a leader: " + addresses);
+    }
+
+    void onClosed() {
+        fail(Outcome.Reason.CLOSED, "the client is closed");
+    }
+
+    private void fail(Outcome.Reason reason, String detail) {
+        failure.complete(Optional.of(new Outcome.Refused(reason, detail)));
+    }
+}

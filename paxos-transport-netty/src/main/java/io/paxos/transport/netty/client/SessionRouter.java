@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.model.Command;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import io.paxos.session.client.ClientSession;
+import io.paxos.session.client.RetryBackoff;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.FramePacking;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the {@link ClientSession} to its home node, and moves it when that node changes. Runs on the event loop. */
+final class SessionRouter implements ClientSession.Port {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionRouter.class);
+
+    private static final int NONE = HomeChoice.NONE;
+
+    private final ClientSettings settings;
+    private final List<NodeLink> links;
+    private final HomeChoice selector;
+    private final ClientSession session;
+    private List<Command> unpacked = new ArrayList<>();
+
+    /** The index of the home in {@link #links}. */
+    private int home = NONE;
+
+    /** Creates the session. The caller keeps the connections and the selector up to date. */
+    SessionRouter(ClientSettings settings, List<NodeLink> links, HomeChoice selector) {
+        this.settings = settings;
+        this.links = links;
+        this.selector = selector;
+        SecureRandom random = new SecureRandom();
+        this.session = new ClientSession(
+                this,
+                settings.sessionSettings(),
+                settings.budget(2 * settings.commandsMax()),
+                new RetryBackoff(settings.retryMillisMin(), settings.retryMillisMax(), random.nextLong()),
+                random::nextLong);
+    }
+
+    ClientSession session() {
+        return session;
+    }
+
+    /** Selects the home, and passes the commands that are due to its connection. */
+    void flush(long nowMillis) {
+        int next = selector.choose(home, nowMillis);
+        if (next != home) {
+            LOG.debug("{}: the session moves to {}", settings.name(), next == NONE ? "no node" : links.get(next));
+            disconnect();
+            home = next;
+            if (home != NONE) {
+                links.get(home).onSessionArrived();
+                session.onHomeConnected(links.get(home).limits(), nowMillis);
+            }
+        }
+        session.flush(nowMillis);
+        packCommands();
+    }
+
+    private void packCommands() {
+        if (!unpacked.isEmpty()) {
+            List<Command> commands = unpacked;
+            unpacked = new ArrayList<>(commands.size());
+            FramePacking.commands(commands, links.get(home).limits().frameBytesMax(), links.get(home)::send);
+        }
+    }
+
+    private void disconnect() {
+        if (home != NONE) {
+            detach(session.id());
+            onClosed(home);
+        }
+    }
+
+    void onClosed(int link) {
+        if (link == home) {
+            session.onHomeLost();
+            unpacked.clear();
+            home = NONE;
+        }
+    }
+
+    void onLeaderChanged(int link, NodeId leader, long nowMillis) {
+        // If the new leader is connected, the session moves there, and resends after it has attached.
+        boolean willMove = !leader.equals(links.get(link).node()) && selector.isOpenTo(leader);
+        if (link == home && !leader.isNone() && !willMove) {
+            session.onLeaderChanged(nowMillis);
+        }
+    }
+
+    void onMessage(int link, ClientMessage message, long nowMillis) {
+        if (link != home) {
+            return;
+        }
+        if (message instanceof ClientMessage.Results results) {
+            session.onResults(results.session(), results.results(), nowMillis);
+        } else if (message instanceof ClientMessage.Attached attached) {
+            session.onAttached(attached.session(), attached.due(), attached.agreedTimeMillis(), nowMillis);
+        } else if (message instanceof ClientMessage.Gap gap) {
+            session.onGap(gap.session(), gap.due(), nowMillis);
+        } else if (message instanceof ClientMessage.Refused refused) {
+            session.onRefused(refused.session(), refused.first(), refused.why(), nowMillis);
+        } else if (message instanceof ClientMessage.Rejected rejected) {
+            session.onRejected(
+                    rejected.session(), rejected.sequence(), rejected.neverForwarded(), rejected.text(), nowMillis);
+        } else if (message instanceof ClientMessage.Ended ended) {
+            session.onEnded(ended.session(), ended.text());
+        }
+    }
+
+    /** Describes each address with its state or last failure. */
+    String describeAddresses() {
+        return links.stream().map(NodeLink::describe).collect(Collectors.joining(", "));
+    }
+
+    @Override
+    public void attach(SessionId id, long boot) {
+        packCommands();
+        links.get(home).send(new ClientMessage.Attach(id, boot));
+    }
+
+    @Override
+    public void detach(SessionId id) {
+        packCommands();
+        links.get(home).send(new ClientMessage.Detach(id));
+    }
+
+    @Override
+    public void send(Command command) {
+        unpacked.add(command);
+    }
+
+    @Override
+    public void leaveHome(String reason) {
+        LOG.debug("{}: the session leaves {}: {}", settings.name(), links.get(home), reason);
+        selector.left(home, settings.nowMillis());
+        links.get(home).onSessionLeft(reason);
+        disconnect();
+    }
+
+    @Override
+    public String describeMissingHome() {
+        String problem =
+                links.stream().anyMatch(NodeLink::isOpen) ? "no node accepted the command" : "no node could be reached";
+        return problem + " within its deadline: " + describeAddresses();
+    }
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.paxos.transport.netty.client.wire.Frames;
+
+/**
+ * Detects a client that has stopped reading its answers. TCP keepalive cannot do that, because it probes only idle
+ * connections. Runs on the event loop.
+ */
+final class StallDetector {
+    private long lastProgress;
+    private int stalledSeconds;
+
+    /** Records one periodic check, and returns whether the client has reached the time limit. */
+    boolean check(Channel channel, Frames frames) {
+        // A slow client can need more than the time limit for one large buffer, so a part of it counts too.
+        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+        long progress = frames.bytesSent() + (unsent == null ? 0 : unsent.currentProgress());
+        boolean stalled = frames.bytesOnTheirWay() > 0 && progress == lastProgress;
+        lastProgress = progress;
+        stalledSeconds = stalled ? stalledSeconds + EndpointLimits.STALL_CHECK_SECONDS : 0;
+        return stalledSeconds >= EndpointLimits.STALL_SECONDS_MAX;
+    }
+}
