@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Eventually.eventually;
+import static io.paxos.LocalCluster.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.message.Frame;
+import io.paxos.model.Entry;
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
+import io.paxos.transport.Introduction;
+import io.paxos.transport.Transport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What health reports when members are missing, or are configured differently from the first start. */
+class MemberReportsTest {
+
+    @TempDir
+    Path directory;
+
+    private static void awaitReason(PaxosNode node, String text) {
+        eventually("health reports: " + text, () -> node.health().toString().contains(text));
+    }
+
+    private void foundSingleNode() {
+        try (LocalCluster alone = new LocalCluster(directory, 1).startAll()) {
+            assertEquals(List.of(), alone.node(1).health().reasons());
+        }
+    }
+
+    @Test
+    void addedNodesAreNoMembersAndTheFirstNodeNamesBothLists() {
+        foundSingleNode();
+        try (LocalCluster extended = new LocalCluster(directory, 2, 1)) {
+            PaxosNode first = extended.start(1);
+            first.awaitReady(PATIENCE);
+            awaitReason(first, "configured with voters [n1, n2], learners [n3]");
+            awaitReason(first, "founded with voters [n1],");
+            awaitReason(extended.start(2), "this node is not a member: n1 reports");
+            awaitReason(extended.start(3), "this node is not a member: n1 reports");
+        }
+    }
+
+    @Test
+    void everySettingOfTheFirstStartIsCompared() {
+        NodeId self = new NodeId(1);
+        List<NodeId> voters = List.of(self);
+        QuorumSystem majority = new QuorumSystem.Majority();
+        Membership stored = new Membership(1, List.of(new MemberId(self, new Incarnation(1))), List.of(), majority, 64);
+        List<FoundingPlan> changed = List.of(
+                new FoundingPlan(voters, majority, 32),
+                new FoundingPlan(voters, new QuorumSystem.FlexibleSizes(1, 1), 64),
+                new FoundingPlan(voters, List.of(new NodeId(2)), majority, 64));
+        for (FoundingPlan plan : changed) {
+            String mistakes = new MemberChecks(self, plan, new Unconnected(Set.of()))
+                    .mistakes(stored)
+                    .toString();
+            assertTrue(mistakes.contains("configured with " + plan.describe()), mistakes);
+        }
+    }
+
+    @Test
+    void aMemberWithoutAnAddressIsNamed() {
+        try (LocalCluster cluster = new LocalCluster(directory, 3, 1)) {
+            PaxosNode node = cluster.start(
+                    1,
+                    cluster.builder(1).stateMachine(Entry::command).transport(new Unconnected(Set.of(new NodeId(2)))));
+            awaitReason(node, "the transport has no address for [n3, n4]");
+        }
+    }
+
+    @Test
+    void aNodeWithoutALeaderNamesTheMissingVoters() {
+        try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
+            cluster.stop(2);
+            cluster.stop(3);
+            awaitReason(cluster.node(1), "no leader is known; voters [n2, n3] cannot be reached");
+            cluster.start(2, cluster.builder(2).stateMachine(Entry::command).directory(directory.resolve("empty")));
+            awaitReason(cluster.node(1), "voters [n3] cannot be reached");
+            awaitReason(cluster.node(1), "voters [n2] run on new directories and have no vote");
+        }
+    }
+
+    /** A transport that has addresses, but reaches no node. */
+    private record Unconnected(Set<NodeId> peers) implements Transport {
+        @Override
+        public Optional<Set<NodeId>> addressedNodes() {
+            return Optional.of(peers);
+        }
+
+        @Override
+        public void start(Introduction self, Transport.Receiver receiver) {}
+
+        @Override
+        public void send(NodeId to, Frame frame) {}
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public boolean isReachable(NodeId node) {
+            return false;
+        }
+
+        @Override
+        public void close() {}
+    }
+}
