@@ -177,6 +177,10 @@ public final class Driver {
 
     /** A frame arrived. */
     public void receive(Frame frame) {
+        if (disk.isBlocked()) { // replies would pile up behind the write that waits for space
+            gate.count(DropReason.JOURNAL_FULL, 1);
+            return;
+        }
         long knownBoot = gate.bootOf(frame.sender());
         if (gate.admits(frame, outbox.founding(), disk.isBehind(), !disk.mayVote())) {
             if (frame.boot() > knownBoot) {

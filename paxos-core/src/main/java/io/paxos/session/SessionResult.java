@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session;
 
+import io.paxos.model.BytesPreview;
 import io.paxos.model.Position;
 import org.jspecify.annotations.Nullable;
 
@@ -63,5 +64,11 @@ public record SessionResult(
             }
             throw new IllegalArgumentException("session result status: " + code + " is unknown to this version");
         }
+    }
+
+    @Override
+    public String toString() {
+        return "SessionResult[sequence=" + sequence + ", status=" + status + ", position=" + position + ", result="
+                + BytesPreview.of(result) + "]";
     }
 }

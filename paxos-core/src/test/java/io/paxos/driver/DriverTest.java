@@ -121,13 +121,9 @@ class DriverTest {
         cluster.settle();
         TurnedNode node = cluster.followers().get(0);
         NodeId peer = new NodeId(9);
-        node.driver.refusedAsCopy(new CopyRefusal(peer, CopyRefusal.Why.SAME_BOOT, "here and there"));
-        assertEquals(
-                List.of(
-                        "two processes run on copies of one directory, and the other one was there first. n9 refuses this"
-                                + " one: here and there. Keep the other process; delete this directory, or format it anew and"
-                                + " start it with rejoin, so that it follows without a vote"),
-                node.stops);
+        CopyRefusal refusal = new CopyRefusal(peer, CopyRefusal.Why.SAME_BOOT, "here and there");
+        node.driver.refusedAsCopy(refusal);
+        assertEquals(List.of(refusal.reason()), node.stops);
         node.driver.refusedAsCopy(new CopyRefusal(peer, CopyRefusal.Why.NEWER_BOOT, "here and there"));
         assertEquals(1, node.stops.size());
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.paxos.build.Effort;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import io.paxos.model.Slots;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class FrameFuzzTest {
 
     private static final long FIRST_SEED = 20_240_607L;
-    private static final int CASES = 120_000;
+    private static final int CASES = Effort.of(15_000, 120_000);
 
     /** What a refusal may cost: an exception, its stack and its message. */
     private static final long ALLOCATED_BYTES_FIXED = 64 << 10;

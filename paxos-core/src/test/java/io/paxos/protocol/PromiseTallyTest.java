@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.build.Effort;
 import io.paxos.message.Message.Promise;
 import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
@@ -323,7 +324,7 @@ class PromiseTallyTest {
                 members(5, new QuorumSystem.FlexibleSizes(4, 2), 8),
                 members(6, new QuorumSystem.FlexibleSizes(3, 4), 8));
         int quorums = 0;
-        for (long seed = 0; seed < 5_000; seed++) {
+        for (long seed = 0; seed < Effort.of(1_000, 5_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Membership membership = memberships.get(random.nextInt(memberships.size()));
             long from = 1 + random.nextLong(4);
@@ -342,7 +343,7 @@ class PromiseTallyTest {
             }
             quorums += tally.hasQuorum() ? 1 : 0;
         }
-        assertTrue(quorums > 250, "the random pages must not be all alike: " + quorums);
+        assertTrue(quorums > Effort.of(50, 250), "the random pages must not be all alike: " + quorums);
     }
 
     /** Mostly the page that is due, often one that is not; a slot's value follows from its ballot, as it must. */

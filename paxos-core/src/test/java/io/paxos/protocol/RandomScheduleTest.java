@@ -4,6 +4,7 @@ package io.paxos.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.build.Effort;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 final class RandomScheduleTest {
 
-    private static final int SEEDS = Integer.getInteger("chaos.seeds", 300);
+    private static final int SEEDS = Integer.getInteger("chaos.seeds", Effort.of(100, 300));
 
     private long offers;
 
