@@ -7,23 +7,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A place in a node's log that is not as it was written: a bit was flipped, a sector lost, a file removed. Found when the
- * log was read at the node's start, or later, when a value was read back. Immutable; what it says of slots is as of the
- * moment of its {@link NodeStatus}.
+ * A damaged location in a node's log, such as a flipped bit, a lost sector or a missing file. Startup or a later read
+ * found it. Immutable; the slots reflect the moment of its {@link NodeStatus}.
  *
- * <p>What is damaged is never served and never taken for "nothing was there". The other members send the values of the slots
- * concerned, and the node writes them down anew, without being asked to. The place stays in the list until the node is
- * started again, and for as long as the damaged file is kept.
+ * <p>The node never serves damaged data, and never treats it as absent. It fetches the affected values from other
+ * members automatically. The finding stays listed until a restart, and returns while the damaged file exists.
  *
  * @param file name of the file in the node's directory
- * @param offset of the first byte in it that is known to be wrong, or of the record it is in
- * @param kind in a few words, those of the table in {@code docs/durability.md}: {@code value damaged}, {@code records
- *     damaged}, {@code header damaged}, {@code segment missing}, or {@code read failed} for bytes that the system could not
- *     read
- * @param reason a sentence for an operator
- * @param slots of which something may have been lost there; ascending, empty if nothing was lost
- * @param unknown those of them that the node still knows nothing certain of: it makes no promise for them that would say
- *     "nothing accepted", and serves no value; ascending
+ * @param offset offset of the first wrong byte, or of its record
+ * @param kind {@code value damaged}, {@code records damaged}, {@code header damaged} or {@code segment missing}, as in
+ *     {@code docs/durability.md}; or {@code read failed} after an I/O error
+ * @param reason a description for operators
+ * @param slots the slots that may have lost data, in ascending order
+ * @param unknown those slots that are not repaired yet, in ascending order. The node neither serves them nor reports
+ *     them as free
  */
 public record JournalFinding(
         String file, long offset, String kind, String reason, List<SlotRange> slots, List<SlotRange> unknown) {
@@ -48,10 +45,7 @@ public record JournalFinding(
         return new JournalFinding(damage.file(), damage.offset(), damage.kind(), damage.reason(), slots, unknown);
     }
 
-    /**
-     * The slots that are known again: another member sent the value, this one voted in it anew, or later records of the log
-     * tell all there is to know. Ascending.
-     */
+    /** Returns the slots that a fetched value, a new vote or a later record has repaired, in ascending order. */
     public List<SlotRange> refilled() {
         List<SlotRange> refilled = new ArrayList<>();
         for (SlotRange concerned : slots) {
@@ -69,7 +63,7 @@ public record JournalFinding(
         return refilled;
     }
 
-    /** One line that names all of it. */
+    /** Returns a one-line summary. */
     @Override
     public String toString() {
         return "journal file " + file + " at offset " + offset + ": " + kind + ", "

@@ -6,17 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the disk by the age of the oldest write that is not forced, and by whether the journal has room to go on.
- *
+ * Rates the disk by the age of the oldest unforced write, and by the journal's space.
  * <pre>
- *            a write is older than resignAfter
- *   WELL ──────────────────────────────────────▶ SLOW ──┐ a write is older than half of resignAfter:
- *    ▲                                            │ ▲───┘ the time of being well begins anew
- *    └──── none was, for wellAfter ───────────────┘
+ * healthy ── a write is older than resignAfter ──▶ slow
+ * slow ── for wellAfter, no write is older than half of resignAfter ──▶ healthy
  * </pre>
  *
- * <p>Ages are in the core's time, in which a pause of the driver's own thread counts for next to nothing: after it, the
- * writes were not slow, they were not looked at (hazard V6).
+ * <p>Ages use the core's time, which hardly advances while the process is paused. A pause therefore does not look like
+ * a slow disk.
  */
 final class DiskHealth {
 
@@ -33,7 +30,9 @@ final class DiskHealth {
     }
 
     /**
-     * @param oldest age of the oldest write that is not forced, or was not until this moment; 0 if there is none
+     * Updates the rating.
+     *
+     * @param oldest age in milliseconds of the oldest write that is unforced or has just been forced; 0 if none
      * @param nowMillis the core's time
      */
     void observe(long oldest, long nowMillis) {
@@ -54,7 +53,7 @@ final class DiskHealth {
         }
     }
 
-    /** The journal has no room to go on, or has it again. */
+    /** Records the beginning or end of a shortage in the journal. */
     void space(boolean hasNextSegment, String detail) {
         full = hasNextSegment ? null : detail;
     }

@@ -4,25 +4,18 @@ package io.paxos.driver;
 import io.paxos.protocol.Timing;
 
 /**
- * How slow a disk may be.
+ * Limits on the latency of the disk.
  *
- * @param resignAfterMillis a node with a write older than this that is not forced leads no more, and does not stand
- * @param wellAfterMillis until for so long no write has been older than half of that: one slow write in a while must not
- *     make leadership go to and fro
- * @param stopAfterMillis a write that is not forced for so long stops the node; at least {@code resignAfterMillis}
+ * @param resignAfterMillis age of an unforced write at which the node gives up leadership and starts no election
+ * @param wellAfterMillis how long all writes must take under half of that before the node may lead again
+ * @param stopAfterMillis age of an unforced write at which the node stops; at least {@code resignAfterMillis}
  */
 public record DiskPatience(long resignAfterMillis, long wellAfterMillis, long stopAfterMillis) {
 
-    /**
-     * A leader's own disk is missed only when another one fails too, so half a second is soon enough, and later than the
-     * hiccup that every disk has now and then.
-     */
+    /** Longer than the occasional stall of a healthy disk. Meanwhile the followers can form a quorum. */
     private static final long RESIGN_AFTER_MILLIS_MIN = 500;
 
-    /**
-     * After a stall of all disks at once nobody stands until this is over, so it is a matter of elections too: a cluster
-     * is to lead again within ten of them.
-     */
+    /** Recovery time in election timeouts. After all disks have stalled, no election starts for this long. */
     private static final int WELL_AFTER_ELECTIONS = 4;
 
     private static final long DAY_MILLIS = 86_400_000;
@@ -33,18 +26,20 @@ public record DiskPatience(long resignAfterMillis, long wellAfterMillis, long st
         require("wellAfterMillis", wellAfterMillis, 1, DAY_MILLIS);
     }
 
-    /** As long as an election takes, at least half a second; and four elections to be well again. */
+    /** Returns the default limits for the given timing. */
     public static DiskPatience of(Timing timing, long stopAfterMillis) {
         long resignAfter = Math.min(stopAfterMillis, resignAfterMillis(timing));
         return new DiskPatience(resignAfter, wellAfterMillis(timing, resignAfter), stopAfterMillis);
     }
 
-    /** What {@link #resignAfterMillis()} is where nobody says anything else. */
+    /** Returns the default of {@link #resignAfterMillis()}: one election timeout, and at least 500 ms. */
     public static long resignAfterMillis(Timing timing) {
         return Math.max(RESIGN_AFTER_MILLIS_MIN, timing.electionTimeoutMaxMillis());
     }
 
-    /** What {@link #wellAfterMillis()} is where nobody says anything else. */
+    /**
+     * Returns the default of {@link #wellAfterMillis()}: four election timeouts, and at least twice the resign limit.
+     */
     public static long wellAfterMillis(Timing timing, long resignAfterMillis) {
         long elections = WELL_AFTER_ELECTIONS * timing.electionTimeoutMaxMillis();
         return Math.min(DAY_MILLIS, Math.max(elections, 2 * resignAfterMillis));

@@ -4,15 +4,15 @@ package io.paxos.driver;
 import java.util.List;
 
 /**
- * What a node's disk allows it just now.
+ * What the current state of its disk allows a node to do.
  *
- * @param fitToLead whether it may lead, and stand
- * @param mayVote whether there is room to write promises, votes and values
- * @param reasons why not, a sentence each; empty if the disk is well
+ * @param fitToLead whether the node may lead and start elections
+ * @param mayVote whether it has the resources to write promises, votes and values
+ * @param reasons one sentence per restriction; empty for a healthy disk
  */
 public record DiskReport(boolean fitToLead, boolean mayVote, List<String> reasons) {
 
-    /** A disk that is well. */
+    /** The report of a healthy disk. */
     public static final DiskReport WELL = new DiskReport(true, true, List.of());
 
     public DiskReport {

@@ -7,10 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches what was written until it is forced, and knows what that says of this member: whether it may lead, whether it may
- * vote, whether it takes more values in, and whether it has to stop.
- *
- * <p>Owned by the driver's thread.
+ * Tracks unforced writes, and decides whether this member may lead, vote, accept more values, or must stop. Driver
+ * thread only.
  */
 final class DiskWatch {
 
@@ -23,7 +21,7 @@ final class DiskWatch {
     /** When the last shortage of space ended, in the core's time. */
     private long resumedMillis = Long.MIN_VALUE / 2;
 
-    /** What the core was last told of the disk. */
+    /** The state that the core last received. */
     private boolean toldFit = true;
 
     private boolean toldMayVote = true;
@@ -41,13 +39,13 @@ final class DiskWatch {
         unforced.handedOver(writeSequence, records, clock.coreMillis());
     }
 
-    /** Every write up to that one is on the disk. */
+    /** Records that all writes up to this one are durable. */
     void forced(long writeSequence) {
         observe();
         unforced.forced(writeSequence);
     }
 
-    /** As {@link Driver#journalSpace}. */
+    /** Implements {@link Driver#journalSpace}. */
     void space(boolean hasNextSegment, String detail) {
         if (hasNextSegment && !health.mayVote()) {
             resumedMillis = clock.coreMillis();
@@ -68,12 +66,12 @@ final class DiskWatch {
         return !health.mayVote() && oldestMillis() > stopAfterMillis;
     }
 
-    /** Looks at the age of what is not forced. */
+    /** Rates the disk by its oldest unforced write. */
     void observe() {
         health.observe(diskDelayMillis(), clock.coreMillis());
     }
 
-    /** What the core has to be told now, or null if nothing has changed since it was. */
+    /** Returns the event for the core, or null if nothing has changed since the last one. */
     Event.@Nullable FitnessChanged change() {
         if (health.isFitToLead() == toldFit && health.mayVote() == toldMayVote && isBehind() != toldKeepsUp) {
             return null;
@@ -84,7 +82,7 @@ final class DiskWatch {
         return new Event.FitnessChanged(toldFit, toldMayVote, toldKeepsUp);
     }
 
-    /** Why the node has to stop, or null. */
+    /** Returns why the node must stop, or null. */
     @Nullable
     String reasonToStop() {
         long oldest = diskDelayMillis();
@@ -93,7 +91,7 @@ final class DiskWatch {
                 : "the disk has not forced a write for " + oldest + " ms; allowed are " + stopAfterMillis;
     }
 
-    /** Whether too much waits for the disk to take more values in. */
+    /** Returns whether the backlog of unforced writes is too large to accept more values. */
     boolean isBehind() {
         return unforced.bytes() > backlogBytesMax;
     }
@@ -102,7 +100,7 @@ final class DiskWatch {
         return health.mayVote();
     }
 
-    /** Age of the oldest write that is not forced, in milliseconds of the core's time; 0 if there is none. */
+    /** Returns the age of the oldest unforced write in the core's time, or 0. */
     long oldestMillis() {
         return unforced.oldestMillis(clock.coreMillis());
     }

@@ -6,11 +6,11 @@ import io.paxos.model.Slots;
 import java.nio.ByteBuffer;
 
 /**
- * What all records before some place add up to, but for the values. A segment begins with one, so that the segments before
- * it may go.
+ * The state that results from all records before some point, without their values. Each segment header holds one, so
+ * earlier segments can be deleted.
  *
  * @param promised the promise in force
- * @param attempt nonce of the attempt promised to, or 0
+ * @param attempt nonce of the election attempt that received the promise, or 0
  * @param floor the highest trimmed slot
  * @param knownChosen the known-chosen mark
  * @param highestSlot the highest slot of any vote or chosen value
@@ -30,7 +30,7 @@ record Checkpoint(Ballot promised, long attempt, long floor, long knownChosen, l
         out.putLong(attempt).putLong(floor).putLong(knownChosen).putLong(highestSlot);
     }
 
-    /** Reads one; what is out of range throws {@link IllegalArgumentException}. */
+    /** Throws {@link IllegalArgumentException} if a field is out of range. */
     static Checkpoint decode(ByteBuffer in) {
         Ballot promised = RecordHeader.decodeBallot(in);
         return new Checkpoint(promised, in.getLong(), in.getLong(), in.getLong(), in.getLong());

@@ -13,18 +13,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads pages of chosen values. Files are opened for each page, apart from the one being written, so that a reader whose
- * thread is interrupted closes nobody else's channel.
+ * Reads pages of chosen values. Each page opens its own files, so an interrupt of a reader cannot close the writer's
+ * channel.
  *
- * <p>Which record of a known-chosen slot holds its chosen value? The last chosen record, if there is one. Else the vote with
- * the highest ballot: it is the one that was chosen, or one of a higher ballot, whose phase 1 found the chosen value (Paxos
- * Made Simple, P2b); had the slot been chosen above all votes of this member, the value would have been fetched. A vote for
- * another value may come before the fetched one or after it, and is below it in either case. Copies that an unproven tail left
- * in two segments are equal.
+ * <p>A slot can have several records. The last chosen record holds its value. Without one, the vote with the highest
+ * ballot does. That vote was either chosen itself, or its phase 1 found the chosen value (Paxos Made Simple, P2b). If
+ * the slot was chosen above all votes of this member, the member fetched the value and wrote a chosen record.
  */
 final class ChosenReader {
 
-    /** Slots looked up at once, at most. */
+    /** Maximum number of slots that one lookup locates. */
     private static final int WINDOW_SLOTS_MAX = 4096;
 
     private final Storage storage;
@@ -37,7 +35,7 @@ final class ChosenReader {
         this.index = index;
     }
 
-    /** The value of the first slot that was asked for cannot be read, and nobody knew that. */
+    /** A read has discovered that the value of its first slot is unreadable. */
     static final class DamagedValueException extends IOException {
 
         private static final long serialVersionUID = 1L;
@@ -53,7 +51,7 @@ final class ChosenReader {
             this.isCertain = isCertain;
         }
 
-        /** Whether the bytes were seen and are wrong; false if they could not be read, which may work the next time. */
+        /** Returns true if the bytes are wrong, and false if the read failed and may succeed next time. */
         boolean isCertain() {
             return isCertain;
         }
@@ -62,24 +60,24 @@ final class ChosenReader {
             return damage;
         }
 
-        /** Of the record that is damaged; none if not even its header can be read. */
+        /** Returns the ballot of the damaged record, or none if its header is unreadable too. */
         Ballot ballot() {
             return ballot;
         }
     }
 
     /**
-     * Reads the values of consecutive slots, up to the first one that cannot be read.
+     * Reads the values of consecutive slots, and stops before the first unreadable one.
      *
-     * @param first the first wanted slot, above the floor
-     * @param last the last wanted slot, known chosen
-     * @param bytesMax bound on the sum of the lengths; the first value may exceed it
-     * @throws UnknownSlotsException if the first slot is in doubt
-     * @throws DamagedValueException if the first slot turns out to be damaged
+     * @param first the first slot, above the floor
+     * @param last the last slot, known chosen
+     * @param bytesMax bound on the total length of the values; the first value may exceed it
+     * @throws UnknownSlotsException if the first slot is already unknown
+     * @throws DamagedValueException if this read finds the first slot damaged
      */
     List<Proposal> read(long first, long last, int bytesMax, Doubt doubt) throws IOException {
         Page page = new Page(bytesMax);
-        // Everything up to the last slot is indexed by now.
+        // The index already covers the last slot.
         SlotIndex.End end = index.end();
         try (OpenSegments segments = new OpenSegments(end)) {
             long next = first;
@@ -100,7 +98,7 @@ final class ChosenReader {
         return page.values;
     }
 
-    /** A window ends with a block, so that reading on from there looks at each block about once. */
+    /** Ends the window with an index block, so that sequential reads visit each block about once. */
     private long windowLast(long first, SlotIndex.End end) {
         long last = first;
         for (SlotIndex.Block block : index.overlapping(first, first, end)) {
@@ -109,7 +107,7 @@ final class ChosenReader {
         return Math.min(last, first + WINDOW_SLOTS_MAX - 1);
     }
 
-    /** For each slot of a window the place of its value, and which slots' records may be among unreadable ones. */
+    /** The location of each value in a window, and the unreadable regions that may hide further records. */
     private static final class Places {
 
         private final long first;
@@ -133,7 +131,7 @@ final class ChosenReader {
             return best[(int) (slot - first)];
         }
 
-        /** Where a record of that slot may have been that cannot be read; null if nowhere. */
+        /** Returns an unreadable region that may hold a record of the slot, or null. */
         @Nullable
         Unreadable unreadableFor(long slot) {
             for (Unreadable each : unreadable) {
@@ -194,7 +192,7 @@ final class ChosenReader {
         return failed instanceof JournalException;
     }
 
-    /** A reader that was interrupted has lost its channel; that says nothing about the disk. */
+    /** A missing descriptor, or a channel that an interrupt closed, is no sign of damage. */
     private static void rethrowIfFileIsIntact(IOException failed) throws IOException {
         if (failed instanceof ResourceShortageException
                 || failed instanceof ClosedChannelException
@@ -215,7 +213,7 @@ final class ChosenReader {
             this.bytesMax = bytesMax;
         }
 
-        /** Reads and checks the value of a slot and adds it, if it is there and fits. */
+        /** Verifies and adds the value of a slot. Returns false if it is unavailable or does not fit. */
         boolean add(OpenSegments segments, long slot, Places places) throws IOException {
             Place place = places.of(slot);
             Unreadable unreadable = places.unreadableFor(slot);
@@ -267,7 +265,7 @@ final class ChosenReader {
         }
     }
 
-    /** The segments one page has open. */
+    /** The segments that are open for one page. */
     private final class OpenSegments implements AutoCloseable {
 
         private final SlotIndex.End end;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * What other threads see of a journal while it is written: the slots whose chosen value may be read, and the damage that
- * was found, at the start or by a read (hazard S14). The bounds are raised after a force, never before.
+ * The view that other threads have of the journal: the readable slots and the known damage. The readable range grows
+ * only after a force.
  */
 final class ChosenSlots {
 
@@ -22,13 +22,13 @@ final class ChosenSlots {
     private final CopyOnWriteArrayList<JournalDamage> damage;
     private volatile Bounds readable = new Bounds(0, 0);
 
-    /** Slots whose chosen value may be read: above the floor, up to the known-chosen mark. */
+    /** Slots above the floor and up to the known-chosen mark are readable. */
     private record Bounds(long floor, long knownChosen) {}
 
     /**
-     * None so far.
+     * Creates a view without readable slots.
      *
-     * @param found damage that the start met
+     * @param found the damage that recovery found
      */
     ChosenSlots(ChosenReader reader, Doubt doubt, List<JournalDamage> found) {
         this.reader = reader;
@@ -36,7 +36,7 @@ final class ChosenSlots {
         this.damage = new CopyOnWriteArrayList<>(found);
     }
 
-    /** Every record that the marks are made of is forced. The writing thread only. */
+    /** Publishes the marks. The appending thread calls this after it has forced their records. */
     void raiseTo(Marks marks) {
         readable = new Bounds(marks.floor(), marks.knownChosen());
     }
@@ -45,12 +45,12 @@ final class ChosenSlots {
         return List.copyOf(damage);
     }
 
-    /** As {@link Journal#readChosen}. */
+    /** Implements {@link Journal#readChosen}. */
     List<Proposal> read(SlotRange slots, int bytesMax) throws IOException {
         Bounds now = readable;
         long last = Math.min(slots.last(), now.knownChosen);
         if (slots.first() <= now.floor || slots.first() > last) {
-            // At or below the floor there may be old votes for slots whose value came with a snapshot.
+            // At or below the floor, the log may hold outdated votes for slots that a snapshot supplied.
             return List.of();
         }
         return readKnown(slots.first(), last, bytesMax);
@@ -61,7 +61,7 @@ final class ChosenSlots {
             return reader.read(first, last, bytesMax, doubt);
         } catch (ChosenReader.DamagedValueException found) {
             if (first <= readable.floor()) {
-                return List.of(); // trimmed under the reader
+                return List.of(); // trimmed during the read
             }
             if (found.isCertain()) {
                 doubt.valueLost(first, found.ballot());
@@ -74,7 +74,7 @@ final class ChosenSlots {
         }
     }
 
-    /** The stamp of the batch in the last slot of the known-chosen prefix; 0 if there is none. */
+    /** Returns the agreed time of the last known-chosen slot, or 0 if the log does not hold it. */
     static long lastStamp(Storage storage, ChosenReader reader, long slot, StateFold fold) throws IOException {
         if (slot <= fold.marks().floor()) {
             return 0;

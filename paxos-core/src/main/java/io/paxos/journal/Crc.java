@@ -5,17 +5,17 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** CRC32C over pieces, as the formats of this package use it. */
+/** Computes CRC32C checksums for the log and snapshot formats. */
 public final class Crc {
 
     private Crc() {}
 
-    /** Of the buffer's bytes from one place up to another; the buffer's position stays. */
+    /** Returns the checksum of a range, with {@code to} exclusive. The buffer's position is unchanged. */
     public static int of(ByteBuffer buffer, int from, int to) {
         return of(null, buffer, from, to);
     }
 
-    /** The same with a salt before them. */
+    /** Returns the checksum of the salt, followed by the range. */
     public static int of(byte @Nullable [] salt, ByteBuffer buffer, int from, int to) {
         CRC32C crc = new CRC32C();
         if (salt != null) {

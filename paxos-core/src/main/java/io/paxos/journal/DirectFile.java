@@ -15,13 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file whose blocks go to the disk past the page cache, durable when the write returns ({@code O_DIRECT} and {@code O_DSYNC}):
- * one system call where a write and a force were two, no pages to be found, marked and cleaned again, and where the disk can make a
- * single write durable by itself no flush of all it holds. It is read through the page cache, which the file system keeps
- * true.
+ * A file whose writes bypass the page cache and are durable on return ({@code O_DIRECT} and {@code O_DSYNC}). One
+ * system call replaces a write and a force. Disks that can persist a single write also avoid a full cache flush. Reads
+ * use the page cache, which the file system keeps coherent.
  *
- * <p>For file systems of Linux alone: elsewhere a synchronous write may stay in the disk's own cache, which {@link
- * FileChannel#force} empties.
+ * <p>This is safe on Linux only. Elsewhere a synchronous write may remain in the disk's cache.
  */
 public final class DirectFile implements StorageFile {
 
@@ -29,16 +27,16 @@ public final class DirectFile implements StorageFile {
 
     private static final int BLOCK_BYTES = FileBytes.BLOCK_BYTES;
 
-    /** Those whose direct writes are known to reach the disk, and to be seen by who reads through the page cache. */
+    /** File systems whose direct writes are known to be durable, and visible to cached reads. */
     private static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
 
     private final StorageFile reading;
     private final StorageFile writing;
 
-    /** As far as it was written, or was before it was opened. */
+    /** Length of the file. */
     private long bytes;
 
-    /** Whether a write made it longer since the last force. */
+    /** Whether a write has extended the file since the last force. */
     private boolean isLonger;
 
     public DirectFile(StorageFile reading, StorageFile writing) throws IOException {
@@ -47,12 +45,7 @@ public final class DirectFile implements StorageFile {
         this.bytes = reading.size();
     }
 
-    /**
-     * Opens an existing file.
-     *
-     * @return null if the file system is none of those, or refuses; or if nothing can be opened there at all, which whoever opens it
-     *     in the ordinary way is told
-     */
+    /** Opens an existing file. Returns null if the file system, the device or the Java runtime lacks direct writes. */
     public static @Nullable DirectFile openIfPossible(Path path) {
         try {
             return FILE_SYSTEMS.contains(Files.getFileStore(path).type()) ? open(path) : null;
@@ -85,7 +78,7 @@ public final class DirectFile implements StorageFile {
         }
     }
 
-    /** Some devices refuse the first write, not the opening. Where there is no block yet, it is zeros. */
+    /** Rewrites the first block as a test, because some devices accept the open and refuse the write. */
     private void writeFirstBlockAsItIs() throws IOException {
         ByteBuffer block = FileBytes.blocks(BLOCK_BYTES);
         FileBytes.readFully(this, "", block, 0);
@@ -104,7 +97,7 @@ public final class DirectFile implements StorageFile {
             bytes = position + written;
             isLonger = true;
         }
-        int inPart = written & (BLOCK_BYTES - 1); // the next write begins at a block again
+        int inPart = written & (BLOCK_BYTES - 1); // the next write must begin at a block boundary
         source.position(source.position() - inPart);
         return written - inPart;
     }
@@ -120,8 +113,8 @@ public final class DirectFile implements StorageFile {
     }
 
     /**
-     * Nothing is left to be done, unless the file became longer. Each write was durable when it returned, but ext4 of Linux 5.5 to 6.6 sets
-     * the length behind that (mended by Linux's commit 91562895f803): a power loss would have cut off what was written past the old end.
+     * Forces only if the file has grown. On Linux 5.5 to 6.6, ext4 updates the length after the synchronous write. A
+     * power loss could then cut off the new blocks. Linux commit 91562895f803 fixes this.
      */
     @Override
     public void force() throws IOException {

@@ -9,37 +9,33 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The slots of which a damaged record may have said more than what is left says: their vote, or their chosen value, is
- * unknown. Told of everything in the order of the log, when it is recovered and after.
- *
+ * The slots whose vote or chosen value is unknown because of damage. Callers report records in log order, during
+ * recovery and afterwards. Thread-safe.
  * <pre>
- * in doubt ──a chosen record of the slot──▶ known
- *          ──a vote, while the slot is above the known-chosen mark, not below the ballot that was damaged──▶ known
- *          ──the floor rises over it──▶ nobody asks any more
+ * unknown ── a chosen record of the slot ──▶ known
+ *         ── a vote above the known-chosen mark, at or above the damaged ballot ──▶ known
+ *         ── the floor reaches the slot ──▶ forgotten
  * </pre>
  *
- * <p>Why a vote does not do at or below the mark: the slot was chosen already, say at ballot 5 and without this node, which
- * fetched the value and lost it. A straggler at ballot 3 may get its vote afresh, for another value, and the mark would make
- * that the chosen one.
- *
- * <p>Any thread.
+ * <p>At or below the mark, a vote is not enough. Suppose B and C chose x at ballot 5, and A fetched x and lost it. A
+ * late accept at ballot 3 can still get A's vote for y. The mark would then present y as chosen.
  */
 final class Doubt {
 
-    /** A journal with more holes than that is in doubt between them, too: the set may be too large, never too small. */
+    /** Maximum number of ranges. Beyond it, ranges are merged: the set may be too large, but never too small. */
     private static final int RANGES_MAX = 1_024;
 
     private final SlotSet slots = new SlotSet();
     private final TreeMap<Long, Ballot> damagedBallots = new TreeMap<>();
 
-    /** A record of that slot was damaged, but its header tells the ballot. */
+    /** Records a damaged value whose header is intact. */
     synchronized void valueLost(long slot, Ballot ballot) {
         slots.add(new SlotRange(slot, slot));
         slots.fillGapsBeyond(RANGES_MAX);
         damagedBallots.merge(slot, ballot, Ballot::max);
     }
 
-    /** Records were lost that may have been about any of these slots. */
+    /** Records the loss of records that may have concerned any of these slots. */
     synchronized void recordsLost(SlotRange range) {
         slots.add(range);
         slots.fillGapsBeyond(RANGES_MAX);
@@ -71,12 +67,12 @@ final class Doubt {
         return slots.contains(slot);
     }
 
-    /** The stretch in doubt around a slot in doubt, within bounds. */
+    /** Returns the unknown range that contains the slot, limited to the given bounds. */
     synchronized SlotRange around(long slot, long least, long most) {
         return slots.around(slot, least, most);
     }
 
-    /** All of them, ascending. */
+    /** Returns all unknown ranges in ascending order. */
     synchronized List<SlotRange> ranges() {
         return slots.ranges();
     }

@@ -9,22 +9,21 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@link DurableRecord} in the terms of the segment format.
+ * A {@link DurableRecord} as the fields of the segment format.
  *
- * @param type what it says
- * @param slot 0 where the type has none
- * @param ballot {@link Ballot#NONE} where the type has none
- * @param payload bytes that follow the header, with their checksum; for a value, the value itself: no copy, and the
- *     checksum that was computed when it was made
+ * @param type the record type
+ * @param slot 0 if the type has none
+ * @param ballot {@link Ballot#NONE} if the type has none
+ * @param payload the bytes after the header. A value is not copied, and keeps its original checksum
  */
 record EncodedRecord(RecordType type, long slot, Ballot ballot, Value payload) {
 
     private static final Value NOTHING = Value.of(new byte[0]);
 
-    /** What is written behind the last batch when nothing else comes. */
+    /** Follows the last batch when the journal becomes idle. */
     static final EncodedRecord IDLE_MARK = new EncodedRecord(RecordType.IDLE_MARK, 0, Ballot.NONE, NOTHING);
 
-    /** Encodes any record that goes into a segment. */
+    /** Encodes any record except those of the founding, which go into the identity file. */
     static EncodedRecord of(DurableRecord record) {
         if (record instanceof DurableRecord.Promised promised) {
             return new EncodedRecord(RecordType.PROMISE, 0, promised.ballot(), number(promised.attempt()));
@@ -55,20 +54,20 @@ record EncodedRecord(RecordType type, long slot, Ballot ballot, Value payload) {
         return Value.of(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 
-    /** The slot whose value this is, or may be; 0 if it is none's. */
+    /** Returns the slot of the value in this record, or 0 if it holds no value. */
     long valueSlot() {
         return type.holdsValue() ? slot : 0;
     }
 
-    /** Header and payload, in bytes. */
+    /** Returns the length of header and payload in bytes. */
     long length() {
         return RecordHeader.BYTES + (long) payload.length();
     }
 
     /**
-     * The record again; null for an idle mark, which says nothing but what its header says.
+     * Returns the decoded record, or null for an idle mark.
      *
-     * @throws IllegalArgumentException if slot, ballot or payload do not fit the type
+     * @throws IllegalArgumentException if slot, ballot or payload do not match the type
      */
     @Nullable
     DurableRecord decode() {

@@ -4,18 +4,18 @@ package io.paxos.journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Whole reads and writes over a {@link StorageFile} that may do less than asked (hazard S15). */
+/** Complete reads and writes on a {@link StorageFile}, whose single calls may transfer only part of a buffer. */
 public final class FileBytes {
 
     private FileBytes() {}
 
-    /** The largest block that a file may ask to be written in, and the usual page of a processor. */
+    /** The largest block size that a file may require. It is also the usual size of a memory page. */
     public static final int BLOCK_BYTES = 4096;
 
-    /** Shared by all: a MiB of the heap for each step would be a large object for the collector, and copied on its way. */
+    /** Shared and off-heap, so that writing zeros needs no large allocation and no copy. */
     private static final ByteBuffer ZEROS = blocks(1 << 20).asReadOnlyBuffer();
 
-    /** A buffer of that size outside the heap, fit to be written to a file in blocks from its first byte on. */
+    /** Allocates a direct buffer whose first byte is aligned to a block. */
     public static ByteBuffer blocks(int bytes) {
         return ByteBuffer.allocateDirect(bytes + BLOCK_BYTES)
                 .alignedSlice(BLOCK_BYTES)
@@ -23,12 +23,12 @@ public final class FileBytes {
                 .slice();
     }
 
-    /** So many bytes, and as many more as make whole blocks of them. */
+    /** Rounds a length up to a multiple of the block size. */
     public static long wholeBlocks(long bytes, int blockBytes) {
         return (bytes + blockBytes - 1) & -blockBytes;
     }
 
-    /** So many zeros, up to 1 MiB, fit to be written in blocks. */
+    /** Returns an aligned buffer of zeros, at most 1 MiB long. */
     public static ByteBuffer zeros(int count) {
         return ZEROS.duplicate().limit(count);
     }
@@ -48,9 +48,9 @@ public final class FileBytes {
     /**
      * Reads until the buffer is full or the file ends.
      *
-     * @param name of the file, for messages
-     * @throws IOException if a read failed. That is not damage, which may be a torn tail: what cannot be read may well
-     *     have been forced
+     * @param name the file's name, for messages
+     * @throws IOException if a read fails. Callers must not treat this as a torn tail, because the bytes may have been
+     *     forced
      */
     public static void readFully(StorageFile file, String name, ByteBuffer target, long position) throws IOException {
         long at = position;

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory of a file system, through {@link FileChannel}. No memory-mapping: an I/O error would arrive as a signal
- * (hazard S25).
+ * A directory of a file system, accessed through {@link FileChannel}. It avoids memory mapping, which reports I/O
+ * errors as signals.
  */
 public final class FileStorage implements Storage {
 
@@ -30,20 +30,16 @@ public final class FileStorage implements Storage {
     private volatile @Nullable DirectoryLock lock;
     private volatile @Nullable FileStore fileStore;
 
-    /**
-     * Opens nothing yet.
-     *
-     * @param directory need not exist; formatting makes it
-     */
+    /** Creates a storage that uses direct writes where possible. */
     public FileStorage(Path directory) {
         this(directory, true);
     }
 
     /**
-     * Opens nothing yet.
+     * Creates a storage without opening any file.
      *
-     * @param directory need not exist; formatting makes it
-     * @param directWrites whether files in blocks are written past the page cache where that can be had (ext4 and xfs)
+     * @param directory created by {@link #lock} if it is missing
+     * @param directWrites whether block writes bypass the page cache on ext4 and xfs
      */
     public FileStorage(Path directory, boolean directWrites) {
         this.configuredPath = directory;
@@ -152,7 +148,7 @@ public final class FileStorage implements Storage {
         }
     }
 
-    /** On Linux a directory can be opened to read and forced; that is what makes a rename in it durable (hazard S16). */
+    /** Makes the directory's entries durable. Linux allows this through a read-only channel. */
     private static void force(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             new ChannelFile(channel).force(true);
@@ -180,15 +176,15 @@ public final class FileStorage implements Storage {
     /**
      * {@inheritDoc}
      *
-     * <p>A shared lock on a channel that only reads conflicts with the exclusive one of a node and needs neither a file
-     * that can be written nor a mount that can. It is held for a moment, in which a node that starts is refused.
+     * <p>Briefly takes a shared lock, which also works on a read-only mount. A node that starts at that moment is
+     * refused.
      */
     @Override
     public boolean isLocked(String name) throws IOException {
         return DirectoryLock.isHeld(directory, name);
     }
 
-    /** Makes what is missing of the path, and each new directory's entry in its parent durable. */
+    /** Creates the directory and its missing parents, and makes each new entry durable. */
     private static void makeDirectories(Path wanted) throws IOException {
         if (Files.isDirectory(wanted)) {
             return;

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a recovery finds is put to the {@link RecoveryTable} here, and damage that it lets pass is written down. */
+/** Looks up each finding of a recovery in the {@link RecoveryTable}, and collects the tolerated damage. */
 final class Findings {
 
-    /** How many places of damage are described one by one; a log that is worse is not better understood by more. */
+    /** Maximum number of damage reports that are kept. */
     private static final int DAMAGE_DESCRIBED_MAX = 1_000;
 
     private final RecoveryObserver observer;
@@ -23,12 +23,12 @@ final class Findings {
         return observer;
     }
 
-    /** In the order of the log. */
+    /** Returns the damage in log order. */
     List<JournalDamage> damage() {
         return damage;
     }
 
-    /** What the table says; throws if it refuses. */
+    /** Returns the matching row, or throws if that row refuses the start. */
     RecoveryTable decide(Situation situation, String file, long offset, String detail) throws JournalException {
         RecoveryTable row = RecoveryTable.rowFor(situation);
         return switch (row.decision()) {
@@ -51,7 +51,7 @@ final class Findings {
     }
 
     void report(RecoveryTable row, String file, long offset, @Nullable SlotRange slots, String reason) {
-        // What is taken although the segment's header is damaged has no row but that of a whole record.
+        // A damaged segment header has no row of its own. It matches the row of an intact record.
         String kind = row.decision() == RecoveryTable.Decision.TAKE
                 ? Situation.SegmentLook.HEADER_DAMAGED.words
                 : row.label();

@@ -6,12 +6,11 @@ import io.paxos.model.Slots;
 import java.nio.ByteBuffer;
 
 /**
- * What was known to be on the disk at some moment: every record up to one, and what they added up to as far as nothing
- * may be forgotten of it. It stands in segment headers and in the identity, beside the records, so that a promise survives
- * the loss of the records that made it.
+ * The last record that was known to be forced at some moment. Segment headers and the identity file store it, so the
+ * proof survives damage to the records.
  *
- * @param record sequence of the last record known forced; 0 for none
- * @param promised the promise in force with it
+ * @param record sequence of that record, or 0
+ * @param promised the promise in force after it
  * @param highestSlot the highest slot of any vote or chosen value up to it
  */
 record Forced(long record, Ballot promised, long highestSlot) {
@@ -31,7 +30,7 @@ record Forced(long record, Ballot promised, long highestSlot) {
         out.putLong(highestSlot);
     }
 
-    /** Reads one; what is out of range throws {@link IllegalArgumentException}. */
+    /** Throws {@link IllegalArgumentException} if a field is out of range. */
     static Forced decode(ByteBuffer in) {
         long record = in.getLong();
         Ballot promised = RecordHeader.decodeBallot(in);

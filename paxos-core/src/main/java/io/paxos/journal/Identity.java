@@ -17,9 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose journal a directory holds: the content of its {@code identity} file (big-endian, frozen; drawn in
- * {@code docs/log-format.md}):
- *
+ * The content of the {@code identity} file, which names the owner of a journal. The layout is big-endian and fixed; see
+ * {@code docs/log-format.md}.
  * <pre>
  * identity    magic u64 | formatVersion u16 | flags u16 (1 adopted, 2 activated, 4 voteless) | length u32
  *             | clusterLength u32 | cluster | node u32 | incarnation u64 | boot u64
@@ -31,15 +30,15 @@ import org.jspecify.annotations.Nullable;
  * member      node u32 | incarnation u64
  * </pre>
  *
- * @param cluster the operator's name for the cluster
- * @param self node id, and the incarnation minted when the directory was formatted
+ * @param cluster the name of the cluster
+ * @param self the node id, and the incarnation that formatting assigned
  * @param boot number of the last start; 0 before the first
- * @param lastSegment sequence of the newest segment there was; 0 if none: it cannot just be gone
- * @param keptFrom sequence of the first record that is still needed: segments below it were trimmed
- * @param forced a record known forced when this was written, with the promise as of then: the second place of the promise
- * @param founding the founding adopted, or null
- * @param activated whether it was activated; there are segments then
- * @param voteless whether the node follows without a vote: its directory stands in the place of one that was lost
+ * @param lastSegment sequence of the newest segment, or 0. Recovery uses it to detect the loss of that segment
+ * @param keptFrom sequence of the first record that is still needed; earlier segments were trimmed
+ * @param forced the last record known to be forced when this file was written
+ * @param founding the adopted founding, or null
+ * @param activated whether the founding is activated, which implies that segments exist
+ * @param voteless whether this directory replaces a lost one, so that its node never votes
  */
 record Identity(
         ClusterId cluster,
@@ -54,7 +53,7 @@ record Identity(
 
     static final int FORMAT_VERSION = 1;
 
-    /** More than any identity needs: what is longer is damaged, and is not read. */
+    /** Upper bound of the file's length. A longer file is damaged. */
     static final int BYTES_MAX = 4096;
 
     private static final long MAGIC = 0x5041584f53494446L; // "PAXOSIDF"
@@ -73,12 +72,12 @@ record Identity(
         }
     }
 
-    /** A directory formatted a moment ago. */
+    /** Returns the identity of a newly formatted directory. */
     static Identity fresh(ClusterId cluster, MemberId self) {
         return new Identity(cluster, self, 0, 0, 1, Forced.NOTHING, null, false, false);
     }
 
-    /** The same, never to vote: only before it could have. */
+    /** Returns a copy that never votes. Allowed only before a founding is adopted. */
     Identity withoutVote() {
         if (founding != null) {
             throw new IllegalStateException("identity: adopted founding " + founding.id() + " with a vote");
@@ -106,7 +105,7 @@ record Identity(
         return new Identity(cluster, self, boot, segment, keptFrom, forced, founding, true, voteless);
     }
 
-    /** Whether nobody else has what this node has. */
+    /** Returns whether this node is the only voter. */
     boolean isAlone() {
         return founding != null
                 && !voteless
@@ -160,11 +159,11 @@ record Identity(
     }
 
     /**
-     * Reads an identity.
+     * Decodes an identity.
      *
      * @param in the whole file
      * @param file its name, for messages
-     * @throws JournalException if this version cannot have written it
+     * @throws JournalException if the file is damaged or has a newer format
      */
     static Identity decode(ByteBuffer in, String file) throws JournalException {
         int end = in.remaining() - Integer.BYTES;

@@ -27,10 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Makes one {@link JournalInspection}. It judges nothing: {@link Recovery} reads, through a storage that cannot be written,
- * and this notes what it is told.
- */
+/** Builds one {@link JournalInspection} by observing a {@link Recovery} on a read-only storage. */
 final class Inspector implements RecoveryObserver {
 
     private static final int DAMAGE_DESCRIBED_MAX = 1_000;
@@ -51,7 +48,7 @@ final class Inspector implements RecoveryObserver {
     private @Nullable RecoveryTable refusing;
     private @Nullable Refusal refusal;
 
-    /** What is noted of a segment. */
+    /** The facts collected about one segment. */
     private static final class SegmentNotes {
         private final long sequence;
         private long bytes;
@@ -99,7 +96,7 @@ final class Inspector implements RecoveryObserver {
             isRunning = isRunningNow(directory);
         }
         if (isRunning) {
-            // A start in the middle of it: files went, and came, while they were read.
+            // A running node changes the files, so the findings are unreliable.
             damage.clear();
             damageCount = 0;
             summary = null;
@@ -143,7 +140,7 @@ final class Inspector implements RecoveryObserver {
         return null;
     }
 
-    /** A node was started since, if one has the directory open, or was there and raised the boot. */
+    /** Returns whether a node has started during the inspection, even if it has stopped again. */
     private boolean isRunningNow(JournalDirectory directory) throws IOException {
         if (JournalDirectory.isLocked(storage)) {
             return true;
@@ -151,7 +148,7 @@ final class Inspector implements RecoveryObserver {
         try {
             return !JournalDirectory.look(storage).identity().equals(directory.identity());
         } catch (JournalException unreadable) {
-            return true; // it was readable a moment ago
+            return true; // the identity has changed since the first read
         }
     }
 
@@ -182,7 +179,7 @@ final class Inspector implements RecoveryObserver {
             reading.read();
             stamp = lastStamp(directory, reading.log());
         } catch (AccessDeniedException | ResourceShortageException denied) {
-            throw denied; // the node may be another user's, who may read it
+            throw denied; // the node's own process may be able to read the file
         } catch (IOException refused) {
             refuse(refused);
         }
@@ -200,7 +197,7 @@ final class Inspector implements RecoveryObserver {
                 log.provenRecord());
     }
 
-    /** A start reads the last chosen value; until then it has written the tail again, and indexed it. */
+    /** Reads the last chosen value as startup does. Startup has indexed the tail by then, so this method does too. */
     private static long lastStamp(JournalDirectory directory, Recovery.Log log) throws IOException {
         for (LogSoFar.Located each : log.tail()) {
             log.index().add(log.tailSegment(), each.offset(), each.length(), each.valueSlot());
@@ -213,7 +210,7 @@ final class Inspector implements RecoveryObserver {
     private void refuse(IOException refused) {
         JournalException.Kind kind = refused instanceof JournalException known ? known.kind() : null;
         String label = refusing == null ? null : refusing.label();
-        // An exception of the file system has the path for a message, and the reason in its name.
+        // The message of a file system exception may be only a path. Its type gives the reason.
         String message = refused instanceof FileSystemException ? null : refused.getMessage();
         refusal = new Refusal(kind, label, message == null ? refused.toString() : message);
     }
@@ -222,7 +219,7 @@ final class Inspector implements RecoveryObserver {
         return segments.computeIfAbsent(sequence, SegmentNotes::new);
     }
 
-    // ---- what recovery tells --------------------------------------------------------------------------------
+    // ---- events of the recovery ----
 
     @Override
     public void segment(long segment) {
@@ -251,7 +248,7 @@ final class Inspector implements RecoveryObserver {
 
     @Override
     public void damage(JournalDamage place, RecoveryTable row) {
-        // What is taken although the header before it is damaged has no row but that of a whole record.
+        // A damaged segment header has no row of its own. It matches the row of an intact record.
         boolean isHeader = row == RecoveryTable.RECORD_WHOLE;
         Damage found = new Damage(place, place.kind(), isHeader ? "take its records" : row.decision().words);
         damageCount++;
@@ -274,7 +271,7 @@ final class Inspector implements RecoveryObserver {
 
     private void reached(long bytes) {
         if (recovery == null) {
-            return; // only headers so far
+            return; // only segment headers have been read
         }
         long now = nanoClock.getAsLong();
         if (now - progressNanos >= PROGRESS_NANOS) {

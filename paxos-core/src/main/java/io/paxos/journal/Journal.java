@@ -9,44 +9,41 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The durable acceptor log of one member. {@code JournalContract}, in this module's tests, is the contract as a test;
- * any other implementation can run it.
+ * The durable acceptor log of one member. Internal: applications must not depend on this interface. The test
+ * {@code JournalContract} checks implementations.
  *
- * <p>Threads: {@link #append}, {@link #markIdle}, {@link #prepare} and {@link #close} are called by one thread at a time; {@link
- * #readChosen}, {@link #damage} and {@link #unknown} by any thread, also while an append runs.
+ * <p>Any thread may call {@link #readChosen}, {@link #damage}, {@link #unknown} and {@link #space}, even during an
+ * append. Only one thread at a time may call the other methods.
  */
 public interface Journal extends AutoCloseable {
 
-    /** After so long without an append, whoever appends calls {@link #markIdle}; ms. */
+    /** Time without an append after which the writer calls {@link #markIdle}. */
     long IDLE_MARK_MILLIS = 50;
 
-    /** While {@link #space} is short and nothing is appended, whoever appends calls {@link #prepare} so often; ms. */
+    /** Interval at which an idle writer calls {@link #prepare} during a shortage. */
     long SPACE_RETRY_MILLIS = 500;
 
     /** Interval at which the writer calls {@link #checkOwnership}. */
     long OWNERSHIP_CHECK_MILLIS = 1_000;
 
     /**
-     * What the journal held when it was opened. Slots of which something was damaged are {@link DurableState#unknown()}:
-     * above the known-chosen prefix their vote is, at or below it their value.
+     * Returns the state at the time of opening. Damaged slots are in {@link DurableState#unknown()}. Above the
+     * known-chosen prefix their vote is unknown, and within it their value.
      */
     DurableState recovered();
 
-    /** What was found to be not as it was written, when the journal was opened and since; the oldest first. */
+    /** Returns the damage that recovery and later reads have found, oldest first. */
     List<JournalDamage> damage();
 
-    /**
-     * Slots of which something was damaged and is not known again: {@link DurableState#unknown()} of what was recovered and
-     * what reads found since, without those that were voted for anew, or whose chosen value was appended. Ascending.
-     */
+    /** Returns the damaged slots that no new vote or chosen value has repaired, in ascending order. */
     List<SlotRange> unknown();
 
     /**
-     * Writes the records, in order, and returns when they are forced to the disk: one write and one force however many
-     * they are. A caller gets group commit by passing everything that queued up while the last call ran.
+     * Writes the records in order, and returns when they are forced. They share one force, so a caller gets group
+     * commit by passing all queued records.
      *
-     * @throws IOException if a write or the force failed. The journal is then latched shut: every later call throws,
-     *     nothing is retried, and no reply may be given for anything in this batch (hazard S12)
+     * @throws IOException if a write or force fails, or a resource is missing. The journal then rejects all calls, and
+     *     the caller must not acknowledge any record of the batch
      */
     void append(List<DurableRecord> records) throws IOException;
 
@@ -70,36 +67,36 @@ public interface Journal extends AutoCloseable {
     default void checkOwnership() throws IOException {}
 
     /**
-     * Says on the disk that the last batch was forced, if nothing that is there says so yet; forced on return. Call it when
-     * nothing was appended for a while: without it, damage to the last batch looks like a batch that was never forced.
+     * Writes and forces a proof that the last batch was forced, unless one exists or space is short. Without it,
+     * recovery mistakes damage to that batch for a torn tail.
      *
-     * @throws IOException as {@link #append} does
+     * @throws IOException if the write or force fails, as in {@link #append}
      */
     void markIdle() throws IOException;
 
     /**
-     * Does, a step at a time, what the next appends will need: obtains space for the next segment. Call it after an append,
-     * when nobody waits for that any more. It never fails: {@link #space} says what could not be had.
+     * Does one step of reserving resources for later appends. Call it after an append has been acknowledged. It reports
+     * failures through {@link #space}.
      */
     void prepare();
 
-    /** Whether there is space for what comes next. Any thread. */
+    /** Returns whether the journal has the resources to continue. */
     JournalSpace space();
 
     /**
-     * Reads chosen values: those of the first slots of the range, without a gap, as many as are in the journal and fit
-     * the bound, but at least one if the first one is there. Slots above the last forced or appended {@link
-     * DurableRecord.KnownChosen} mark are not returned.
+     * Reads the chosen values of consecutive slots from the start of the range. Returns none above the last forced
+     * {@link DurableRecord.KnownChosen} mark, and never returns bytes with a wrong checksum.
      *
-     * @param slots what is wanted
-     * @param bytesMax bound on the sum of the value lengths
-     * @throws UnknownSlotsException if the value of the first slot was here and cannot be read any more; bytes that do not
-     *     match their checksum are never returned. Append the value as chosen, and it is read again
-     * @throws IOException if the journal is latched shut or closed
+     * @param slots the requested slots
+     * @param bytesMax bound on the total length of the values; the first value may exceed it
+     * @throws UnknownSlotsException if the value of the first slot is unreadable. Appending it as chosen repairs the
+     *     slot
+     * @throws ResourceShortageException if a file cannot be opened at the moment
+     * @throws IOException if the journal has failed or is closed
      */
     List<Proposal> readChosen(SlotRange slots, int bytesMax) throws IOException;
 
-    /** Forces nothing and releases the files and the directory lock. Idempotent. */
+    /** Releases the files and the directory lock, without a force. Idempotent. */
     @Override
     void close() throws IOException;
 }

@@ -5,13 +5,13 @@ import io.paxos.model.SlotRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something on the disk is not what was written there and forced.
+ * A location where the disk no longer holds the bytes that were forced.
  *
  * @param file name of the file in the journal's directory
- * @param offset of the first byte in it that is known to be wrong, or of the record it is in
- * @param kind what it is, in the words of the recovery table, as in {@code value damaged}
- * @param slots that are concerned, or null if none is: then nothing was lost, or it was found elsewhere
- * @param reason a sentence for an operator
+ * @param offset offset of the first wrong byte, or of its record
+ * @param kind the label in the recovery table, such as {@code value damaged}
+ * @param slots the affected slots, or null if no slot was lost
+ * @param reason a description for operators
  */
 public record JournalDamage(
         String file, long offset, String kind, @Nullable SlotRange slots, String reason) {

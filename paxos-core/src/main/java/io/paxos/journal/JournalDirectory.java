@@ -12,17 +12,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of one journal, locked: which files are in it, and how one is replaced so that a crash leaves the old
- * one or the new one. Everything that appears under its final name was written aside, forced and renamed, and the
- * directory forced after (hazard S16).
- *
+ * The locked directory of one journal. It publishes files atomically: write under a temporary name, force, rename,
+ * force the directory. A crash leaves the old file or the new one.
  * <pre>
- * lock                          empty; locked for as long as the journal is open
- * identity                      whose journal this is
- * segment-0000000000000001.log  records, the oldest
- * segment-….log                 …
- * ….new                         being written when the process died; worth nothing
- * snapshot-…                    the snapshots' own; nothing here touches them
+ * lock                          empty; locked while the journal is open
+ * identity                      the owner of the journal
+ * segment-0000000000000001.log  records
+ * ….new                         temporary or reserved; deleted at startup
+ * spare-…, snapshot-…           managed by other classes
  * </pre>
  */
 final class JournalDirectory implements Closeable {
@@ -64,7 +61,7 @@ final class JournalDirectory implements Closeable {
         return storage.list().contains(IDENTITY);
     }
 
-    /** Makes a directory a journal's: explicit, once, never over another one or its remains. */
+    /** Creates an empty journal. Refuses a directory that holds a journal or its remains. */
     static void format(Storage storage, Identity fresh) throws IOException {
         Closeable lock = lock(storage);
         try (lock) {
@@ -82,9 +79,9 @@ final class JournalDirectory implements Closeable {
     }
 
     /**
-     * Locks a formatted directory and checks whose it is.
+     * Locks a formatted directory and checks its owner.
      *
-     * @throws JournalException if it is not formatted, locked, foreign or damaged
+     * @throws JournalException if it is unformatted, locked, foreign or damaged
      */
     static JournalDirectory open(Storage storage, ClusterId cluster, NodeId node) throws IOException {
         requireFormatted(storage);
@@ -112,9 +109,9 @@ final class JournalDirectory implements Closeable {
     }
 
     /**
-     * Takes its vote from a formatted directory, for good. Nothing happens if it has none.
+     * Marks a directory permanently as voteless. Idempotent.
      *
-     * @throws JournalException as {@link #open}; and if it adopted a founding as a voter
+     * @throws JournalException if {@link #open} fails, or the node has adopted a founding as a voter
      */
     static void renounceVote(Storage storage, ClusterId cluster, NodeId node) throws IOException {
         try (JournalDirectory directory = open(storage, cluster, node)) {
@@ -135,16 +132,16 @@ final class JournalDirectory implements Closeable {
     }
 
     /**
-     * Reads whose a formatted directory is, to look at it and no more: it is not locked, nothing in it is changed.
+     * Opens a formatted directory for inspection, without locking or changing it.
      *
-     * @throws JournalException if it is not formatted, or its identity is damaged or of a later version
+     * @throws JournalException if it is unformatted, or its identity is damaged or has a newer format
      */
     static JournalDirectory look(ReadOnlyStorage storage) throws IOException {
         requireFormatted(storage);
         return new JournalDirectory(storage, () -> {}, readIdentity(storage));
     }
 
-    /** Whether a node has the directory open. */
+    /** Returns whether a node has the directory open. */
     static boolean isLocked(Storage storage) throws IOException {
         return storage.isLocked(LOCK);
     }
@@ -258,7 +255,7 @@ final class JournalDirectory implements Closeable {
         identityStatus = storage.status(IDENTITY);
     }
 
-    /** Sequences of the segments there are, ascending. */
+    /** Returns the sequences of all segment files in ascending order. */
     List<Long> segments() throws IOException {
         return segments(storage);
     }
@@ -274,24 +271,24 @@ final class JournalDirectory implements Closeable {
         return sequences;
     }
 
-    /** Deletes segments that contribute no record any more. It matters to nobody when that becomes durable. */
+    /** Deletes superseded segments. No force is needed, because the next start would delete them again. */
     void deleteSegments(List<Long> sequences) throws IOException {
         for (long sequence : sequences) {
             storage.delete(SegmentHeader.fileName(sequence));
         }
     }
 
-    /** Fills a new file before anyone sees it, and says how it goes on. */
+    /** Fills a file before it gets its final name. */
     interface Content<T> {
         T write(StorageFile aside) throws IOException;
     }
 
-    /** The name under which a file is written before it is published. */
+    /** Returns the temporary name that a file has until it is published. */
     static String aside(String name) {
         return name + ASIDE;
     }
 
-    /** The same with a file that is there already under its {@link #aside} name. */
+    /** Fills a file that has its {@link #aside} name, and renames it durably. The file stays open on success. */
     <T> T publish(String name, StorageFile file, Content<T> content) throws IOException {
         boolean published = false;
         try {

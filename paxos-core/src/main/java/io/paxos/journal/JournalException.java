@@ -3,31 +3,28 @@ package io.paxos.journal;
 
 import java.io.IOException;
 
-/** Why a journal cannot be opened, written or read; the message names the file, the offset where there is one, and the reason. */
+/** A journal cannot be opened, written or read. The message names the file, any offset, and the reason. */
 public final class JournalException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    /** What went wrong, for a caller that acts on it. */
+    /** The category of a failure. */
     public enum Kind {
-        /** There is no journal in the directory. */
+        /** The directory holds no journal. */
         NOT_FORMATTED,
-        /** There is one already, or what is left of one. */
+        /** The directory already holds a journal or its remains. */
         ALREADY_FORMATTED,
-        /** Someone has the directory open. */
+        /** Another node has the directory open, or this node has lost it. */
         LOCKED,
-        /** It belongs to another cluster, node, incarnation or founding. */
+        /** The journal belongs to another cluster, node, incarnation or founding. */
         FOREIGN,
-        /** Bytes that were forced are not there any more, or are not what was written. */
+        /** Forced bytes are missing or changed. */
         DAMAGED,
-        /**
-         * Nothing tells what the node promised last. It must never vote again as who it was: it is to be treated as one
-         * whose disk was wiped.
-         */
+        /** The node's last promise is lost. This incarnation must never vote again, as if its disk had been wiped. */
         PROMISE_LOST,
-        /** Written by a version that knows more than this one. */
+        /** A newer release wrote the journal in a format that this release cannot read. */
         UNSUPPORTED,
-        /** An earlier write or force failed; nothing works until the next start. */
+        /** A write or force failed. The journal rejects all calls until the next start. */
         FAILED,
         /** The journal was closed. */
         CLOSED
@@ -45,12 +42,11 @@ public final class JournalException extends IOException {
         this.kind = kind;
     }
 
-    /** Damage, with its place. */
     static JournalException damaged(String file, long offset, String reason) {
         return new JournalException(Kind.DAMAGED, "journal file " + file + " at offset " + offset + ": " + reason);
     }
 
-    /** What went wrong. */
+    /** Returns the category of the failure. */
     public Kind kind() {
         return kind;
     }

@@ -13,25 +13,24 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is in the directory of a journal, and what a start would do about it, found out without a start: the log is read by
- * the same code, the decisions are those of the same table, and nothing is written, so that a copy or a read-only mount does
- * too. Label and decision are the words of the table in {@code docs/durability.md}. Immutable.
+ * A report on the log in a node's directory, and on what startup would do with it. Create one with {@link #of(Path)}.
+ * Immutable.
  *
- * <p>A directory that a node has open is not read: what it holds changes meanwhile, and a batch that is being written would
- * look torn. The report names its owner and its files then, and {@link #isRunning} says why there is no more.
+ * <p>The inspection runs the recovery code but writes nothing, so it also works on a copy or a read-only mount. Labels
+ * and decisions come from the table in {@code docs/durability.md}. If a node has the directory open, the report lists
+ * only the owner and the files.
  *
- * <p>Memory: what a start needs before it takes part, the values above the known-chosen mark and 32 bytes for each 64 KiB
- * of log.
+ * <p>The inspection needs memory for the values above the known-chosen mark, and 32 bytes per 64 KiB of log.
  *
- * @param directory where it is
- * @param isRunning whether a node has the directory open, or opened it while it was read
- * @param owner whose journal it is; null if that cannot be read
+ * @param directory the path of the directory
+ * @param isRunning whether a node had the directory open during the inspection
+ * @param owner the content of the identity file; null if it is unreadable
  * @param segments all segment files, by sequence
- * @param summary what the records add up to, up to where a start would be refused; null if none were read
- * @param damage what is not as it was written and can be lived with, in the order of the log; at most 1,000 places
- * @param damageCount how many places there are
- * @param end where the log ends; null if that was not found out, or if a segment ends without a word of the table
- * @param refusal why a start would be refused, or null if it would not
+ * @param summary the state that results from the records before any refusal; null if the log was not read
+ * @param damage the first 1,000 damaged locations that startup tolerates, in log order
+ * @param damageCount the total number of such locations
+ * @param end the end of the log; null if the inspection did not reach it
+ * @param refusal why startup would refuse the directory, or null
  */
 public record JournalInspection(
         String directory,
@@ -49,29 +48,32 @@ public record JournalInspection(
         damage = List.copyOf(damage);
     }
 
-    /** What a start would do, in a word. */
+    /** The overall result. */
     public enum Verdict {
-        /** Everything that was forced is there. A torn tail is no damage: nobody was told of it. */
+        /** All forced records are intact. A torn tail is no damage, because the node never acknowledged it. */
         SOUND,
-        /** A start repairs it, from the other members where slots are unknown. */
+        /** The node can start. It fetches any unknown slots from other members. */
         DAMAGED,
-        /** A start would be refused. */
+        /** The node would refuse to start. */
         REFUSED,
-        /** Nothing was judged: a node has the directory open. */
+        /** The log was not checked, because a node has the directory open. */
         RUNNING,
-        /** Nothing was judged: there is no journal. */
+        /** The directory holds no journal. */
         NO_JOURNAL
     }
 
     /**
      * The content of the identity file.
      *
+     * @param cluster the name of the cluster
+     * @param member the node id and incarnation
      * @param boot number of the last start; 0 before the first
-     * @param founding the founding adopted, or null
+     * @param founding the adopted founding, or null
+     * @param isActivated whether the founding is activated
      * @param isVoteless whether the node follows without a vote
-     * @param lastSegment sequence of the newest segment there was; 0 if none
+     * @param lastSegment sequence of the newest segment, or 0
      * @param keptFrom sequence of the first record that is still needed
-     * @param secondPlace the promise as it stands here too
+     * @param secondPlace the identity file's copy of the promise
      */
     public record Owner(
             ClusterId cluster,
@@ -100,10 +102,10 @@ public record JournalInspection(
     }
 
     /**
-     * What stands beside the records, lest they be lost.
+     * The state of the log when the identity file was written.
      *
-     * @param record the last record known forced when it was written; 0 for none
-     * @param promised the promise in force with it
+     * @param record the last record known to be forced, or 0
+     * @param promised the promise in force after it
      * @param highestSlot the highest slot of any vote or chosen value up to it
      */
     public record SecondPlace(long record, Ballot promised, long highestSlot) {}
@@ -111,7 +113,7 @@ public record JournalInspection(
     /** Whether a segment's records were read. */
     public enum Reading {
         READ("read"),
-        /** Later segments hold all that it holds; a start deletes it. */
+        /** The segment is no longer needed, and startup deletes it. */
         SUPERSEDED("superseded"),
         NOT_READ("not read");
 
@@ -130,12 +132,15 @@ public record JournalInspection(
     /**
      * One segment file.
      *
+     * @param file its name
+     * @param sequence its number, from 1
      * @param bytes its length
-     * @param header what its header is: {@code whole}, {@code header damaged}, …, in the words of the table
-     * @param generation how many segments lived in the file's space before, plus 1; 0 if the header does not tell
-     * @param firstRecord sequence of the first record; 0 if neither the header nor a record tells
-     * @param lastRecord sequence of the last record taken; 0 if none
-     * @param records how many were taken
+     * @param header the state of its header, such as {@code whole} or {@code header damaged}
+     * @param generation number of segments that the file has held, including this one; 0 if unknown
+     * @param firstRecord sequence of the first record; 0 if unknown
+     * @param lastRecord sequence of the last intact record, or 0
+     * @param records number of intact records
+     * @param reading whether the records were read
      */
     public record Segment(
             String file,
@@ -149,58 +154,60 @@ public record JournalInspection(
             Reading reading) {}
 
     /**
-     * What the records add up to.
+     * The state that results from the records.
      *
-     * @param state what a start would tell the node, with the boot that it would have
-     * @param knownChosenMark the mark as it was recorded; the state's is lower if the last slots below it are unknown
+     * @param state the state that the node would start with, including its next boot number
+     * @param knownChosenMark the recorded mark. The mark in {@code state} is lower if the last chosen slots are unknown
      * @param highestSlot the highest slot of any vote or chosen value
      * @param lastRecord sequence of the last record
-     * @param provenRecord the last record known forced; those above are written again by a start
+     * @param provenRecord the last record known to be forced; startup writes later ones again
      */
     public record Summary(
             DurableState state, long knownChosenMark, long highestSlot, long lastRecord, long provenRecord) {}
 
     /**
-     * A place that is not as it was written.
+     * A damaged location.
      *
-     * @param place where, which slots are unknown by it, and a sentence
-     * @param label the row of the table that is for it; {@code header damaged} for a segment header that does not matter
-     * @param decision what a start does about it
+     * @param place the location, the affected slots and the reason
+     * @param label the row of the recovery table, or {@code header damaged} for a segment header
+     * @param decision what startup does about it
      */
     public record Damage(JournalDamage place, String label, String decision) {}
 
     /**
-     * Where the log ends.
+     * The end of the log.
      *
-     * @param offset behind the last record
-     * @param bytesBehind from there to the end of the file
-     * @param isTorn whether a start cuts off what was being written when the process died; else the file just ends, or
-     *     space follows that was obtained ahead
-     * @param label the row of the table that is for it
-     * @param detail a sentence
+     * @param file name of the last segment
+     * @param offset offset after the last record
+     * @param bytesBehind number of bytes from there to the end of the file
+     * @param isTorn whether these bytes hold an incomplete write, which startup discards
+     * @param label the row of the recovery table
+     * @param detail a description for operators
      */
     public record End(String file, long offset, long bytesBehind, boolean isTorn, String label, String detail) {}
 
     /**
-     * Why a start would be refused.
+     * The reason why startup would refuse the directory.
      *
-     * @param kind of the exception that a start would end with; null if bytes cannot be read, which is no damage
-     * @param label the row of the table that is for it; null if it is not about one place
-     * @param message names file and offset, and the reason
+     * @param kind the category of the failure; null if a read failed
+     * @param label the row of the recovery table; null if none applies
+     * @param message the file, the offset and the reason
      */
     public record Refusal(
             JournalException.@Nullable Kind kind, @Nullable String label, String message) {}
 
     /**
-     * One record that was taken.
+     * One intact record.
      *
-     * @param offset of its header in the file
-     * @param type what it says, as {@code accept}
-     * @param slot 0 if it has none
-     * @param ballot none if it has none
-     * @param promised the promise in force with it
-     * @param forcedUpTo every record up to that one was forced before it was written
-     * @param payloadBytes behind the header
+     * @param file name of its segment
+     * @param offset offset of its header
+     * @param sequence its number in the log
+     * @param type its type, such as {@code accept}
+     * @param slot 0 if the type has none
+     * @param ballot {@link Ballot#NONE} if the type has none
+     * @param promised the promise in force after it
+     * @param forcedUpTo the last record that was forced before this one was written
+     * @param payloadBytes length of its payload
      */
     public record Line(
             String file,
@@ -213,21 +220,21 @@ public record JournalInspection(
             long forcedUpTo,
             int payloadBytes) {}
 
-    /** Hears of a log while it is read, on the thread that reads. */
+    /** Receives events during an inspection, on the inspecting thread. */
     public interface Listener {
 
         /**
-         * At most each half second.
+         * Reports progress, at most twice a second.
          *
-         * @param bytesRead how much of the files was reached
-         * @param bytesTotal their length; some of it need not be read
+         * @param bytesRead number of bytes covered so far
+         * @param bytesTotal total length of the segments; the inspection may skip part of it
          */
         default void progress(long bytesRead, long bytesTotal) {}
 
-        /** The next record, in the order of the log. */
+        /** Reports each intact record, in log order. */
         default void record(Line line) {}
 
-        /** The next place of damage, between the records before and behind it; all of them. */
+        /** Reports each damaged location, in order with the records. */
         default void damage(Damage damage) {}
     }
 
@@ -247,22 +254,20 @@ public record JournalInspection(
     }
 
     /**
-     * Looks at a directory.
+     * Inspects an internal storage. Applications use {@link #of(Path, Listener)}.
      *
-     * @param nanoClock says when half a second is over, as {@link System#nanoTime} does
-     * @throws IOException if the directory cannot be listed, or this process may not read it ({@link
-     *     java.nio.file.AccessDeniedException}). That a read fails is told as a {@link #refusal}
+     * @param nanoClock a clock like {@link System#nanoTime}, which paces the progress reports
      */
     public static JournalInspection of(Storage storage, LongSupplier nanoClock, Listener listener) throws IOException {
         return new Inspector(storage, nanoClock, listener).run();
     }
 
-    /** The name of a segment's file. */
+    /** Returns the file name of a segment. */
     public static String fileOf(long segment) {
         return SegmentHeader.fileName(segment);
     }
 
-    /** What a start would do, in a word. */
+    /** Returns the overall result. */
     public Verdict verdict() {
         if (isRunning) {
             return Verdict.RUNNING;

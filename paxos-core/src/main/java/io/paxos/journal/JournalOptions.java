@@ -2,23 +2,22 @@
 package io.paxos.journal;
 
 /**
- * How a journal uses its directory.
+ * Settings of a journal. Internal: applications must not depend on this class.
  *
- * @param segmentBytesMax size at which a segment file is closed and the next one begun, 8 KiB to 1 GiB. A record that is
- *     larger by itself gets a segment of its own, and what a start takes over from the last segment (its last batch, or
- *     64 KiB) is not split
- * @param obtainsAhead whether the next segment's file is filled with zeros before it is needed, and trimmed segments are
- *     used again
+ * @param segmentBytesMax size at which the next segment begins, 8 KiB to 1 GiB. A larger record gets its own segment.
+ *     The tail that startup writes again is never split
+ * @param obtainsAhead whether the journal reserves resources in advance and reuses trimmed segments. Otherwise a
+ *     missing resource is a failed write
  */
 public record JournalOptions(int segmentBytesMax, boolean obtainsAhead) {
 
-    /** Segments of 64 MiB, obtained ahead. */
+    /** Segments of 64 MiB, reserved in advance. */
     public static final JournalOptions DEFAULT = new JournalOptions(64 << 20, true);
 
     private static final int SEGMENT_BYTES_LEAST = 8 << 10;
     private static final int SEGMENT_BYTES_MOST = 1 << 30;
 
-    /** Segments of that size, each one growing as it is written. */
+    /** Creates settings for segments that grow as they are written. */
     public JournalOptions(int segmentBytesMax) {
         this(segmentBytesMax, false);
     }

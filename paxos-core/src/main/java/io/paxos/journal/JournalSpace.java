@@ -2,14 +2,13 @@
 package io.paxos.journal;
 
 /**
- * Whether the journal has the space that it will need next.
+ * Reports whether the journal has the resources to continue. Internal: applications must not depend on this class.
  *
- * @param isShort the next segment could not be obtained. The current one has room for a while, and a reserve for promises
- *     and trims beyond that; it is tried again whenever {@link Journal#prepare} is called
- * @param detail where, how many bytes and why, for an operator; empty if nothing is short
+ * @param isShort whether space, an inode or a file descriptor is missing. {@link Journal#prepare} tries again
+ * @param detail the directory and the reason, for operators; empty without a shortage
  */
 public record JournalSpace(boolean isShort, String detail) {
 
-    /** Nothing is short. */
+    /** No resource is missing. */
     public static final JournalSpace ENOUGH = new JournalSpace(false, "");
 }

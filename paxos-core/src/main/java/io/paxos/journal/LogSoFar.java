@@ -8,8 +8,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * What {@link Recovery} has read up to some record: what the records add up to, where they are, and up to which of them
- * they are known forced. The records that are not, or that are taken over all the same, are the tail. One thread.
+ * The part of the log that {@link Recovery} has read: its state, its index and its tail. The tail consists of the last
+ * records, which startup writes again because they may not be forced. Not thread-safe.
  */
 final class LogSoFar {
 
@@ -22,51 +22,51 @@ final class LogSoFar {
     private long provenRecord;
 
     /**
-     * Nothing read.
+     * Creates an empty log.
      *
-     * @param proof what is known to be on the disk, from outside the log
+     * @param proof the last forced record according to the identity file
      */
     LogSoFar(Forced proof) {
         this.provenRecord = proof.record();
     }
 
     /**
-     * Where a record is.
+     * The location of a record.
      *
-     * @param valueSlot the slot whose value it holds, or 0
-     * @param before what all records before it add up to
+     * @param valueSlot the slot of its value, or 0
+     * @param before the state that results from all earlier records
      */
     record Located(long sequence, long offset, long length, long valueSlot, Checkpoint before) {}
 
-    /** What follows is in that segment; it would not be there if everything before had not been forced. */
+    /** Moves to the next segment. Its existence proves that all earlier records were forced. */
     void enter(long next) {
         prove(lastRecord);
         indexProven();
         segment = next;
     }
 
-    /** The segment is needed, from that record of it on. */
+    /** Marks a segment as needed, and notes its first record. */
     void needs(long sequence, long firstRecord) {
         segments.put(sequence, firstRecord);
     }
 
-    /** The next record, whole, in the segment entered last. */
+    /** Adds an intact record of the current segment. */
     void take(Located record) {
         lastRecord = record.sequence();
         tail.add(record);
     }
 
-    /** Up to that record nothing more can be read: what comes next has a higher sequence. */
+    /** Skips lost or trimmed records, up to and including this one. */
     void skipTo(long record) {
         lastRecord = record;
     }
 
-    /** Every record up to that one is known forced. */
+    /** Notes that all records up to this one were forced. */
     void prove(long record) {
         provenRecord = Math.max(provenRecord, record);
     }
 
-    /** What is known forced need not be written again: from then on it is no tail. */
+    /** Moves the records that are proven forced from the tail to the index. */
     void indexProven() {
         while (!tail.isEmpty() && tail.getFirst().sequence() <= provenRecord) {
             Located record = tail.removeFirst();
@@ -86,7 +86,7 @@ final class LogSoFar {
         return index;
     }
 
-    /** First record of each segment that is needed, by the segment's sequence. */
+    /** Maps the sequence of each needed segment to its first record. */
     NavigableMap<Long, Long> segments() {
         return segments;
     }
@@ -95,7 +95,7 @@ final class LogSoFar {
         return List.copyOf(tail);
     }
 
-    /** The segment that holds the tail. */
+    /** Returns the segment that holds the tail. */
     long tailSegment() {
         return segment;
     }

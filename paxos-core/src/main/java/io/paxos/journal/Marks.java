@@ -4,7 +4,7 @@ package io.paxos.journal;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 
-/** What a sequence of records adds up to, but for the values: the promise in force, the marks, the boot. */
+/** The promise, slot marks and boot number that result from a sequence of records. */
 final class Marks {
 
     private Ballot promised = Ballot.NONE;
@@ -14,7 +14,7 @@ final class Marks {
     private long boot;
     private long highestSlot;
 
-    /** Adds a record. Nothing ever goes back, whatever the record says (hazard S3). */
+    /** Applies a record. No record lowers the promise, a mark or the boot number. */
     void apply(DurableRecord record) {
         if (record instanceof DurableRecord.Promised promise) {
             if (!promised.isAbove(promise.ballot())) {
@@ -22,7 +22,7 @@ final class Marks {
                 attempt = promise.attempt();
             }
         } else if (record instanceof DurableRecord.Accepted accepted) {
-            // A vote raises the promise in the same record (hazard S4).
+            // A vote raises the promise without a separate record.
             raiseTo(accepted.proposal().ballot(), accepted.proposal().slot());
         } else if (record instanceof DurableRecord.Chosen chosen) {
             highestSlot = Math.max(highestSlot, chosen.proposal().slot());
@@ -35,13 +35,13 @@ final class Marks {
         }
     }
 
-    /** What is in a snapshot is known chosen, though the mark that says so may not have been written, or is lost. */
+    /** Slots in a snapshot are chosen, even if their known-chosen mark is lost or was never written. */
     private void raiseFloorTo(long slot) {
         floor = Math.max(floor, slot);
         knownChosen = Math.max(knownChosen, floor);
     }
 
-    /** Takes over what is known of records that are not there: nobody knows then which attempt was promised to. */
+    /** Raises the promise and the highest slot. The election attempt of a promise raised in this way is unknown. */
     void raiseTo(Ballot ballot, long slot) {
         if (ballot.isAbove(promised)) {
             promised = ballot;
@@ -50,7 +50,7 @@ final class Marks {
         highestSlot = Math.max(highestSlot, slot);
     }
 
-    /** Takes over the sum of earlier records. */
+    /** Merges the state of earlier records. */
     void raiseTo(Checkpoint before) {
         if (before.promised().isAbove(promised)) {
             promised = before.promised();
@@ -65,7 +65,7 @@ final class Marks {
         return new Checkpoint(promised, attempt, floor, knownChosen, highestSlot);
     }
 
-    /** All of it, as of that record. */
+    /** Returns the current state as a watermark for the given record. */
     Forced forcedUpTo(long record) {
         return new Forced(record, promised, highestSlot);
     }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A storage through which nothing can be changed, whoever tries; it counts how far its files were read. */
+/** A view of a storage that rejects all changes and measures read progress. */
 public final class ReadOnlyStorage implements Storage {
 
     private final Storage storage;
@@ -18,7 +18,9 @@ public final class ReadOnlyStorage implements Storage {
     private long reachedSum;
 
     /**
-     * @param reachedBytes is told the sum, over all files, of the highest offset read in each
+     * Wraps a storage.
+     *
+     * @param reachedBytes receives the sum of the highest offsets read in all files
      */
     public ReadOnlyStorage(Storage storage, LongConsumer reachedBytes) {
         this.storage = storage;

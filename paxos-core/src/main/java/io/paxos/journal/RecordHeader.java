@@ -11,27 +11,24 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What precedes a record's payload in a segment: {@link #BYTES} bytes (big-endian, frozen; drawn in
- * {@code docs/log-format.md}):
- *
+ * The {@link #BYTES} bytes before a record's payload. The layout is big-endian and fixed; see
+ * {@code docs/log-format.md}.
  * <pre>
  * magic u32 | generation u32 | sequence u64 | type u8 | 0 u24 | group u32 | slot u64
  * | ballot (round u64, incarnation u64, node u32) | promise in force (round u64, incarnation u64, node u32)
  * | forcedUpTo u64 | highestSlot u64 | payloadLength u32 | payloadCrc u32 | 0 u32 | CRC32C of the salt and the above u32
  * </pre>
  *
- * @param generation the segment's
- * @param sequence of the record in the journal, from 1, one higher with each
- * @param type what it says
- * @param slot 0 where the type has none
- * @param ballot of a promise, a vote or a chosen value; {@link Ballot#NONE} where the type has none
+ * @param generation the generation of the segment
+ * @param sequence number of the record in the journal, consecutive from 1
+ * @param type the record type
+ * @param slot 0 if the type has none
+ * @param ballot {@link Ballot#NONE} if the type has none
  * @param promised the promise in force once this record is durable
- * @param forcedUpTo every record up to this sequence was forced before this one was written: whoever reads it knows
- *     that those cannot be a torn tail
- * @param highestSlot the highest slot of any vote or chosen value up to and with this record: records before it that
- *     cannot be read were about no slot above
- * @param payloadLength bytes that follow
- * @param payloadChecksum CRC32C of them; for a value, the one that came along with it
+ * @param forcedUpTo the last record that was forced before this one was written. Records up to it cannot be a torn tail
+ * @param highestSlot the highest slot of any vote or chosen value so far. It bounds the slots of lost earlier records
+ * @param payloadLength length of the payload in bytes
+ * @param payloadChecksum CRC32C of the payload; a value keeps its original checksum
  */
 record RecordHeader(
         int generation,
@@ -50,7 +47,7 @@ record RecordHeader(
     /** "PXRC". */
     static final int MAGIC = 0x50585243;
 
-    /** More than a journal will ever hold, and far enough from overflow that the next one can be counted. */
+    /** Upper bound of record sequences. It leaves a margin against overflow. */
     static final long SEQUENCE_MAX = 1L << 62;
 
     private static final int GROUP = 0;
@@ -70,12 +67,12 @@ record RecordHeader(
         }
     }
 
-    /** Header and payload, in bytes. */
+    /** Returns the length of header and payload in bytes. */
     long length() {
         return BYTES + (long) payloadLength;
     }
 
-    /** Appends headers of one segment to one buffer; it makes no garbage, since a batch has many. One thread. */
+    /** Appends the record headers of one segment to one buffer, without allocation. Not thread-safe. */
     static final class Encoder {
 
         private final byte[] salt;
@@ -89,7 +86,7 @@ record RecordHeader(
             this.view = out.duplicate();
         }
 
-        /** Appends a header at the buffer's position; there must be room for it. */
+        /** Appends a header at the buffer's position. The buffer must have space for it. */
         void append(RecordHeader header) {
             int start = out.position();
             header.encodeFields(out);
@@ -100,7 +97,7 @@ record RecordHeader(
         }
     }
 
-    /** All of it but the checksum. */
+    /** Encodes all fields except the checksum. */
     private void encodeFields(ByteBuffer out) {
         out.putInt(MAGIC).putInt(generation).putLong(sequence);
         out.put(type.code()).put((byte) 0).putShort((short) 0).putInt(GROUP).putLong(slot);
@@ -126,7 +123,7 @@ record RecordHeader(
         return new Ballot(round, new MemberId(new NodeId(in.getInt()), incarnation));
     }
 
-    /** Whether the next {@link #BYTES} bytes of the buffer are a header of that segment, intact; its position stays. */
+    /** Returns whether an intact header with this salt is next. The buffer's position is unchanged. */
     static boolean isIntact(ByteBuffer in, byte[] salt) {
         int start = in.position();
         return in.remaining() >= BYTES
@@ -134,18 +131,18 @@ record RecordHeader(
                 && in.getInt(start + CRC_OFFSET) == Crc.of(salt, in, start, start + CRC_OFFSET);
     }
 
-    /** The generation that the header claims, or 0 if it has no header's first bytes; the buffer's position stays. */
+    /** Returns the unverified generation, or 0 without the magic number. The buffer's position is unchanged. */
     static int claimedGeneration(ByteBuffer in) {
         int start = in.position();
         return in.remaining() >= 8 && in.getInt(start) == MAGIC ? in.getInt(start + 4) : 0;
     }
 
-    /** The type code of an intact header; the buffer's position stays. */
+    /** Returns the type code of an intact header. The buffer's position is unchanged. */
     static byte typeCode(ByteBuffer in) {
         return in.get(in.position() + TYPE_OFFSET);
     }
 
-    /** Takes an intact header off the buffer; null if this version cannot have written it. */
+    /** Consumes an intact header. Returns null if this release cannot have written it. */
     static @Nullable RecordHeader decode(ByteBuffer in) {
         try {
             in.getInt();

@@ -4,8 +4,8 @@ package io.paxos.journal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a record of a segment says. Codes are for ever. Reserved: 8 for a founding. A reader that meets a code it does not
- * know stops: skipping it would forget something (hazard V12).
+ * The types of records. Their codes never change, and 8 is reserved for a founding. A reader stops at an unknown code,
+ * because the record might be a promise.
  */
 enum RecordType {
     /** Payload: the attempt nonce, u64. */
@@ -20,7 +20,7 @@ enum RecordType {
     TRIM(5),
     /** Payload: the boot, u64. */
     BOOT(6),
-    /** No payload, no slot: it only says, as every header does, up to where all was forced before it was written. */
+    /** No payload and no slot. Its header proves that the previous batch was forced. */
     IDLE_MARK(7);
 
     private final byte code;
@@ -33,7 +33,7 @@ enum RecordType {
         return code;
     }
 
-    /** Whether its payload is what a slot holds, or may hold. */
+    /** Returns whether the payload is a value for a slot. */
     boolean holdsValue() {
         return this == ACCEPT || this == CHOSEN;
     }

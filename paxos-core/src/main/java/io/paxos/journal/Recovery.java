@@ -17,16 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the whole log when it is opened, once: every record, in order, each one checked. What is found is put into the words
- * of a {@link Situation}, and {@link RecoveryTable} says what to do about it.
+ * Reads and verifies the whole log at startup. Each finding becomes a {@link Situation}, and the {@link RecoveryTable}
+ * decides what to do.
  *
- * <p><b>The unproven tail.</b> Records of the last batch that are whole may be in the page cache only, if their force
- * failed (hazard S12), and reading cannot tell. {@link SegmentedJournal} writes them again, into the next segment, whose
- * header then says that it begins with them: from its first record on, it supersedes all earlier segments. A last
- * segment that is small is taken over whole, so that a node that starts again and again does not fill the directory
- * with files.
+ * <p><b>The tail.</b> After a failed force, intact records may exist only in the page cache. Reading cannot detect
+ * this. {@link SegmentedJournal} therefore writes all unproven records again, into a new segment that supersedes their
+ * old copies. It copies a small last segment completely, so repeated starts do not fill the directory with files.
  *
- * <p><b>Damage.</b> Everything before a damaged record is known forced, so the tail begins behind it.
+ * <p><b>Damage.</b> All records before a damaged one were forced, so the tail begins after it.
  */
 final class Recovery {
 
@@ -52,18 +50,18 @@ final class Recovery {
     }
 
     /**
-     * What the log holds.
+     * The result of a recovery.
      *
-     * @param fold the sum of its records
-     * @param index of all of them but the tail
-     * @param segments first record of each segment that is needed, by the segment's sequence
-     * @param lastSegment the highest segment sequence there is; 0 if none
-     * @param lastRecord sequence of the last record; 0 if none
-     * @param provenRecord the last record known forced
+     * @param fold the state that results from all records
+     * @param index the locations of all records except the tail
+     * @param segments the first record of each needed segment, by segment sequence
+     * @param lastSegment the highest segment sequence, or 0
+     * @param lastRecord sequence of the last record, or 0
+     * @param provenRecord the last record known to be forced
      * @param tailSegment the segment that holds the tail
-     * @param tail the last records, to be written again: all that are not known forced, and maybe more
-     * @param superseded segments that hold nothing else than later ones do
-     * @param damage what is not as it was written
+     * @param tail the records to write again, including all unproven ones
+     * @param superseded segments that are no longer needed
+     * @param damage the tolerated damage
      */
     record Log(
             StateFold fold,
@@ -77,16 +75,16 @@ final class Recovery {
             List<Long> superseded,
             List<JournalDamage> damage) {
 
-        /** What all records before the tail add up to. */
+        /** Returns the state before the first record of the tail. */
         Checkpoint beforeTail() {
             return tail.isEmpty() ? fold.marks().checkpoint() : tail.get(0).before();
         }
     }
 
     /**
-     * Reads the log.
+     * Recovers the log of a directory.
      *
-     * @throws JournalException if the table refuses what is there
+     * @throws JournalException if the table refuses the start
      */
     static Log run(JournalDirectory directory) throws IOException {
         Recovery recovery = new Recovery(directory, new TornTailLogger(directory.storage()));
@@ -94,7 +92,7 @@ final class Recovery {
         return recovery.log();
     }
 
-    /** Reads the log, once; throws as {@link #run} does. */
+    /** Reads the log, and throws like {@link #run}. Call it only once. */
     void read() throws IOException {
         List<Long> found = directory.segments();
         if (!found.isEmpty()) {
@@ -107,7 +105,7 @@ final class Recovery {
         }
     }
 
-    /** What was read; all there is before the place of the refusal, if it was refused. */
+    /** Returns the result. After a refusal, it covers the records before the refused location. */
     Log log() {
         return new Log(
                 log.fold(),
@@ -122,7 +120,7 @@ final class Recovery {
                 findings.damage());
     }
 
-    /** Says what a start cuts off. */
+    /** Logs the torn tail that startup discards. */
     private record TornTailLogger(Storage storage) implements RecoveryObserver {
 
         @Override
@@ -141,7 +139,7 @@ final class Recovery {
 
     // ---- the directory --------------------------------------------------------------------------------------
 
-    /** A crash while the founding was activated may leave an empty segment, and nothing else. */
+    /** A crash during the activation can leave an empty segment, but no records. */
     private void requireNoRecords(List<Long> found) throws IOException {
         for (long sequence : found) {
             try (SegmentReader reader = open(sequence)) {
@@ -190,7 +188,7 @@ final class Recovery {
         }
     }
 
-    /** For each segment the first record of all later ones, which is where it ends. */
+    /** Returns the exclusive end of each segment: the lowest first record of all later segments. */
     private long[] limits(List<Long> found) throws IOException {
         long[] limits = new long[found.size()];
         long limit = NO_LIMIT;
@@ -201,7 +199,7 @@ final class Recovery {
         return limits;
     }
 
-    /** The first record of a segment; no limit if neither its header nor a record at its start can be read. */
+    /** Returns {@code NO_LIMIT} if both the segment header and the first record header are unreadable. */
     private long firstRecordOf(long segment) throws IOException {
         try (SegmentReader reader = open(segment)) {
             largest = Math.max(largest, reader.size());
@@ -218,7 +216,7 @@ final class Recovery {
         return SegmentReader.open(directory.storage(), identity.self().incarnation(), segment, Long.MAX_VALUE, window);
     }
 
-    /** With one voter nobody else has what is in doubt: it would be so for ever. */
+    /** A single voter cannot fetch unknown slots from another member, so it refuses to start. */
     private void requireOthersIfInDoubt() throws JournalException {
         if (!identity.isAlone() || log.fold().doubt().isEmpty()) {
             return;

@@ -1,32 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
-/** Is told, in the order of the log, what {@link Recovery} finds and what the table says about it. Changes nothing. */
+/** Receives the findings and decisions of a {@link Recovery}, in log order. */
 interface RecoveryObserver {
 
-    /** A segment is read from here on. */
+    /** Reports that the scan of a segment begins. */
     default void segment(long segment) {}
 
-    /**
-     * A record was taken.
-     *
-     * @param offset in the segment's file
-     */
+    /** Reports an intact record and its offset in the segment. */
     default void record(long segment, long offset, RecordHeader header) {}
 
-    /** The row decided that this is damage, and that it can be lived with. */
+    /** Reports damage that startup tolerates. */
     default void damage(JournalDamage damage, RecoveryTable row) {}
 
     /**
-     * The log ends.
+     * Reports the end of the log.
      *
-     * @param file the last segment's
-     * @param offset behind the last record
-     * @param bytesBehind from there to the end of the file
+     * @param file name of the last segment
+     * @param offset offset after the last record
+     * @param bytesBehind number of bytes from there to the end of the file
      * @param lastRecord sequence of the last record
      */
     default void end(String file, long offset, long bytesBehind, long lastRecord, RecoveryTable row, String detail) {}
 
-    /** The row decided to refuse; an exception follows. */
+    /** Reports the row that refuses the start. An exception follows. */
     default void refused(RecoveryTable row) {}
 }

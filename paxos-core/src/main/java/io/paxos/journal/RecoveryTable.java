@@ -17,10 +17,10 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What a start does about what it finds. Every {@link Situation} matches exactly one row (a test enumerates them); {@link
- * Recovery} asks the table and does what it says. It is printed into {@code docs/durability.md}.
+ * The decisions of {@link Recovery}. Every {@link Situation} matches exactly one row. Users see the names of the rows
+ * in messages and in {@code docs/durability.md}.
  */
-@SuppressWarnings("ImmutableEnumChecker") // its sets are written by nobody
+@SuppressWarnings("ImmutableEnumChecker") // the sets are never modified
 enum RecoveryTable {
     NOT_FORMATTED(
             directory(DirectoryLook.EMPTY),
@@ -169,7 +169,7 @@ enum RecoveryTable {
             "nobody knows which slots the lost records were about; the next whole header tells the promise and the highest"
                     + " slot. If none follows in the last segment, the promise is lost");
 
-    /** What is done. */
+    /** The action of a row. */
     enum Decision {
         BEGIN("begin an empty log"),
         TAKE("take the record"),
@@ -191,7 +191,7 @@ enum RecoveryTable {
             this.words = words;
         }
 
-        /** The kind of the exception that refuses; {@code DAMAGED} for a decision that does not refuse. */
+        /** Returns the exception kind of a refusal, and {@code DAMAGED} for all other decisions. */
         JournalException.Kind kind() {
             return switch (this) {
                 case REFUSE_NOT_FORMATTED -> JournalException.Kind.NOT_FORMATTED;
@@ -205,10 +205,9 @@ enum RecoveryTable {
     }
 
     /**
-     * Which situations a row is for.
+     * The situations that a row matches.
      *
-     * @param onlyDamage a segment that a later one follows was forced as a whole, so place and proof are one condition: the
-     *     row is for followed segments and for what is proven forced
+     * @param onlyDamage whether the record must have been forced. An explicit proof or a later segment shows that
      */
     private record Condition(
             Set<DirectoryLook> directories,
@@ -291,7 +290,7 @@ enum RecoveryTable {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    /** The one row for a situation. */
+    /** Returns the only row that matches. */
     static RecoveryTable rowFor(Situation situation) {
         for (RecoveryTable row : values()) {
             if (row.matches(situation)) {
@@ -301,7 +300,7 @@ enum RecoveryTable {
         throw new IllegalStateException("the recovery table has no row for " + situation);
     }
 
-    /** The table as it stands in the documentation. */
+    /** Returns the Markdown for the documentation: one table each for the directory, a segment and a record. */
     static String print() {
         StringBuilder out = new StringBuilder();
         out.append("| case | directory | segment | record | decision | reason |\n|---|---|---|---|---|---|\n");

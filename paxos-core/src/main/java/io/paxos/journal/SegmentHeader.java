@@ -14,8 +14,8 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first {@link #BYTES} bytes of a segment file (big-endian, frozen; drawn in {@code docs/log-format.md}):
- *
+ * The first {@link #BYTES} bytes of a segment. The header fills a page, so appends never rewrite it. The layout is
+ * big-endian and fixed; see {@code docs/log-format.md}.
  * <pre>
  * magic u64 | formatVersion u16 | 0 u16 | generation u32 | sequence u64 | firstRecord u64
  * | published (record u64, promise u160, highestSlot u64)
@@ -25,17 +25,14 @@ import org.jspecify.annotations.Nullable;
  * a promise is round u64, incarnation u64, node u32
  * </pre>
  *
- * It fills a page of its own, so that no later write touches the page it is in.
- *
- * @param founding the founding all its promises and votes belong to
- * @param cluster whose journal it is
- * @param member whose journal it is
- * @param sequence of the segment, from 1; it is in the file's name too
- * @param generation how many segments lived in the file's space before, plus 1
- * @param firstRecord sequence of its first record. Records of earlier segments from this one on are superseded
- * @param published the last record that was in the file, and forced, before it got its name, with the promise as of it;
- *     the one before the first record if there was none
- * @param before what all records before the first one add up to
+ * @param founding the founding that all promises and votes belong to
+ * @param cluster the owning cluster
+ * @param member the owning member
+ * @param sequence number of the segment, from 1; also part of the file name
+ * @param generation number of segments that the file has held, including this one
+ * @param firstRecord sequence of the first record. The segment supersedes earlier copies of this and all later records
+ * @param published the last record that was forced when the file got its name
+ * @param before the state that results from all records before the first one
  */
 record SegmentHeader(
         FoundingId founding,
@@ -71,7 +68,7 @@ record SegmentHeader(
         }
     }
 
-    /** Whether it is of that journal, and of the founding that its promises belong to. */
+    /** Returns whether cluster, member and founding match the identity. */
     boolean belongsTo(Identity identity) {
         Founding adopted = identity.founding();
         return cluster.equals(identity.cluster())
@@ -88,7 +85,7 @@ record SegmentHeader(
         return PREFIX + HexFormat.of().toHexDigits(sequence) + SUFFIX;
     }
 
-    /** The sequence in a segment file's name, or -1 if the file is no segment. */
+    /** Returns the sequence in a segment's file name, or -1 for any other name. */
     static long sequenceOf(String fileName) {
         int digits = 16;
         if (fileName.length() != PREFIX.length() + digits + SUFFIX.length()
@@ -105,14 +102,14 @@ record SegmentHeader(
     }
 
     /**
-     * What goes into every record's header checksum before the header itself. Bytes of another segment, also such that
-     * a client put into a value, can therefore never pass for a record of this one.
+     * Returns the prefix of each record header's checksum input. It keeps bytes of other segments, or of a client's
+     * value, from passing as records.
      */
     byte[] salt() {
         return salt(member.incarnation(), sequence);
     }
 
-    /** The same, for a segment whose header cannot be read: both are known from elsewhere. */
+    /** Computes the salt without the segment header, which may be damaged. */
     static byte[] salt(Incarnation incarnation, long sequence) {
         return ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(incarnation.bits())
@@ -120,7 +117,7 @@ record SegmentHeader(
                 .array();
     }
 
-    /** The generation that a file's first bytes claim; 0 if they are no segment's. Nothing but a name for bytes depends on it. */
+    /** Returns the unverified generation of the segment that a file last held, or 0 if it held none. */
     static int generationIn(StorageFile file) throws IOException {
         ByteBuffer head = ByteBuffer.allocate(Long.BYTES + 2 * Short.BYTES + Integer.BYTES);
         FileBytes.readFully(file, "", head, 0);
@@ -145,11 +142,11 @@ record SegmentHeader(
     }
 
     /**
-     * Reads a header.
+     * Decodes a header.
      *
-     * @param in the first bytes of the file, as many of {@link #BYTES} as it has
-     * @param file its name, for messages
-     * @throws JournalException if they are no header of this version, or another segment's
+     * @param in the first {@link #BYTES} bytes of the file, or all of a shorter file
+     * @param file its name
+     * @throws JournalException if the header is damaged, has a newer format, or does not match the name
      */
     static SegmentHeader decode(ByteBuffer in, String file) throws JournalException {
         if (in.remaining() < BYTES) {

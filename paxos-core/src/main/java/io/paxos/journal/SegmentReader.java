@@ -13,15 +13,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one segment file through a window. Nothing is believed before its checksum was seen to match, and nothing is
- * allocated by a length that was not (hazards S8, S14). One thread.
+ * Reads one segment through a buffer window. It verifies checksums before it uses any content or length. Not
+ * thread-safe.
  *
- * <p>The segment's own header need not be whole: records are told from other bytes by a salt in their checksums, which is
- * known from the identity and the file's name.
+ * <p>The segment header may be damaged, because the salt of the records follows from the identity and the file name.
  */
 final class SegmentReader implements Closeable {
 
-    /** Enough for pages of values; who reads a whole log brings a larger one. */
+    /** Default window size, for pages of values. Recovery supplies a larger window. */
     private static final int WINDOW_BYTES = 64 << 10;
 
     private final StorageFile file;
@@ -41,13 +40,13 @@ final class SegmentReader implements Closeable {
     }
 
     /**
-     * What is at a place.
+     * The content at an offset.
      *
-     * @param look in a word
-     * @param header if it is intact and of this version
-     * @param payload if it is intact too
-     * @param record what it says, if that makes sense; null for an idle mark too
-     * @param detail a sentence for an operator
+     * @param look its classification
+     * @param header the header, if it is intact and has a known format
+     * @param payload the encoded record, if its payload is intact too
+     * @param record the decoded record; null if it is invalid or an idle mark
+     * @param detail a description for operators
      */
     record Found(
             RecordLook look,
@@ -62,9 +61,10 @@ final class SegmentReader implements Closeable {
     }
 
     /**
-     * Opens a segment, as if the file ended at that offset: another thread may be writing behind it.
+     * Opens a segment.
      *
-     * @param shared for this reader alone as long as it is open; null for a small window of its own
+     * @param offsetEnd treated as the end of the file, because another thread may write after it
+     * @param shared a window for this reader's exclusive use until it is closed; null allocates a small one
      */
     static SegmentReader open(
             Storage storage, Incarnation incarnation, long sequence, long offsetEnd, @Nullable ByteBuffer shared)
@@ -87,9 +87,9 @@ final class SegmentReader implements Closeable {
     }
 
     /**
-     * The segment's header.
+     * Reads the segment header.
      *
-     * @throws JournalException if it is damaged, or of a later version
+     * @throws JournalException if it is damaged or has a newer format
      */
     SegmentHeader header() throws IOException {
         ByteBuffer head = ByteBuffer.allocate(SegmentHeader.BYTES);
@@ -101,16 +101,12 @@ final class SegmentReader implements Closeable {
         return name;
     }
 
-    /** Where the file ended, or was said to end, when it was opened. */
+    /** Returns the readable length, which was fixed when the reader was opened. */
     long size() {
         return size;
     }
 
-    /**
-     * Looks at the place where a record should be.
-     *
-     * @param expected its sequence
-     */
+    /** Classifies the bytes where the record with the expected sequence should begin. */
     Found look(long offset, long expected) throws IOException {
         if (offset >= size) {
             return Found.defect(RecordLook.END_OF_FILE, "the file ends");
@@ -118,7 +114,7 @@ final class SegmentReader implements Closeable {
         if (size - offset < RecordHeader.BYTES) {
             int rest = (int) (size - offset);
             show(offset, rest);
-            return isZeros(rest) // the end of a block
+            return isZeros(rest) // padding of the last block
                     ? Found.defect(RecordLook.ZEROS, "there are zeros up to the end of the file")
                     : Found.defect(RecordLook.HEADER_CUT, "the record header is cut short by the end of the file");
         }
@@ -127,8 +123,7 @@ final class SegmentReader implements Closeable {
             return unreadable();
         }
         if (!looksLikeThisLife(window.position())) {
-            // The same salt: a start wrote this very segment here, lost its name with the power, and another took the
-            // space.
+            // An earlier start wrote a segment with the same sequence here, and a power loss undid its rename.
             return Found.defect(RecordLook.OLD_BYTES, "there is a record of another generation");
         }
         byte typeCode = RecordHeader.typeCode(window);
@@ -157,13 +152,13 @@ final class SegmentReader implements Closeable {
         if (isZeros(RecordHeader.BYTES)) {
             return Found.defect(RecordLook.ZEROS, "there are zeros instead of a record header");
         }
-        // A whole header under another salt: what the file held in an earlier life. The checksum says nothing of that.
+        // A reused file holds old records with another salt. Only their generation distinguishes them from damage.
         return RecordHeader.claimedGeneration(window) > 0 && !looksLikeThisLife(start)
                 ? Found.defect(RecordLook.OLD_BYTES, "there are bytes of another generation")
                 : Found.defect(RecordLook.HEADER_DAMAGED, "the record header does not match its checksum");
     }
 
-    /** Whether so many of the next bytes shown are zeros. */
+    /** Returns whether the next bytes of the window are all zero. */
     private boolean isZeros(int bytes) {
         for (int at = window.position(); at < window.position() + bytes; at++) {
             if (window.get(at) != 0) {
@@ -177,7 +172,7 @@ final class SegmentReader implements Closeable {
         return generation == 0 || window.getInt(start + 4) == generation;
     }
 
-    /** Tells this reader the generation in the segment's header, for a better word for what it finds. */
+    /** Sets the segment's generation, so that the reader recognizes old records in a reused file. */
     void expectGeneration(int expected) {
         generation = expected;
     }
@@ -197,7 +192,7 @@ final class SegmentReader implements Closeable {
         }
     }
 
-    /** The intact record header at that offset, or null if there is none, or one of a later version. */
+    /** Returns the record header at an offset, or null if it is damaged or has a newer format. */
     @Nullable
     RecordHeader headerAt(long offset) throws IOException {
         if (size - offset < RecordHeader.BYTES) {
@@ -208,10 +203,9 @@ final class SegmentReader implements Closeable {
     }
 
     /**
-     * The whole record at that offset.
+     * Reads the record that belongs to a header.
      *
-     * @param header what is there
-     * @throws JournalException of kind {@code DAMAGED} if the payload does not match its checksum
+     * @throws JournalException of kind {@code DAMAGED} if the payload is incomplete or has a wrong checksum
      */
     EncodedRecord recordAt(long offset, RecordHeader header) throws IOException {
         if (header.length() > size - offset) {
@@ -236,12 +230,12 @@ final class SegmentReader implements Closeable {
     }
 
     /**
-     * Looks for an intact record header, at every byte.
+     * Searches byte by byte for an intact record header.
      *
-     * @param from offset to look from
-     * @param to offset before which it has to begin
-     * @param wanted which one; it is given null for a header of a later version
-     * @return its offset, or -1
+     * @param from the first offset to try
+     * @param to the exclusive last offset to try
+     * @param wanted selects the header; receives null for one with a newer format
+     * @return the offset of the header, or -1
      */
     long find(long from, long to, Predicate<@Nullable RecordHeader> wanted) throws IOException {
         long end = Math.min(to, size - RecordHeader.BYTES + 1);
@@ -263,7 +257,7 @@ final class SegmentReader implements Closeable {
         return -1;
     }
 
-    /** The first place in the window, not above the last one, where a record may begin; else one above the last. */
+    /** Returns the next window position with the magic number, or {@code last + 1}. */
     private int nextMagic(int from, int last) {
         int at = from;
         while (at <= last) {
@@ -278,7 +272,7 @@ final class SegmentReader implements Closeable {
         return last + 1;
     }
 
-    /** Moves the window's position to that offset, with at least so many bytes remaining. */
+    /** Positions the window at a file offset, with at least {@code bytes} remaining. */
     private void show(long offset, int bytes) throws IOException {
         long ahead = offset - windowOffset;
         if (ahead < 0 || ahead + bytes > window.limit()) {

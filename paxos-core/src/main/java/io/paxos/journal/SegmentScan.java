@@ -12,18 +12,17 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one segment's records up to, and without, the first record of a later one. One thread, once.
- *
+ * Reads one segment during recovery, and stops before the first record of a later segment. Used once, by one thread.
  * <pre>
- * header ──▶ record ──▶ record ──▶ … ──▶ the log ends here
+ * header ──▶ record ──▶ record ──▶ … ──▶ end
  *              │  ▲
- *              ▼  │ the next whole header, or the next segment's
- *            damage: a slot is unknown, or many
+ *              ▼  │ next intact header
+ *            damage: one or more slots become unknown
  * </pre>
  */
 final class SegmentScan {
 
-    /** A last segment of at most that size is written again whole, and superseded. */
+    /** Maximum size of a last segment that startup copies completely. */
     private static final long TAKEN_OVER_BYTES_MAX = 64 << 10;
 
     private final Identity identity;
@@ -37,11 +36,10 @@ final class SegmentScan {
     private long offset = SegmentHeader.BYTES;
 
     /**
-     * To be read next.
+     * Prepares the scan.
      *
-     * @param log what was read before; it takes in what is found
-     * @param reader of the segment
-     * @param limit the first record of all later segments
+     * @param log the log so far, which receives the records
+     * @param limit the lowest first record of all later segments
      */
     SegmentScan(
             Identity identity,
@@ -61,9 +59,9 @@ final class SegmentScan {
     }
 
     /**
-     * Reads it.
+     * Scans the segment.
      *
-     * @throws JournalException if the table refuses what is there
+     * @throws JournalException if the table refuses the start
      */
     void run() throws IOException {
         log.enter(segment);
@@ -111,7 +109,7 @@ final class SegmentScan {
         }
     }
 
-    /** The segments before this one may have been trimmed, or be missing. */
+    /** Continues from the header's checkpoint. Earlier segments may be trimmed or missing. */
     private void continueWith(SegmentHeader header) throws JournalException {
         Checkpoint before = header.before();
         long missingFrom = log.lastRecord() + 1;
@@ -139,7 +137,7 @@ final class SegmentScan {
         log.needs(segment, first);
     }
 
-    /** Looks at the next record; returns whether there may be more. */
+    /** Processes the next record, and returns whether more may follow. */
     private boolean next() throws IOException {
         SegmentReader.Found found = reader.look(offset, log.lastRecord() + 1);
         if (isCopyOfEarlier(found)) {
@@ -169,7 +167,7 @@ final class SegmentScan {
         return loseRecords(row, found.detail());
     }
 
-    /** In a segment whose header is damaged, nobody says where it goes on from: it may begin with copies. */
+    /** Skips a copy of an earlier record. With a damaged segment header, recovery cannot foresee such copies. */
     private boolean isCopyOfEarlier(SegmentReader.Found found) {
         RecordHeader header = found.header();
         boolean copy = look == SegmentLook.HEADER_DAMAGED
@@ -214,9 +212,9 @@ final class SegmentScan {
             return Proof.FORCED;
         }
         if (look == SegmentLook.HEADER_DAMAGED && offset == SegmentHeader.BYTES) {
-            return Proof.FORCED; // a start's records are forced before the segment has its name
+            return Proof.FORCED; // startup forces its records before it publishes the segment
         }
-        // A header of a later version cannot be asked, and a torn batch of this version holds none.
+        // A header with a newer format counts as proof, because a torn batch of this release contains none.
         long at = reader.find(offset, Long.MAX_VALUE, header -> header == null || header.forcedUpTo() >= sequence);
         return at < 0 ? Proof.NONE : Proof.FORCED;
     }
@@ -227,7 +225,7 @@ final class SegmentScan {
         if (header.type().holdsValue()) {
             lost = log.fold().valueLost(header);
         } else {
-            // Nothing but an attempt's nonce, or a boot that the identity knows: the header tells the rest.
+            // The payload was only an attempt's nonce or a boot number. The header and the identity suffice.
             log.fold().marks().raiseTo(header.promised(), header.highestSlot());
         }
         findings.report(row, reader.name(), offset, lost, detail);
@@ -236,7 +234,7 @@ final class SegmentScan {
         return true;
     }
 
-    /** Goes on at the next record that can be read; what is between is lost. */
+    /** Continues at the next readable record, and treats those before it as lost. */
     private boolean loseRecords(RecoveryTable row, String detail) throws IOException {
         long missingFrom = log.lastRecord() + 1;
         long at = reader.find(
@@ -270,8 +268,8 @@ final class SegmentScan {
     }
 
     /**
-     * Nothing can be read any more in this segment, and the next one's header goes on. In the last one nothing does: segment header
-     * and identity tell what was forced up to some record, and behind it others may have been forced, and told about.
+     * Handles a segment without further readable records. The next segment header supplies the promise. In the last
+     * segment the promise is lost, because the node may have acknowledged a higher one than any remaining header shows.
      */
     private boolean loseTheRest(RecoveryTable row, String detail) throws JournalException {
         if (place == Place.LAST) {

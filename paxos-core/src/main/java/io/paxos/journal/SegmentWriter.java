@@ -8,11 +8,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Appends records to one segment file. What was added is in the file after {@link #flush}, and durable after a force.
+ * Appends records to one segment. They reach the file with {@link #flush}, and are durable after {@link #force}.
  *
- * <p>A file that is written in blocks gets whole ones: the last one is filled up with zeros, stays in the buffer, and is written
- * again with what comes next. Its bytes that are there already are the same then; a sector of them holds what it held whether or
- * not that write survives a crash.
+ * <p>If the file requires whole blocks, the writer pads the last block with zeros. It keeps that block in the buffer
+ * and writes it again with the next records. The old bytes do not change, so a torn write cannot harm them.
  */
 final class SegmentWriter implements Closeable {
 
@@ -27,10 +26,10 @@ final class SegmentWriter implements Closeable {
     private long fileBytes;
 
     /**
-     * Begins a segment: its header is the first thing in the buffer.
+     * Begins a segment by putting its header into the buffer.
      *
-     * @param file empty, or with bytes that nobody needs
-     * @param buffer empty, {@linkplain FileBytes#blocks of whole blocks}, for this writer alone as long as it lives
+     * @param file a file whose content may be overwritten
+     * @param buffer an {@linkplain FileBytes#blocks aligned buffer} for this writer's exclusive use
      */
     SegmentWriter(StorageFile file, SegmentHeader header, ByteBuffer buffer) throws IOException {
         this.file = file;
@@ -46,7 +45,7 @@ final class SegmentWriter implements Closeable {
         return header;
     }
 
-    /** Bytes in the segment, those still in the buffer included. */
+    /** Returns the length of the segment, including buffered bytes. */
     long size() {
         return bufferedFrom + buffer.position();
     }
@@ -54,10 +53,10 @@ final class SegmentWriter implements Closeable {
     /**
      * Adds a record.
      *
-     * @param promised the promise in force with it
-     * @param highestSlot of any vote or chosen value, with it
-     * @param forcedUpTo sequence of the last record that is forced already
-     * @return the offset of its header in the file
+     * @param promised the promise in force after the record
+     * @param highestSlot the highest slot of any vote or chosen value, including this record
+     * @param forcedUpTo sequence of the last forced record
+     * @return the offset of the record's header
      */
     long add(EncodedRecord record, long sequence, Ballot promised, long highestSlot, long forcedUpTo)
             throws IOException {
@@ -90,23 +89,23 @@ final class SegmentWriter implements Closeable {
         return offset;
     }
 
-    /** Hands what is in the buffer to the file. */
+    /** Writes all buffered bytes to the file. */
     void flush() throws IOException {
         int end = buffer.position();
         buffer.put(FileBytes.zeros(-end & (blockBytes - 1)));
         write(buffer.position(), end);
     }
 
-    /** Makes room: as much as fills whole blocks goes to the file. */
+    /** Frees buffer space by writing the complete blocks. */
     private void spill() throws IOException {
         write(buffer.position() & -blockBytes, buffer.position());
     }
 
     /**
-     * Writes whole blocks, and keeps what is to be written again.
+     * Writes whole blocks, and keeps the incomplete last block in the buffer.
      *
-     * @param length in bytes, from the start of the buffer
-     * @param end of what was added
+     * @param length number of bytes to write from the start of the buffer
+     * @param end buffer position after the last added byte
      */
     private void write(int length, int end) throws IOException {
         FileBytes.writeFully(file, buffer.limit(length).position(0), bufferedFrom);
@@ -116,13 +115,11 @@ final class SegmentWriter implements Closeable {
     }
 
     /**
-     * Makes the file longer, with zeros, if its end is near: a force of records that lie inside the file changes no
-     * metadata, and takes about half as long. If they are not forced as they are written, the next force covers the zeros too; a
-     * crash may take them back, since a log ends at zeros as it ends at the end of the file.
+     * Extends the file with zeros if the records are near its end. A force within the file's length changes no
+     * metadata, and takes about half as long. A crash may undo the zeros without harm.
      *
-     * @param most how long the file may become
-     * @throws IOException if there is no space, or the disk fails where nobody's bytes are; the segment holds what it held, and grows
-     *     with its records then
+     * @param most maximum length of the file
+     * @throws IOException if the zeros cannot be written; all records remain intact
      */
     void lengthenTo(long most) throws IOException {
         preallocate(Math.min(most & -blockBytes, size() + LENGTHENED_BYTES / 2), most);

@@ -22,16 +22,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Journal} in a directory of segment files. The format is in {@code docs/log-format.md}, what happens after a
- * crash in {@link Recovery}.
- *
+ * A {@link Journal} in a directory of segment files. Internal: applications must not depend on this class. See
+ * {@code docs/log-format.md} for the format, and {@link Recovery} for startup.
  * <pre>
- * formatted ──FoundingAdopted──► adopted ──FoundingActivated──► activated: segments exist, votes may be appended
- * any of them ──a failed write or force──► latched shut ──close──► closed
+ * formatted ── FoundingAdopted ──▶ adopted ── FoundingActivated ──▶ activated: accepts all records
+ * any state ── a write or force fails, or the directory is lost ──▶ failed ── close ──▶ closed
  * </pre>
  *
- * <p>The threads that append must never be interrupted: that would close the channel, and a closed channel is a failed
- * write (hazard S15). A reader may be.
+ * <p>A thread may append while its interrupt status is set. An interrupt that arrives during a write closes the
+ * channel, and counts as a failed write.
  */
 public final class SegmentedJournal implements Journal {
 
@@ -102,29 +101,23 @@ public final class SegmentedJournal implements Journal {
         }
     }
 
-    /** Whether the directory holds a journal. Takes no lock. */
+    /** Returns whether the directory holds a journal. Takes no lock. */
     public static boolean isFormatted(Storage storage) throws IOException {
         return JournalDirectory.isFormatted(storage);
     }
 
     /**
-     * Makes an empty journal. This is where an incarnation begins: whoever formats a directory declares that nothing a
-     * member of that incarnation promised or voted for can have been lost.
+     * Creates an empty journal for a new incarnation, which has never promised or voted.
      *
-     * @param incarnation random, never used before
-     * @throws JournalException if the directory holds a journal or the remains of one, or is locked
+     * @param incarnation random, and never used before
+     * @throws JournalException if the directory is locked, or holds a journal or its remains
      */
     public static void format(Storage storage, ClusterId cluster, NodeId node, Incarnation incarnation)
             throws IOException {
         JournalDirectory.format(storage, Identity.fresh(cluster, selfOf(node, incarnation)));
     }
 
-    /**
-     * Makes an empty journal in the place of one that was lost: its node follows, and never votes.
-     *
-     * @param incarnation random, never used before
-     * @throws JournalException as {@link #format}
-     */
+    /** Like {@link #format}, for a journal that replaces a lost one. Its node follows and never votes. */
     public static void formatVoteless(Storage storage, ClusterId cluster, NodeId node, Incarnation incarnation)
             throws IOException {
         JournalDirectory.format(
@@ -140,19 +133,19 @@ public final class SegmentedJournal implements Journal {
     }
 
     /**
-     * Takes its vote from a journal, for good. Nothing happens if it has none.
+     * Marks a journal permanently as voteless. Idempotent.
      *
-     * @throws JournalException as {@link #open}; and if it adopted a founding as a voter, whose votes may count
+     * @throws JournalException if it cannot be opened, or the node has adopted a founding as a voter
      */
     public static void renounceVote(Storage storage, ClusterId cluster, NodeId node) throws IOException {
         JournalDirectory.renounceVote(storage, cluster, node);
     }
 
     /**
-     * Opens a journal, recovers what it holds and raises its boot. On return the boot is durable, and so is everything
-     * that {@link #recovered} tells.
+     * Opens a journal, recovers its state and increments its boot number. On return, all of {@link #recovered} is
+     * durable.
      *
-     * @throws JournalException if the directory is not formatted, locked, another cluster's or node's, or damaged
+     * @throws JournalException if the directory is unformatted, locked, foreign or damaged
      */
     public static SegmentedJournal open(Storage storage, ClusterId cluster, NodeId node, JournalOptions options)
             throws IOException {
@@ -169,7 +162,7 @@ public final class SegmentedJournal implements Journal {
         }
     }
 
-    /** The first batch of a start: what the next segment takes over from the last one, and the boot. */
+    /** Writes the first batch of a start: a copy of the tail, and the boot record. */
     private void restart(SegmentWriter aside, Recovery.Log log) throws IOException {
         if (!log.tail().isEmpty()) {
             try (SegmentReader old = SegmentReader.open(
@@ -307,8 +300,8 @@ public final class SegmentedJournal implements Journal {
     }
 
     /**
-     * Lets go of the oldest segments, as long as they hold nothing above the floor. The identity says so first. While a slot
-     * above the floor is unknown none goes: what cannot be read in a segment is the only trace of the vote that was there.
+     * Releases the oldest segments that hold no slot above the floor. The identity file records this first. All
+     * segments stay while a slot is unknown, because the damage is the only trace of its vote.
      */
     private void trim() throws IOException {
         isTrimDeferred = false;
@@ -371,7 +364,7 @@ public final class SegmentedJournal implements Journal {
         return true;
     }
 
-    /** The segment comes first: an activated identity without one means that the segments were lost. */
+    /** Writes the segment first, because recovery treats an activated identity without segments as data loss. */
     private boolean activate(FoundingId id) throws IOException {
         Founding known = directory.identity().founding();
         if (known == null || !known.id().equals(id)) {
@@ -424,7 +417,7 @@ public final class SegmentedJournal implements Journal {
         unforced.add(offset, record.length(), record.valueSlot());
     }
 
-    /** What goes into a new segment before anyone sees it. */
+    /** Adds records to a new segment before it gets its final name. */
     private interface FirstRecords {
         void addTo(SegmentWriter aside) throws IOException;
     }
@@ -461,7 +454,7 @@ public final class SegmentedJournal implements Journal {
         return begun;
     }
 
-    /** Writes and forces what was added since the last time. */
+    /** Writes and forces the records that were added since the last commit. */
     private void commit() throws IOException {
         SegmentWriter current = writer;
         if (current != null && !unforced.isEmpty()) {

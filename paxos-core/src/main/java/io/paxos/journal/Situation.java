@@ -2,23 +2,23 @@
 package io.paxos.journal;
 
 /**
- * What a start may find at one place of a journal, in the words of the recovery table. It is looked at from the outside in:
- * the segment matters only in a directory that can be read, the record only in a segment that can.
+ * The input of the {@link RecoveryTable}. The segment matters only in a usable directory, and the record only in a
+ * usable segment.
  *
- * @param directory what the directory holds
- * @param segment what the segment file is
- * @param place where it stands
- * @param record what is found where a record should be
- * @param proof whether anything shows that this record had been forced
+ * @param directory the state of the directory
+ * @param segment the state of the segment file
+ * @param place whether the segment is the last one
+ * @param record the content where a record is expected
+ * @param proof whether that record is known to have been forced
  */
 record Situation(DirectoryLook directory, SegmentLook segment, Place place, RecordLook record, Proof proof) {
 
-    /** That of a segment as a whole, in a directory that is in order. */
+    /** Returns the case for a whole segment in a usable directory. */
     static Situation inSegment(SegmentLook look, Place place) {
         return new Situation(DirectoryLook.ACTIVATED, look, place, RecordLook.WHOLE, Proof.NONE);
     }
 
-    /** What the directory as a whole looks like. */
+    /** The state of the directory. */
     enum DirectoryLook {
         EMPTY("no identity, no segment"),
         IDENTITY_MISSING("segments, but no identity"),
@@ -36,7 +36,7 @@ record Situation(DirectoryLook directory, SegmentLook segment, Place place, Reco
         }
     }
 
-    /** What a segment file looks like. */
+    /** The state of a segment file. */
     enum SegmentLook {
         WHOLE("whole"),
         HEADER_DAMAGED("header damaged"),
@@ -51,7 +51,7 @@ record Situation(DirectoryLook directory, SegmentLook segment, Place place, Reco
             this.words = words;
         }
 
-        /** What a segment is whose header was refused for that. */
+        /** Classifies a segment by the failure to decode its header. */
         static SegmentLook ofUnreadable(JournalException unreadable) {
             return switch (unreadable.kind()) {
                 case UNSUPPORTED -> NEWER;
@@ -61,7 +61,7 @@ record Situation(DirectoryLook directory, SegmentLook segment, Place place, Reco
         }
     }
 
-    /** Where the segment stands. */
+    /** The position of a segment in the log. */
     enum Place {
         FOLLOWED("a later one follows"),
         LAST("last");
@@ -73,7 +73,7 @@ record Situation(DirectoryLook directory, SegmentLook segment, Place place, Reco
         }
     }
 
-    /** What is found where the next record should be. */
+    /** The content where the next record is expected. */
     enum RecordLook {
         WHOLE("whole"),
         END_OF_FILE("end of the file"),
@@ -94,7 +94,7 @@ record Situation(DirectoryLook directory, SegmentLook segment, Place place, Reco
         }
     }
 
-    /** Whether it is shown that the record had been forced: by a record, a segment header or the identity. */
+    /** Whether a later record, a segment header or the identity proves that the record was forced. */
     enum Proof {
         NONE("not proven forced"),
         FORCED("proven forced");

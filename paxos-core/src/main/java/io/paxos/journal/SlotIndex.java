@@ -7,35 +7,34 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Where the values of which slots are: for each segment a list of blocks, each some {@link #BLOCK_BYTES} of records, with
- * the lowest and the highest slot in it. Memory grows with the bytes of the log, by 32 bytes a block, and not with
- * its slots. Any thread.
+ * A sparse index from slots to file regions. It divides each segment into blocks of about {@link #BLOCK_BYTES}, and
+ * stores each block's lowest and highest slot. That takes 32 bytes per block. Thread-safe.
  */
 final class SlotIndex {
 
-    /** A block is closed once it has that many bytes. */
+    /** Size at which the next block begins. */
     static final int BLOCK_BYTES = 64 << 10;
 
     /**
-     * A stretch of a segment, from the start of a record to the end of one.
+     * A region of complete records.
      *
-     * @param segment its sequence
+     * @param segment sequence of its segment
      * @param from offset of the first byte
      * @param to offset after the last byte
-     * @param slotFirst the lowest slot in it
-     * @param slotLast the highest slot in it
+     * @param slotFirst the lowest slot in the region
+     * @param slotLast the highest slot in the region
      */
     record Block(long segment, long from, long to, long slotFirst, long slotLast) {}
 
     /**
-     * Where the index ended at some moment. A reader looks at nothing behind it: bytes there may be being written.
+     * The end of the index at some moment. Readers stop there, because the writer may be changing later bytes.
      *
-     * @param segment the last one; 0 if nothing is indexed
-     * @param offset after the last record in it
+     * @param segment the last segment; 0 if the index is empty
+     * @param offset offset after its last record
      */
     record End(long segment, long offset) {
 
-        /** How far into that segment it reaches. */
+        /** Returns the offset up to which a segment may be read. */
         long offsetIn(long other) {
             return other < segment ? Long.MAX_VALUE : other == segment ? offset : 0;
         }
@@ -44,21 +43,21 @@ final class SlotIndex {
     private final TreeMap<Long, SegmentBlocks> segments = new TreeMap<>();
 
     /**
-     * Notes the next record of a segment.
+     * Adds the next record of a segment.
      *
-     * @param slot whose value it holds, or 0
+     * @param slot the slot of its value, or 0
      */
     synchronized void add(long segment, long offset, long length, long slot) {
         segments.computeIfAbsent(segment, sequence -> new SegmentBlocks()).add(offset, length, slot);
     }
 
     /**
-     * Notes the next records of a segment, which follow each other without a gap.
+     * Adds consecutive records of a segment.
      *
-     * @param offset where the first begins
-     * @param lengths in bytes
-     * @param slots whose values they hold, 0 for none
-     * @param count how many of these arrays
+     * @param offset offset of the first record
+     * @param lengths their lengths in bytes
+     * @param slots the slots of their values, with 0 for none
+     * @param count number of array elements to use
      */
     synchronized void add(long segment, long offset, long[] lengths, long[] slots, int count) {
         SegmentBlocks blocks = segments.computeIfAbsent(segment, sequence -> new SegmentBlocks());
@@ -69,13 +68,13 @@ final class SlotIndex {
         }
     }
 
-    /** Whether a segment holds no value of a slot above that one. */
+    /** Returns whether all values in the segment belong to this slot or lower ones. */
     synchronized boolean isAtOrBelow(long segment, long slot) {
         SegmentBlocks blocks = segments.get(segment);
         return blocks == null || blocks.segmentSlotLast <= slot;
     }
 
-    /** Forgets a segment that is gone. */
+    /** Removes a trimmed segment. */
     synchronized void remove(long segment) {
         segments.remove(segment);
     }
@@ -86,7 +85,7 @@ final class SlotIndex {
                 : new End(segments.lastKey(), segments.lastEntry().getValue().end);
     }
 
-    /** Every block with a slot in that range, in journal order, up to that end. */
+    /** Returns the blocks before the given end that overlap the slot range, in log order. */
     synchronized List<Block> overlapping(long first, long last, End end) {
         List<Block> found = new ArrayList<>();
         segments.forEach((segment, blocks) -> blocks.collect(segment, first, last, end.offsetIn(segment), found));
@@ -105,7 +104,7 @@ final class SlotIndex {
         private long segmentSlotLast;
 
         void add(long offset, long length, long slot) {
-            // A gap is what damage left: no block spans it, since records are found by the lengths of those before.
+            // Damage leaves a gap. A block must not span it, because readers step from record to record by length.
             if (count == 0 || end - from[count - 1] >= BLOCK_BYTES || offset != end) {
                 begin(offset);
             }

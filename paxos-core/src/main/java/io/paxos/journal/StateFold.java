@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds up records, and what is missing of them, to a {@link DurableState}. It holds the values above the known-chosen mark
- * only, so it needs no more memory than the window of open slots takes, however long the log is.
+ * Builds the {@link DurableState} from records and reports of damage. It keeps only values above the known-chosen mark,
+ * so its memory does not grow with the log.
  */
 final class StateFold {
 
@@ -50,7 +50,7 @@ final class StateFold {
         chosen.headMap(marks.knownChosen(), true).clear();
     }
 
-    /** The value in a record is damaged; returns the slot that is unknown by it, or null. */
+    /** Handles a damaged value. Returns the slot that becomes unknown, or null. */
     @Nullable
     SlotRange valueLost(RecordHeader header) {
         marks.raiseTo(header.promised(), header.highestSlot());
@@ -63,12 +63,11 @@ final class StateFold {
     }
 
     /**
-     * Records are lost. They may have been about any slot that was not known chosen before them, up to the highest one
-     * that anything was written about.
+     * Handles lost records. They may have concerned any slot from above the known-chosen mark up to the highest slot.
      *
-     * @param promised in force after them
-     * @param highestSlot that a vote or chosen value was written about, after them
-     * @return the slots from the first to the last one that is unknown by it, or null
+     * @param promised the promise in force after the lost records
+     * @param highestSlot the highest slot of any vote or chosen value after them
+     * @return the range that contains all newly unknown slots, or null
      */
     @Nullable
     SlotRange recordsLost(Ballot promised, long highestSlot) {
@@ -83,7 +82,7 @@ final class StateFold {
         return lost;
     }
 
-    /** Goes on from the sum of all records before some place. */
+    /** Continues from a checkpoint. */
     void raiseTo(Checkpoint before) {
         marks.raiseTo(before);
         doubt.trimmed(marks.floor());
@@ -99,8 +98,8 @@ final class StateFold {
     }
 
     /**
-     * The last slot of the known-chosen prefix. If the last slots below the mark are in doubt, it ends before them: a
-     * leader's clock goes on from the stamp of that slot.
+     * Returns the end of the known-chosen prefix, without any unknown slots at its end. A leader needs the timestamp of
+     * the last slot to continue agreed time.
      */
     long knownChosen() {
         long mark = marks.knownChosen();
@@ -126,7 +125,7 @@ final class StateFold {
                 identity.voteless());
     }
 
-    /** An older vote of a slot in doubt is none: reported, it would say that nothing newer was accepted. */
+    /** Omits votes for unknown slots. Reporting an older vote would claim that the node accepted nothing newer. */
     private List<Proposal> certain(Map<Long, Proposal> proposals) {
         List<Proposal> certain = new ArrayList<>();
         for (Proposal proposal : proposals.values()) {

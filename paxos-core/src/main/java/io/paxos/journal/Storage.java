@@ -7,79 +7,62 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One directory of files, as the journal needs it: {@link FileStorage} on a disk, or one that loses what was not
- * forced. The names are plain file names.
+ * One flat directory of files, on a disk or simulated. Any thread may call its methods.
  *
- * <p>What a crash may undo: bytes of a file that no {@link StorageFile#force} covered, in any subset of its sectors; a
- * create, rename or delete that no {@link #force} of the directory covered. A rename is atomic.
- *
- * <p>Threads: any thread may call; the journal changes the directory from one thread at a time, and opens files to read
- * from any.
+ * <p>A crash may undo any sector that no {@link StorageFile#force} covered. It may also undo any create, rename or
+ * delete that no {@link #force} covered. A rename is atomic.
  */
 public interface Storage {
 
-    /**
-     * Names of all files, ascending; empty if the directory does not exist yet.
-     *
-     * @throws IOException if the directory cannot be read
-     */
+    /** Returns all file names in ascending order, or none if the directory does not exist. */
     List<String> list() throws IOException;
 
-    /**
-     * Makes a new empty file, to write and read.
-     *
-     * @throws IOException if it exists already or cannot be made
-     */
+    /** Creates an empty file for reading and writing. Fails if the file exists. */
     StorageFile create(String name) throws IOException;
 
     /**
-     * Opens an existing file, to read only.
+     * Opens an existing file for reading.
      *
-     * @throws IOException if it does not exist or cannot be read
+     * @throws ResourceShortageException if the file is intact and a later attempt may succeed
      */
     StorageFile open(String name) throws IOException;
 
-    /**
-     * Opens an existing file, to write over and read.
-     *
-     * @throws IOException if it does not exist or cannot be written
-     */
+    /** Opens an existing file for reading and writing. */
     StorageFile openToWrite(String name) throws IOException;
 
-    /**
-     * As {@link #create}, for a file that is written in {@linkplain StorageFile#blockBytes blocks}. It may be a shorter way
-     * to the disk; a storage that knows none makes a file like any other.
-     */
+    /** Creates an empty file, and opens it like {@link #openInBlocks}. */
     default StorageFile createInBlocks(String name) throws IOException {
         create(name).close();
         return openInBlocks(name);
     }
 
-    /** As {@link #openToWrite}, to write in {@linkplain StorageFile#blockBytes blocks}. */
+    /**
+     * Like {@link #openToWrite}, but the file may require {@linkplain StorageFile#blockBytes block writes}, which can
+     * be faster.
+     */
     StorageFile openInBlocks(String name) throws IOException;
 
-    /** Renames a file, atomically, over whatever has the new name. */
+    /** Renames a file atomically, and replaces any file with the new name. */
     void rename(String from, String to) throws IOException;
 
-    /** Deletes a file that exists. */
+    /** Deletes an existing file. */
     void delete(String name) throws IOException;
 
-    /** Makes the creates, renames and deletes so far durable. */
+    /** Makes all earlier creates, renames and deletes durable. */
     void force() throws IOException;
 
     /**
-     * Takes the exclusive lock of the directory, making the directory where it is missing; closing the result gives
-     * the lock back. A process that dies gives it back too.
+     * Locks the directory exclusively, and creates it if it is missing. The lock lasts until the result is closed or
+     * the process ends.
      *
-     * @param name of the file to lock
-     * @throws JournalException of kind {@link JournalException.Kind#LOCKED} if anyone holds it, in this process or
-     *     another
+     * @param name the name of the lock file
+     * @throws DirectoryLockedException if this process or another one holds the lock
      */
     Closeable lock(String name) throws IOException;
 
     /**
-     * Whether anyone holds that lock. An implementation on a disk must find out without changing anything on it; this one
-     * takes the lock and gives it back.
+     * Returns whether any process holds the lock. The default briefly takes it. An implementation on a disk must not
+     * change any file.
      */
     default boolean isLocked(String name) throws IOException {
         try {
@@ -117,7 +100,7 @@ public interface Storage {
         return 0;
     }
 
-    /** Where this is, for messages to people. */
+    /** Returns the location, for messages. */
     @Override
     String toString();
 }

@@ -5,40 +5,40 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** An open file of a {@link Storage}. Closing forces nothing. */
+/** An open file of a {@link Storage}. Closing it does not force it. */
 public interface StorageFile extends Closeable {
 
     /**
-     * Writes some of the buffer's remaining bytes, perhaps not all; the caller loops (hazard S15).
+     * Writes some or all of the buffer's remaining bytes.
      *
-     * @param position where in the file, in bytes; the file grows as needed
-     * @return how many bytes were taken from the buffer
+     * @param position offset in the file, which grows as needed
+     * @return the number of bytes written
      */
     int write(ByteBuffer source, long position) throws IOException;
 
     /**
-     * What a write has to be made of: its position and its length are multiples of this, as is the address of the first byte that
-     * remains in the buffer. A power of two from 1, where anything will do, to 4,096.
+     * Returns the required alignment of each write's position, length and buffer address. It is a power of two from 1
+     * to 4,096.
      */
     default int blockBytes() {
         return 1;
     }
 
     /**
-     * Reads some bytes into the buffer, perhaps fewer than fit.
+     * Reads bytes into the buffer, possibly fewer than fit.
      *
-     * @param position where in the file, in bytes
-     * @return how many were read; -1 at or after the end
+     * @param position offset in the file
+     * @return the number of bytes read, or -1 at or after the end
      */
     int read(ByteBuffer target, long position) throws IOException;
 
-    /** Length in bytes. */
+    /** Returns the length in bytes. */
     long size() throws IOException;
 
     /**
-     * Makes every byte written so far durable, with as much of the metadata as reading them back needs.
+     * Makes all written bytes durable, with the metadata that is needed to read them.
      *
-     * @throws IOException if that failed; nobody can tell which bytes are durable then, nor by trying again (hazard S12)
+     * @throws IOException if the force fails. It is then unknown which bytes are durable, even if a retry succeeds
      */
     void force() throws IOException;
 }

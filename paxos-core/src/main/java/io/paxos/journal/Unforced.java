@@ -7,9 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What was added to a segment since its last force: where the records are, and what they say of slots in doubt. All of it
- * comes true at once, when the force has returned; before that nobody may read those bytes, or take a slot for known by
- * them, since a crash may take them back. One thread.
+ * The records added since the last force. They enter the index and repair unknown slots only after the force, because a
+ * crash can still undo them. Not thread-safe.
  */
 final class Unforced {
 
@@ -24,9 +23,9 @@ final class Unforced {
     private boolean trims;
 
     /**
-     * Nothing so far.
+     * Creates an empty batch.
      *
-     * @param knownChosen the known-chosen mark as of the last forced record
+     * @param knownChosen the known-chosen mark after the last forced record
      */
     Unforced(SlotIndex index, Doubt doubt, long knownChosen) {
         this.index = index;
@@ -39,11 +38,9 @@ final class Unforced {
     }
 
     /**
-     * The next record of the segment; it follows the one before without a gap.
+     * Adds the location of a record, which directly follows the previous one.
      *
-     * @param offset where it begins
-     * @param length in bytes
-     * @param valueSlot the slot whose value it holds, or 0
+     * @param valueSlot the slot of its value, or 0
      */
     void add(long offset, long length, long valueSlot) {
         if (count == 0) {
@@ -57,18 +54,20 @@ final class Unforced {
         count++;
     }
 
-    /** What the record added last says. Not to be told of copies: what they say was taken in when they were read. */
+    /**
+     * Adds the content of the last record. Callers omit this for copies of the tail, which recovery has already
+     * applied.
+     */
     void says(DurableRecord record) {
         records.add(record);
         trims |= record instanceof DurableRecord.Trimmed;
     }
 
     /**
-     * All of it is forced. It is indexed before doubts end: a reader would take for the chosen value what is left of the slot
-     * otherwise.
+     * Publishes the records after their force. Updates the index before the unknown slots, or a reader could mistake an
+     * older record for the chosen value.
      *
-     * @param segment that it was added to
-     * @return whether the floor rose
+     * @return whether the records contain a trim
      */
     boolean forced(long segment) {
         if (count > 0) {
@@ -87,7 +86,6 @@ final class Unforced {
         return trimmed;
     }
 
-    /** Nothing again. */
     void clear() {
         count = 0;
         records.clear();

@@ -5,9 +5,8 @@ import io.paxos.model.SlotRange;
 import java.io.IOException;
 
 /**
- * The chosen values of these slots were in the journal, and cannot be read any more: their bytes do not match their
- * checksums, or may not be the last that was known of the slot. Nothing else is wrong with the journal: they can be fetched
- * from another member and appended again as chosen, and are read from there.
+ * The chosen values of some slots are damaged or unreadable. The journal remains usable. The node repairs the slots by
+ * fetching the values and appending them as chosen. Internal: applications must not depend on this class.
  */
 public final class UnknownSlotsException extends IOException {
 
@@ -20,7 +19,7 @@ public final class UnknownSlotsException extends IOException {
         this.slots = slots;
     }
 
-    /** The first of them is the first slot that was asked for. */
+    /** Returns the unknown slots, beginning with the first requested one. */
     public SlotRange slots() {
         return slots;
     }

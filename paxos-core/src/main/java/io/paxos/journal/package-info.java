@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The durable acceptor log: records in, and after a crash the same records out.
+ * The durable acceptor log, and its inspection.
  *
- * <p>In: {@link io.paxos.model.DurableRecord}s from the driver, in the order in which the core made them. Out: what was
- * recovered, and pages of chosen values. What must never happen: a record reported forced that a crash can lose, or a
- * damaged record taken for "nothing here".
+ * <p><b>The API of this package is {@link io.paxos.journal.JournalInspection}</b>, with
+ * {@link io.paxos.journal.JournalDamage} and {@link io.paxos.journal.JournalException}. All other types are internal,
+ * and may change in any release.
+ *
+ * <p>In: {@link io.paxos.model.DurableRecord}s, in the order in which the core produced them. Out: the recovered state,
+ * and pages of chosen values. A crash must never lose a record that was reported as forced. A damaged record must never
+ * be treated as absent.
  */
 @NullMarked
 package io.paxos.journal;

@@ -12,39 +12,35 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to the journal, in the order in which the core asked for it, and tells the core what is forced.
+ * Appends the core's writes to the journal in order, and reports them when they are forced.
  *
- * <p>The journal has a thread of its own: one append, and so one force, for all that queued up while the last one ran. But
- * where forces are quick and there is little to write, handing a write over and being told of its end cost more than the
- * write. Then the thread that turned the core may append itself, if it may be kept that long ({@code mayWait}), and does so
- * after the turn, outside the core: others turn it meanwhile, and what they write waits its turn here.
- *
+ * <p>The journal thread commits all queued writes with one force. For small writes on a fast disk, the thread switches
+ * cost more than the force. The thread that ran the core may then append directly, after it has left the core.
  * <pre>
- *   turn ── mayWait, small, forces were quick, nothing before it ──▶ reserved by the turning thread ──▶ appended by it
- *     └──── otherwise ──▶ queued ──▶ appended by the journal's thread
+ * write ── caller may wait, small, disk fast, none earlier ──▶ reserved ──▶ appended by the caller
+ *   └──── otherwise ──▶ queued ──▶ appended by the journal thread
+ * append lacks a resource ──▶ deferred ── shortage ends ──▶ appended by the journal thread
  * </pre>
  *
- * <p>Whoever appends holds the lock, and a reservation holds it from within the turn on: so nothing overtakes.
+ * <p>The appending thread holds the lock. A reservation takes it while still inside the core, so no later write can
+ * pass.
  */
 final class JournalWriter {
 
-    /** More than that at once is worth a thread's waking. */
+    /** Maximum size of the values that a borrowed thread appends at once. */
     private static final long RESERVED_BYTES_MAX = 16 << 10;
 
-    /** After so many bytes the journal's own thread has a turn: it obtains the next segment. */
+    /** Bytes that borrowed threads may append before the journal thread must run to reserve space. */
     private static final long RESERVED_BYTES_IN_A_ROW_MAX = 256 << 10;
 
-    /** A force that takes no longer may be waited for by a thread that has other things to do. */
+    /** Longest typical force for which a borrowed thread may block. */
     static final long QUICK_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.IDLE_MARK_MILLIS);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.SPACE_RETRY_MILLIS);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.OWNERSHIP_CHECK_MILLIS);
 
-    /**
-     * @param sequence the driver's number for it
-     * @param records the records of one step
-     */
+    /** The records of one step, with the driver's sequence number for them. */
     record Write(long sequence, List<DurableRecord> records) {}
 
     private final Journal journal;
@@ -53,7 +49,7 @@ final class JournalWriter {
     private final BatchQueue<Write> waiting = new BatchQueue<>();
     private final ReentrantLock appending = new ReentrantLock();
 
-    // Whoever holds the lock.
+    // Guarded by the append lock.
     private @Nullable List<Write> reserved;
     private long reservedBytesInARow;
     private final Quickness quickness = Quickness.unknown(QUICK_NANOS);
@@ -64,7 +60,7 @@ final class JournalWriter {
     /** The records of a batch that wait for space, with the batch's last sequence. No other write may pass them. */
     private @Nullable Write deferred;
 
-    /** What the driver was last told; the journal's thread only. */
+    /** Whether the last report to the driver was a shortage. Journal thread only. */
     private boolean saidShort;
 
     JournalWriter(Journal journal, FrameInbox inbox, StopSignal stop) {
@@ -73,12 +69,12 @@ final class JournalWriter {
         this.stop = stop;
     }
 
-    // ---- whoever turns the core ---------------------------------------------------------------------------------
+    // ---- the thread that runs the core ----
 
     /**
-     * Takes the writes of a turn.
+     * Accepts the writes of one iteration.
      *
-     * @param mayWait whether the calling thread may append them itself, by {@link #appendReserved} after the turn
+     * @param mayWait whether the calling thread may append them afterwards, in {@link #appendReserved}
      */
     void append(List<Write> writes, boolean mayWait) {
         if (!mayWait || bytesOf(writes) > RESERVED_BYTES_MAX || !appending.tryLock()) {
@@ -89,14 +85,14 @@ final class JournalWriter {
                 && quickness.isGiven()
                 && reservedBytesInARow <= RESERVED_BYTES_IN_A_ROW_MAX
                 && waiting.isEmpty()) {
-            reserved = writes; // the lock is kept
+            reserved = writes; // appendReserved releases the lock
             return;
         }
         appending.unlock();
         waiting.putAll(writes);
     }
 
-    /** Appends what the calling thread reserved, if anything, and leaves word for the core. */
+    /** Appends any writes that the calling thread has reserved, and queues the report for the core. */
     void appendReserved() throws IOException {
         if (!appending.isHeldByCurrentThread()) {
             return;
@@ -109,10 +105,10 @@ final class JournalWriter {
             }
             reservedBytesInARow += bytesOf(writes);
             if (marked) {
-                waiting.wakeTaker(); // it waits without an end: from now on it has to look whether this is to be marked
+                waiting.wakeTaker(); // the journal thread must schedule the idle mark
             }
             if (!inbox.isEmpty()) {
-                inbox.wakeCore(); // brought in while the core was turned: this thread looks again only after the force
+                inbox.wakeCore(); // new input must not wait for this force
             }
             if (appendNow(writes)) {
                 inbox.putQuietly(forced(writes));
@@ -120,7 +116,7 @@ final class JournalWriter {
                 waiting.wakeTaker();
             }
         } catch (Throwable thrown) {
-            stop.fail("journal", thrown); // before the lock is free: a write behind a hole would vouch for it
+            stop.fail("journal", thrown); // before unlocking, so that no write follows the failed one
             throw thrown;
         } finally {
             appending.unlock();
@@ -182,11 +178,10 @@ final class JournalWriter {
         }
     }
 
-    // ---- the journal's thread -----------------------------------------------------------------------------------
+    // ---- the journal thread ----
 
     /**
-     * The body of the thread. When nothing came for a while, and at an orderly end, the journal marks that the last batch was
-     * forced. A member that may not vote writes nothing: so a full disk is looked at again without being asked to.
+     * Runs the journal thread. Between appends, it writes idle marks, reserves resources and checks the directory lock.
      */
     void run() throws IOException {
         try {
@@ -201,10 +196,10 @@ final class JournalWriter {
             }
             locked(this::markEnd);
         } catch (Throwable thrown) {
-            stop.fail("journal", thrown); // not only when it has the lock, which a disk that hangs may keep from it
+            stop.fail("journal", thrown); // before locking, which a hanging disk can block
             throw thrown;
         } finally {
-            appending.lock(); // for good: whoever appends just now is waited for, and nobody does any more
+            appending.lock(); // never released: waits for a running append and prevents later ones
         }
     }
 
@@ -217,14 +212,14 @@ final class JournalWriter {
         try {
             return work.run();
         } catch (Throwable thrown) {
-            stop.fail("journal", thrown); // as above
+            stop.fail("journal", thrown); // before unlocking, so that no write follows the failed one
             throw thrown;
         } finally {
             appending.unlock();
         }
     }
 
-    /** Group commit: one append, and so one force, for all that queued up while the last one ran. */
+    /** Appends all deferred and queued writes with one force. Returns them if they are all forced. */
     private List<Write> appendWaiting() throws IOException {
         List<Write> writes = waiting.poll();
         if (deferred != null) {
@@ -243,11 +238,7 @@ final class JournalWriter {
         return appendNow(writes) ? writes : List.of();
     }
 
-    /**
-     * Marks, and obtains space.
-     *
-     * @return how long to wait for more
-     */
+    /** Does the periodic work, and returns the nanoseconds until more is due. */
     private long lookAfter() throws IOException {
         reservedBytesInARow = 0;
         if (stop.isRequested()) {
@@ -273,8 +264,8 @@ final class JournalWriter {
     }
 
     /**
-     * An orderly end: damage to the last batch is to be known as such at the next start. What still waits is not appended:
-     * a write before it may have been dropped, and nobody was told of either.
+     * Writes the idle mark at an orderly stop, so that recovery can recognize damage to the last batch. Queued writes
+     * are dropped. They are unacknowledged, and an earlier write may have been dropped already.
      */
     private boolean markEnd() throws IOException {
         if (!marked && stop.isOrderly()) {
@@ -292,7 +283,7 @@ final class JournalWriter {
         }
     }
 
-    /** Wakes the thread for good. */
+    /** Wakes the journal thread so that it can end. */
     void close() {
         waiting.close();
     }

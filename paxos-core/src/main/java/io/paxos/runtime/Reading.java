@@ -11,7 +11,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The body of the thread that waits for reads of the disk, so that the core need not: it takes what queued up, and reports. */
+/** Runs the read thread, which reads the log and snapshots so that the core never waits for the disk. */
 final class Reading {
 
     private static final Logger LOG = LoggerFactory.getLogger(Reading.class);
@@ -22,7 +22,7 @@ final class Reading {
     private final FrameInbox inbox;
     private final StopSignal stop;
 
-    /** The slot that was last said to be unknown; the reading thread only. */
+    /** The slot of the last warning. Read thread only. */
     private long saidUnknown;
 
     Reading(Journal journal, SnapshotKeeper keeper, FrameInbox inbox, StopSignal stop) {
@@ -40,7 +40,7 @@ final class Reading {
         reads.put(() -> keeper.serve(read));
     }
 
-    /** Wakes the thread for good. */
+    /** Wakes the read thread so that it can end. */
     void close() {
         reads.close();
     }
@@ -61,7 +61,7 @@ final class Reading {
             inbox.put(driver -> driver.chosenRead(read, page));
         } catch (UnknownSlotsException unknown) {
             if (unknown.slots().first() != saidUnknown) {
-                saidUnknown = unknown.slots().first(); // what nobody has is asked for again and again
+                saidUnknown = unknown.slots().first(); // warn once, although the driver repeats the read
                 LOG.warn("{}; they are fetched from another member", unknown.getMessage());
             }
             inbox.put(driver -> driver.chosenUnknown(read, unknown.slots()));

@@ -5,10 +5,7 @@ import io.paxos.journal.Crc;
 import io.paxos.model.SnapshotId;
 import java.nio.ByteBuffer;
 
-/**
- * Reads a snapshot file from its start, whole chunks only, each checked before anyone sees a byte of it. The file may still
- * be growing: what is not all there yet is left for later.
- */
+/** Reads a snapshot file chunk by chunk, and verifies each chunk before exposing it. The file may still be growing. */
 final class ChunkReader {
 
     private final SnapshotFile file;
@@ -25,7 +22,7 @@ final class ChunkReader {
         this.file = file;
     }
 
-    /** Reads the header, which must be all there; before anything else. */
+    /** Reads the header, which must be complete. Call this first. */
     SnapshotMeta readHeader() throws SnapshotException {
         ByteBuffer header = ByteBuffer.allocate(Layout.HEADER_BYTES);
         file.read(header, 0);
@@ -36,10 +33,10 @@ final class ChunkReader {
     }
 
     /**
-     * Reads and checks the next chunk.
+     * Reads and verifies the next chunk.
      *
-     * @param limit how many bytes of the file are there
-     * @return whether there was one, whole, below the limit
+     * @param limit number of file bytes that are available
+     * @return false if no further complete chunk is available
      */
     boolean next(long limit) throws SnapshotException {
         if (isAtEnd() || limit - position < Layout.HEAD_BYTES) {
@@ -66,7 +63,7 @@ final class ChunkReader {
         return true;
     }
 
-    /** The length is bounded before anything is read by it. */
+    /** Checks kind and length before the length is used for a read. */
     private byte requireHead(int head, int claimed) throws SnapshotException {
         byte next = (byte) (head >>> 24);
         boolean isKnown = next >= Layout.KIND_SESSIONS && next <= Layout.KIND_END && (head & 0xffffff) == 0;
@@ -102,19 +99,19 @@ final class ChunkReader {
         position += bytes;
     }
 
-    /** The same, where the file must go on. */
+    /** Like {@link #next}, but a missing chunk is damage. */
     void requireNext(long limit) throws SnapshotException {
         if (!next(limit)) {
             throw damaged("it is cut short, at " + limit + " bytes");
         }
     }
 
-    /** Where the checked bytes end. */
+    /** Returns the offset after the last verified byte. */
     long position() {
         return position;
     }
 
-    /** Kind of the chunk that was read last. */
+    /** Returns the kind of the current chunk. */
     byte kind() {
         return kind;
     }
@@ -123,7 +120,7 @@ final class ChunkReader {
         return kind == Layout.KIND_END;
     }
 
-    /** Payload of the chunk that was read last, until the next one is: in {@link #array} from here on. */
+    /** Returns the offset of the current payload in {@link #array}. The next read overwrites the payload. */
     int payloadOffset() {
         return Layout.BUFFER_PAYLOAD;
     }
@@ -136,12 +133,12 @@ final class ChunkReader {
         return buffer.array();
     }
 
-    /** The chunk that was read last as it stands in the file. */
+    /** Returns the current chunk with its head and checksum. */
     ByteBuffer chunk() {
         return ByteBuffer.wrap(buffer.array(), Layout.BUFFER_HEAD, Layout.HEAD_BYTES + length + Layout.CRC_BYTES);
     }
 
-    /** What the bytes up to here are, once they are all of the file. */
+    /** Returns the id of the snapshot. Valid after the end chunk has been read. */
     SnapshotId id(SnapshotMeta meta) {
         return new SnapshotId(meta.slot(), position, checksum);
     }

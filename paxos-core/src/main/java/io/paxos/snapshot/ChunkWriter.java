@@ -5,10 +5,7 @@ import io.paxos.journal.Crc;
 import io.paxos.model.SnapshotId;
 import java.nio.ByteBuffer;
 
-/**
- * Writes a snapshot file from its start to its end, one chunk at a time, through one buffer that is as large as the
- * largest chunk. {@link Layout} says how the checksums hang together.
- */
+/** Writes a snapshot file sequentially through a buffer of one chunk. {@link Layout} describes the checksums. */
 final class ChunkWriter {
 
     private final SnapshotFile file;
@@ -32,7 +29,7 @@ final class ChunkWriter {
         buffer.position(Layout.BUFFER_PAYLOAD);
     }
 
-    /** All of the session table; nothing may have been written before. */
+    /** Writes the whole session table. Call this before any state is written. */
     void sessions(byte[] bytes) throws SnapshotException {
         put(bytes, 0, bytes.length);
         sessionsBytes = bytes.length;
@@ -40,7 +37,7 @@ final class ChunkWriter {
         kind = Layout.KIND_STATE;
     }
 
-    /** More of the state. */
+    /** Appends bytes of the state. */
     void state(byte[] bytes, int from, int length) throws SnapshotException {
         put(bytes, from, length);
         stateBytes += length;
@@ -60,7 +57,7 @@ final class ChunkWriter {
         }
     }
 
-    /** Writes what is in the buffer as a chunk, if anything is. */
+    /** Writes any buffered payload as a chunk. */
     private void flush() throws SnapshotException {
         if (buffer.position() > Layout.BUFFER_PAYLOAD) {
             writeChunk();
@@ -80,7 +77,7 @@ final class ChunkWriter {
         buffer.clear().position(Layout.BUFFER_PAYLOAD);
     }
 
-    /** Writes the end, and says what the file is. */
+    /** Writes the end chunk, and returns the id of the snapshot. */
     SnapshotId end() throws SnapshotException {
         flush();
         kind = Layout.KIND_END;

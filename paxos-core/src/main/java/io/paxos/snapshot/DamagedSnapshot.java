@@ -2,10 +2,10 @@
 package io.paxos.snapshot;
 
 /**
- * A snapshot that was looked at and cannot be used.
+ * A snapshot that failed verification. Internal: applications must not depend on this class.
  *
- * @param file its name in the directory, now
- * @param offset where it was found, in bytes; -1 if that says nothing
- * @param reason a sentence for people, with the file's path
+ * @param file its current name
+ * @param offset offset of the damage, or -1 if none applies
+ * @param reason a description for operators, including the path
  */
 public record DamagedSnapshot(String file, long offset, String reason) {}

@@ -8,16 +8,15 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot on its way from another member: that member's file, byte by byte, written aside until it is whole. Chunks are
- * checked as they become whole, so that a bad one costs itself and not the transfer.
- *
+ * Receives another member's snapshot into a temporary file. Each chunk is verified on arrival, so a bad chunk does not
+ * restart the transfer. Internal: applications must not depend on this class.
  * <pre>
- * open ──finish──▶ done                                  the snapshot is kept
- * open ──close, a crash──▶ done                          a later receive of the same id goes on behind the last whole chunk
- * open ──abandon, a failure, another snapshot──▶ done    what was received is deleted
+ * open ── finish ──▶ done                                the store keeps the snapshot
+ * open ── close, crash ──▶ done                          a later transfer resumes after the last intact chunk
+ * open ── abandon, failure, another snapshot ──▶ done    the file is deleted
  * </pre>
  *
- * <p>Made by {@link SnapshotStore#receive}. One thread at a time. Memory: one chunk, and what is handed in.
+ * <p>{@link SnapshotStore#receive} creates instances. They buffer one chunk and are not thread-safe.
  */
 public final class IncomingSnapshot implements Closeable {
 
@@ -45,9 +44,9 @@ public final class IncomingSnapshot implements Closeable {
     }
 
     /**
-     * Goes on with a file that is there, behind its last whole chunk.
+     * Resumes a partial file after its last intact chunk.
      *
-     * @return null if that cannot be done; the file must be deleted then
+     * @return null if the file is unusable; the caller then deletes it
      */
     static @Nullable IncomingSnapshot resume(
             SnapshotStore store, Storage storage, SnapshotId id, long forceEveryBytes) {
@@ -66,9 +65,8 @@ public final class IncomingSnapshot implements Closeable {
     }
 
     /**
-     * Reads what is there, and writes each chunk once more over itself. In the process that wrote it a force may have
-     * failed: its pages read as written, count as clean and are not on the disk, and no later force would write them (hazard
-     * S12).
+     * Verifies and rewrites each existing chunk. After a failed force, pages can be readable and marked clean without
+     * being on the disk. Only a new write makes the next force cover them.
      */
     private void takeOver(long size) throws SnapshotException {
         if (size > id.bytes()) {
@@ -99,23 +97,23 @@ public final class IncomingSnapshot implements Closeable {
         return id;
     }
 
-    /** Where the next byte belongs, in bytes from the start of the file; moves back to the last whole chunk after a bad one. */
+    /** Returns the offset of the next expected byte. After a bad chunk, it moves back to the start of that chunk. */
     public long offset() {
         return offset;
     }
 
-    /** What the snapshot is of, once its header is here and whole; null before. */
+    /** Returns the metadata, or null until the header has arrived intact. */
     public @Nullable SnapshotMeta meta() {
         return meta;
     }
 
     /**
-     * Takes the next bytes of the file, all that remain in the buffer.
+     * Stores the buffer's remaining bytes.
      *
-     * @param at where in the file they belong
-     * @throws SnapshotException of kind {@link SnapshotException.Kind#OUT_OF_ORDER} if that is not {@link #offset} or they
-     *     go beyond the end; nothing is taken. Of kind {@link SnapshotException.Kind#DAMAGED} if a chunk does not match its
-     *     checksum; send on from {@link #offset}. Of any other kind if what was received is deleted
+     * @param at their offset in the file
+     * @throws SnapshotException of kind {@code OUT_OF_ORDER} if the bytes do not begin at {@link #offset} or exceed the
+     *     file; nothing is stored. Of kind {@code DAMAGED} for a bad chunk; continue from {@link #offset}. After any
+     *     other kind, the file is deleted
      */
     public void write(long at, ByteBuffer bytes) throws SnapshotException {
         requireOpen();
@@ -175,11 +173,11 @@ public final class IncomingSnapshot implements Closeable {
     }
 
     /**
-     * Checks that everything is here and is the snapshot that was announced, forces it, gives it its name, forces the
-     * directory, and reads it back whole; then deletes what is not kept any more.
+     * Checks that the file is the announced snapshot, publishes it durably and reads it back. Then deletes obsolete
+     * snapshots.
      *
-     * @throws SnapshotException of kind {@link SnapshotException.Kind#OUT_OF_ORDER} if bytes are still missing; nothing
-     *     changes. Of any other kind if what was received is deleted, and the others are as they were
+     * @throws SnapshotException of kind {@code OUT_OF_ORDER} if bytes are missing; nothing changes. After any other
+     *     kind, the file is deleted and the other snapshots remain
      */
     public SnapshotId finish() throws SnapshotException {
         requireOpen();
@@ -206,7 +204,7 @@ public final class IncomingSnapshot implements Closeable {
         return id;
     }
 
-    /** Deletes what was received, unless it is finished or closed; to be called any number of times. */
+    /** Deletes the partial file, unless the transfer is finished or closed. Idempotent. */
     public void abandon() {
         if (isOpen) {
             close();
@@ -214,7 +212,7 @@ public final class IncomingSnapshot implements Closeable {
         }
     }
 
-    /** Stops for now; what was received stays, for {@link SnapshotStore#receive} of the same id to go on. */
+    /** Suspends the transfer. {@link SnapshotStore#receive} resumes it for the same id. */
     @Override
     public void close() {
         if (isOpen) {

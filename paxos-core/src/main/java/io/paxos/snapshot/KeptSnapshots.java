@@ -12,9 +12,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which snapshots are kept, and which of them somebody is sending: the two newest, and at most one more that is held.
- *
- * <p>Any thread; nothing here touches a file.
+ * Decides which snapshots to keep: the two newest, and at most one more that a transfer holds. Thread-safe, and does no
+ * I/O.
  */
 final class KeptSnapshots {
 
@@ -25,19 +24,19 @@ final class KeptSnapshots {
     private final TreeSet<Long> readWhole = new TreeSet<>();
     private final SortedMap<Long, Integer> holds = new TreeMap<>();
 
-    /** A file that looks like that snapshot, and was not read yet. */
+    /** Adds a snapshot that has not been verified yet. */
     synchronized void add(SnapshotId id) {
         kept.put(id.slot(), id);
     }
 
-    /** It was read whole just now, and is that snapshot. */
+    /** Adds or updates a snapshot that has passed verification. */
     synchronized void confirm(SnapshotId id) {
         doubtful.remove(id.slot());
         readWhole.add(id.slot());
         kept.put(id.slot(), id);
     }
 
-    /** There is a file of that slot, of which nobody knows whether it is a snapshot. */
+    /** Notes a file that may or may not be a usable snapshot. */
     synchronized void doubt(long slot) {
         remove(slot);
         doubtful.add(slot);
@@ -49,12 +48,12 @@ final class KeptSnapshots {
         readWhole.remove(slot);
     }
 
-    /** Ascending by slot. */
+    /** Returns the snapshots, oldest first. */
     synchronized List<SnapshotId> list() {
         return List.copyOf(kept.values());
     }
 
-    /** Slots of all files that may be snapshots, the newest first. */
+    /** Returns the slots of all files that may be snapshots, newest first. */
     synchronized List<Long> candidates() {
         NavigableSet<Long> slots = new TreeSet<>(doubtful);
         slots.addAll(kept.keySet());
@@ -74,7 +73,7 @@ final class KeptSnapshots {
         return older == null ? 0 : older;
     }
 
-    /** Notes one more holder, unless the snapshot is not kept. */
+    /** Adds a holder. Returns false if the snapshot is not kept. */
     synchronized boolean hold(SnapshotId id) {
         if (!contains(id)) {
             return false;
@@ -88,9 +87,10 @@ final class KeptSnapshots {
     }
 
     /**
-     * Takes out what is neither among the two newest nor the one that is held. Of several held ones the oldest stays: its
-     * transfer began first, and if every new snapshot cut off the oldest transfer, a slow member would never get one whole
-     * (hazard R7). As long as the newest one was not read back, nothing goes: a crash may have come in between.
+     * Removes and returns the obsolete snapshots. None is obsolete until the newest one is verified.
+     *
+     * <p>Of several held snapshots, the oldest stays. If each new snapshot ended the oldest transfer, a slow member
+     * would never complete one.
      */
     synchronized List<SnapshotId> removeUnneeded() {
         if (!readWhole.contains(newestSlot())) {

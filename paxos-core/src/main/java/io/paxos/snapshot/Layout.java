@@ -2,26 +2,23 @@
 package io.paxos.snapshot;
 
 /**
- * Where things are in a snapshot file: a header of one page, chunks, and a last chunk that ends it (frozen; drawn in
- * {@code docs/snapshot-format.md}):
- *
+ * Offsets and sizes of a snapshot file: one header page, chunks, and an end chunk. The layout is fixed; see
+ * {@code docs/snapshot-format.md}.
  * <pre>
  * chunk  kind u8 | 0 u24 | length u32 | payload | CRC32C u32
  * end    payload = chunks u64 | session bytes u64 | state bytes u64 | file length u64
  * </pre>
  *
- * <p>A chunk's checksum covers <i>the checksum before it</i>, its head and its payload; the header's is the first. So a chunk
- * fits only behind the very bytes it was written behind (chunks swapped, left out or of two files mixed do not), and the
- * last four bytes of a file depend on all of it: they are the whole checksum. It is a chain, not one more CRC over content in
- * which the chunks' own CRCs stand: such a sum is the same for all contents (a CRC over data and its CRC is a constant), and
- * here a difference in one chunk always reaches the end.
+ * <p>Each chunk's checksum covers the previous checksum, its head and its payload. This detects chunks that are
+ * swapped, missing or from another file. The last checksum therefore covers the whole file. A separate CRC of the file
+ * would add nothing, because the CRC of data followed by its own CRC is constant.
  */
 final class Layout {
 
     static final int FORMAT_VERSION = 1;
     static final int HEADER_BYTES = 4096;
 
-    /** Sessions come first, then the state, then one end. */
+    /** Session chunks come first, then state chunks, then one end chunk. */
     static final byte KIND_SESSIONS = 1;
 
     static final byte KIND_STATE = 2;
@@ -34,7 +31,7 @@ final class Layout {
     static final int END_BYTES = HEAD_BYTES + END_PAYLOAD_BYTES + CRC_BYTES;
     static final int FILE_BYTES_MIN = HEADER_BYTES + END_BYTES;
 
-    // A buffer for one chunk: the checksum before it stands in front, so that one pass covers all of it.
+    // A chunk buffer begins with the previous checksum, so one pass computes the next one.
     static final int BUFFER_HEAD = CRC_BYTES;
     static final int BUFFER_PAYLOAD = BUFFER_HEAD + HEAD_BYTES;
     static final int BUFFER_BYTES = BUFFER_PAYLOAD + PAYLOAD_BYTES_MAX + CRC_BYTES;

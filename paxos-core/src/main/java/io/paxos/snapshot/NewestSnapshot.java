@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was found by reading the snapshots whole, from the newest on, up to the first good one.
+ * The result of searching for the newest intact snapshot. Internal: applications must not depend on this class.
  *
- * @param id the good one; null if there is none
- * @param damaged those that cannot be used. If there is no good one and this is not empty, then <b>the state is lost, not
- *     empty</b>: it must come from a peer
+ * @param id that snapshot, or null
+ * @param damaged the unusable snapshots. If there are some and {@code id} is null, <b>the state is lost, not empty</b>,
+ *     and must come from a peer
  */
 public record NewestSnapshot(@Nullable SnapshotId id, List<DamagedSnapshot> damaged) {
 

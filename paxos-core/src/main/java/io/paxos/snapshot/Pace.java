@@ -2,18 +2,17 @@
 package io.paxos.snapshot;
 
 /**
- * How fast a snapshot is written. The journal's forces wait for the same disk, and on a small machine the core for the same
- * processor: whoever writes a snapshot in the background stops now and then.
+ * Throttles the writing of a snapshot, which competes with the log for disk and processor. Internal: applications must
+ * not depend on this interface.
  */
 @FunctionalInterface
 public interface Pace {
 
-    /** As fast as it goes. */
+    /** Never pauses. */
     Pace NONE = () -> {};
 
     /**
-     * A step was done: about a MiB was written and forced, or read back. Returns when the next one may begin; on the thread
-     * that writes.
+     * Blocks until the next step may begin. The writing thread calls it after each MiB that it has forced or read back.
      */
     void stepDone();
 }

@@ -4,26 +4,29 @@ package io.paxos.snapshot;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Why a snapshot cannot be written, received or read; the message names the file, the offset where there is one, and the reason. */
+/**
+ * A snapshot cannot be written, received or read. The message names the file, any offset, and the reason. Internal:
+ * applications must not depend on this class.
+ */
 public final class SnapshotException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    /** What went wrong, for a caller that acts on it. */
+    /** The category of a failure. */
     public enum Kind {
-        /** Bytes are missing, are too many, or are not what was written. */
+        /** The file is too short, too long or changed. */
         DAMAGED,
-        /** Written by a version that knows more than this one. */
+        /** A newer release wrote the file in a format that this release cannot read. */
         UNSUPPORTED,
-        /** There is a snapshot of that slot or a later one already. */
+        /** A snapshot of this slot or a later one exists. */
         STALE,
-        /** The snapshot is not kept, or not any more. */
+        /** The store does not keep this snapshot. */
         GONE,
-        /** What was received is whole, and is not the snapshot that was announced. */
+        /** The received file is not the announced snapshot. */
         MISMATCH,
-        /** Bytes arrived that do not follow the ones before; nothing was taken. */
+        /** The received bytes do not follow the previous ones, and were not stored. */
         OUT_OF_ORDER,
-        /** A write, force, rename or read failed. The file that was being made is given up. */
+        /** A file operation failed. Any unfinished file is deleted. */
         FAILED
     }
 
@@ -48,12 +51,12 @@ public final class SnapshotException extends IOException {
         return new SnapshotException(Kind.FAILED, file, -1, what + ": " + cause, cause);
     }
 
-    /** What went wrong. */
+    /** Returns the category of the failure. */
     public Kind kind() {
         return kind;
     }
 
-    /** Where in the file, in bytes; -1 if that says nothing. */
+    /** Returns the offset in the file, or -1 if none applies. */
     public long offset() {
         return offset;
     }

@@ -8,11 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * One open file of the directory: whole writes and reads over transfers that may do less than asked (hazard S15), failures
- * with the path, and a force every so many bytes, so that the last one, and the journal's forces beside it, never wait for
- * a whole snapshot.
- *
- * <p>One thread at a time.
+ * An open snapshot file with complete reads and writes, whose errors name the path. It forces at intervals, so the
+ * journal's forces never wait for a whole snapshot. Not thread-safe.
  */
 final class SnapshotFile implements Closeable {
 
@@ -118,7 +115,7 @@ final class SnapshotFile implements Closeable {
         }
     }
 
-    /** Fills what remains of the buffer; bytes that are not there are damage, bytes that cannot be read are not. */
+    /** Fills the buffer. A file that ends early is damaged, but a failed read is no proof of damage. */
     void read(ByteBuffer target, long position) throws SnapshotException {
         long at = position;
         while (target.hasRemaining()) {
@@ -141,7 +138,7 @@ final class SnapshotFile implements Closeable {
         try {
             file.close();
         } catch (IOException ignored) {
-            // Closing forces nothing, so it cannot tell anything about what is durable.
+            // Durability depends on the force alone, so a failed close changes nothing.
             return;
         }
     }

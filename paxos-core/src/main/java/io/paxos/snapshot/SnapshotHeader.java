@@ -10,14 +10,13 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * The first page of a snapshot file (big-endian, frozen; drawn in {@code docs/snapshot-format.md}):
- *
+ * The first page of a snapshot file. The layout is big-endian and fixed; see {@code docs/snapshot-format.md}.
  * <pre>
  * magic u64 | formatVersion u16 | flags u16 | 0 u32 | founding u128 | slot u64 | agreedTime u64 | chain u64
  * | membershipLength u32 | membership | pendingLength u32 | pending | 0 … | CRC32C u32
  * </pre>
  *
- * <p>Its length is fixed, so nothing depends on a length that was not checked yet. The pending membership is empty in
+ * <p>The fixed size lets a reader verify the checksum before it uses any length. The pending membership is empty in
  * version 1.
  */
 final class SnapshotHeader {
@@ -42,16 +41,16 @@ final class SnapshotHeader {
         return out.rewind();
     }
 
-    /** The checksum of an encoded header: the first of the chain. */
+    /** Returns the checksum of an encoded header, which begins the chain of checksums. */
     static int checksum(ByteBuffer header) {
         return header.getInt(CRC_OFFSET);
     }
 
     /**
-     * Reads a header.
+     * Decodes a header.
      *
      * @param in the whole page
-     * @param file its path, for messages
+     * @param file the path, for messages
      */
     static SnapshotMeta decode(ByteBuffer in, String file) throws SnapshotException {
         if (in.getLong(0) != MAGIC) {

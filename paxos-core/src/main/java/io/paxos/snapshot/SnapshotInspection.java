@@ -10,35 +10,35 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A file of a snapshot in a node's directory, found out without a start: it is read whole, by the code that a start reads it
- * with, and nothing is written. Immutable.
+ * A report on one snapshot file in a node's directory. Create reports with {@link #of(Path)}. The inspection verifies
+ * files as startup does, and writes nothing. Immutable.
  *
- * @param file its name
- * @param slot the state is the one after that slot; 0 if nothing says it
- * @param bytes its length
- * @param state what it is
- * @param detail what is wrong with it, with the place; empty if nothing is
+ * @param file the file's name
+ * @param slot the last slot that the snapshot includes; 0 if unknown
+ * @param bytes the file's length
+ * @param state the result of the inspection
+ * @param detail the location and reason of a failure, or the id of a partial snapshot; otherwise empty
  */
 public record SnapshotInspection(String file, long slot, long bytes, State state, String detail) {
 
-    /** What a file of a snapshot can be. */
+    /** The state of a snapshot file. */
     public enum State {
-        /** Every chunk and the whole match their checksums. */
+        /** All checksums match. */
         WHOLE,
-        /** It is not as it was written: a start sets it aside. */
+        /** The file is damaged. Startup renames it and does not use it. */
         DAMAGED,
-        /** It cannot be read, or a later version wrote it: a start leaves it alone and does not use it. */
+        /** The file is unreadable or has a newer format. Startup ignores it. */
         UNUSABLE,
-        /** It is on its way from another member: a start goes on with it. */
+        /** The file is an incomplete transfer from another member. The node can resume it. */
         PART,
-        /** It was being written when the node ended: a start deletes it. */
+        /** The node stopped while it wrote the file. Startup deletes it. */
         UNFINISHED,
-        /** It was found damaged before. */
+        /** An earlier start found the file damaged and renamed it. */
         SET_ASIDE
     }
 
     /**
-     * All of a directory that no node has open, by name.
+     * Inspects all snapshot files of a stopped node on the calling thread. Returns the reports by file name.
      *
      * @throws IOException if the directory cannot be read
      */

@@ -6,13 +6,13 @@ import io.paxos.model.Membership;
 import io.paxos.model.Slots;
 
 /**
- * What a snapshot is of.
+ * The metadata of a snapshot. Internal: applications must not depend on this class.
  *
- * @param founding of the cluster whose log it stands for; never none
- * @param membership in force behind the slot
- * @param slot everything up to and with it is in the snapshot; 1..{@link Slots#MAX}
- * @param agreedTimeMillis the log's time as of the slot, in milliseconds
- * @param chain hash over everything that was applied; 0 until there is one
+ * @param founding the founding of the cluster; never none
+ * @param membership the membership in force after the slot
+ * @param slot the last included slot, 1..{@link Slots#MAX}
+ * @param agreedTimeMillis the agreed time at that slot
+ * @param chain the hash of all applied slots and their results
  */
 public record SnapshotMeta(FoundingId founding, Membership membership, long slot, long agreedTimeMillis, long chain) {
 

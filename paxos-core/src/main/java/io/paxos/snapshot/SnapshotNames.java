@@ -6,13 +6,12 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names of the files in the directory, which is the journal's too. All numbers are 16 or 8 lower-case hexadecimal digits.
- *
+ * The names of snapshot files. Numbers have 16 lower-case hexadecimal digits, and checksums have 8.
  * <pre>
- * snapshot-SLOT.snap                  whole when it got that name
+ * snapshot-SLOT.snap                  complete
  * snapshot-SLOT.snap.new              being written
- * snapshot-SLOT-BYTES-CHECKSUM.part   being received, of that id
- * snapshot-SLOT.snap.damaged          found damaged and set aside
+ * snapshot-SLOT-BYTES-CHECKSUM.part   being received
+ * snapshot-SLOT.snap.damaged          failed verification
  * </pre>
  */
 final class SnapshotNames {
@@ -45,7 +44,7 @@ final class SnapshotNames {
                 + hex.toHexDigits(id.checksum()) + PART;
     }
 
-    /** The slot of a snapshot under its final name; -1 for any other file. */
+    /** Returns the slot in the name of a complete snapshot, or -1 for any other name. */
     static long slotOf(String name) {
         boolean fits = name.length() == PREFIX.length() + LONG_DIGITS + SNAP.length();
         return fits && name.startsWith(PREFIX) && name.endsWith(SNAP) ? number(name, PREFIX.length(), LONG_DIGITS) : -1;
@@ -63,7 +62,7 @@ final class SnapshotNames {
         return name.startsWith(PREFIX) && name.endsWith(PART);
     }
 
-    /** What a file that is being received is to become; null if its name says nothing. */
+    /** Returns the id in the name of a partial file, or null for any other name. */
     static @Nullable SnapshotId partOf(String name) {
         int bytesAt = PREFIX.length() + LONG_DIGITS + 1;
         int checksumAt = bytesAt + LONG_DIGITS + 1;

@@ -10,11 +10,11 @@ import java.io.InputStream;
 import java.util.Objects;
 
 /**
- * Reads one snapshot. A byte leaves only after the checksum of its chunk matched, and the end of the state is reached only
- * after the end of the file agreed with everything before it.
+ * Reads one snapshot. It returns only verified bytes, and reports the end of the state only after it has verified the
+ * end chunk. Internal: applications must not depend on this class.
  *
- * <p>Made by {@link SnapshotStore#read}. One thread at a time. Memory: the sessions and one chunk, whatever the size of the
- * state.
+ * <p>{@link SnapshotStore#read} creates instances. They buffer the session table and one chunk, and are not
+ * thread-safe.
  */
 public final class SnapshotReader implements Closeable {
 
@@ -26,7 +26,7 @@ public final class SnapshotReader implements Closeable {
     private final DataInputStream state = new DataInputStream(new StateStream());
     private int taken;
 
-    /** Reads as far as the sessions go; closing the file is the caller's if that fails. */
+    /** Reads the header and the session table. If this fails, the caller closes the file. */
     SnapshotReader(SnapshotFile file, SnapshotId id) throws SnapshotException {
         this.file = file;
         this.id = id;
@@ -43,11 +43,10 @@ public final class SnapshotReader implements Closeable {
     }
 
     /**
-     * Reads a file whole and says which snapshot it is.
+     * Verifies a whole file and returns its id.
      *
-     * @throws SnapshotException of kind {@link SnapshotException.Kind#DAMAGED} or
-     *     {@link SnapshotException.Kind#UNSUPPORTED} if it is none of that slot, {@link SnapshotException.Kind#FAILED} if it
-     *     cannot be read
+     * @throws SnapshotException of kind {@code DAMAGED} or {@code UNSUPPORTED} if it is no usable snapshot of the slot,
+     *     or {@code FAILED} if a read fails
      */
     static SnapshotId verify(SnapshotFile file, long slot, Pace pace) throws SnapshotException {
         long size = file.size();
@@ -100,24 +99,24 @@ public final class SnapshotReader implements Closeable {
         return meta;
     }
 
-    /** The session table's bytes; a copy. */
+    /** Returns a copy of the encoded session table. */
     public byte[] sessions() {
         return sessions.clone();
     }
 
     /**
-     * The application's state; the same stream at each call. Reading it throws {@link SnapshotException} where the file is
-     * damaged or cannot be read. Closing it does nothing.
+     * Returns the single stream of the application's state. It throws {@link SnapshotException} if the file is damaged
+     * or unreadable. Closing it has no effect.
      */
     public DataInputStream state() {
         return state;
     }
 
     /**
-     * Reads and checks what the application left unread.
+     * Verifies the remainder of the file.
      *
-     * @return how many bytes of the state that was
-     * @throws SnapshotException if the file is damaged or cannot be read
+     * @return the number of state bytes that the application left unread
+     * @throws SnapshotException if the file is damaged or unreadable
      */
     public long readToEnd() throws SnapshotException {
         long left = 0;

@@ -12,27 +12,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of one directory, which is the journal's too: the two newest are kept, and one more while it is being sent.
+ * Manages the snapshots in the journal's directory. It keeps the two newest, and one more during a transfer. Internal:
+ * applications must not depend on this class.
  *
- * <p>A snapshot is written or received aside, forced, renamed, the directory forced, and read back whole; only then is an
- * older one deleted. A crash at any step leaves the old ones or the old ones and the new one. What is found damaged is not
- * deleted: it is renamed to end in {@code .damaged}, and the damaged one before it goes, so that there is at most one.
+ * <p>The store writes a temporary file, forces it, renames it, forces the directory and reads the file back. Only then
+ * does it delete an older snapshot. A crash at any step therefore leaves a usable set. The last damaged snapshot stays
+ * for diagnosis, with the suffix {@code .damaged}.
  *
- * <p>Threads: {@link #create}, {@link #receive} and {@link #newest} are called by one thread at a time, and one snapshot is
- * written and one received at a time, each by a thread of its own. Everything else may be called by any thread.
+ * <p>Only one thread at a time may call {@link #create}, {@link #receive} and {@link #newest}. One write and one
+ * transfer may run concurrently. Any thread may call the other methods.
  */
 public final class SnapshotStore {
 
-    /** Most bytes a session table can have. */
+    /** Maximum size of an encoded session table. */
     public static final int SESSIONS_BYTES_MAX = 64 << 20;
 
-    /** Most bytes that {@link #bytes} returns at once. */
+    /** Maximum number of bytes that one call of {@link #bytes} returns. */
     public static final int READ_BYTES_MAX = 1 << 20;
 
-    /** After so much written or read back, whoever sets the pace is asked. */
+    /** Number of bytes written or read back between two calls of the throttle. */
     static final int PACED_BYTES = 1 << 20;
 
-    /** A force of so much takes a few milliseconds on a common disk, and the journal's may have to wait for it. */
+    /** Bytes between two forces of a received file. Each force can delay the journal by a few milliseconds. */
     private static final long FORCE_EVERY_BYTES = 4 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
@@ -49,8 +50,8 @@ public final class SnapshotStore {
     }
 
     /**
-     * Lists the snapshots of a directory that the caller has locked, deletes what a crash left half written, and keeps at
-     * most one half received one.
+     * Opens the store in a directory that the caller has locked. Deletes unfinished snapshots, and keeps at most one
+     * partial transfer.
      *
      * @throws SnapshotException if the directory cannot be read or forced
      */
@@ -58,7 +59,7 @@ public final class SnapshotStore {
         return open(storage, FORCE_EVERY_BYTES);
     }
 
-    /** The same with a force after every so many bytes. */
+    /** Opens the store with another interval between forces. */
     static SnapshotStore open(Storage storage, long forceEveryBytes) throws SnapshotException {
         SnapshotStore store = new SnapshotStore(storage, forceEveryBytes);
         boolean isEmpty = true;
@@ -74,14 +75,13 @@ public final class SnapshotStore {
         SnapshotId partial = store.partial();
         store.deletePartsBut(partial);
         if (!isEmpty) {
-            // A crash may have come between the rename and the force of the directory. From here on the log may be
-            // trimmed.
+            // The last process may have crashed right after a rename. The name must be durable before a trim.
             store.forceDirectory();
         }
         return store;
     }
 
-    /** Takes the id from the end of the file, which is not checked: that would be to read all of it. */
+    /** Takes the id from the end of the file, without the cost of verifying it. */
     private void glance(String name, long slot) {
         try (SnapshotFile file = SnapshotFile.open(storage, name)) {
             long bytes = file.size();
@@ -99,27 +99,26 @@ public final class SnapshotStore {
         kept.doubt(slot);
     }
 
-    // ---- which there are ------------------------------------------------------------------------------------
+    // ---- listing ----
 
-    /** The snapshots there are, ascending by slot. After {@link #open} their files were not read yet. */
+    /** Returns the snapshots, oldest first. {@link #open} lists them without verifying them. */
     public List<SnapshotId> kept() {
         return kept.list();
     }
 
     /**
-     * How far the log may be trimmed: the slot of the second newest snapshot, 0 if there is none, so that falling back to it
-     * meets no hole in the log.
+     * Returns the slot up to which the log may be trimmed, or 0. It is that of the second newest snapshot, so the node
+     * can fall back to it.
      */
     public long floor() {
         return kept.floor();
     }
 
     /**
-     * Reads the snapshots whole, from the newest on, up to the first good one. Damaged ones are set aside and not kept any
-     * more; ones that cannot be read, or that a later version wrote, stay where they are and are not used.
+     * Verifies snapshots, newest first, until one is intact. Renames damaged files, and skips those that are unreadable
+     * or have a newer format.
      *
-     * <p>Takes as long as reading the file. If there is no good one, damaged ones that were set aside before are reported
-     * too.
+     * <p>Without an intact snapshot, the result also reports damage that an earlier start found.
      */
     public NewestSnapshot newest() {
         List<DamagedSnapshot> damaged = new ArrayList<>();
@@ -157,7 +156,7 @@ public final class SnapshotStore {
         }
     }
 
-    /** Renames a damaged snapshot, and returns its name after that; it is the same one if that failed. */
+    /** Renames a damaged snapshot. Returns its new name, or the old one if the rename fails. */
     private String setAside(long slot) {
         String name = SnapshotNames.snap(slot);
         String aside = SnapshotNames.damaged(slot);
@@ -191,7 +190,7 @@ public final class SnapshotStore {
 
     // ---- writing --------------------------------------------------------------------------------------------
 
-    /** Begins to write a snapshot, as fast as it goes. */
+    /** Begins to write a snapshot without a throttle. */
     public SnapshotWriter create(SnapshotMeta meta, byte[] sessions) throws SnapshotException {
         return create(meta, sessions, Pace.NONE);
     }
@@ -199,10 +198,10 @@ public final class SnapshotStore {
     /**
      * Begins to write a snapshot.
      *
-     * @param sessions the session table's bytes, 0..{@link #SESSIONS_BYTES_MAX} of them; only read
-     * @param pace how fast to write it, and to read it back
-     * @throws SnapshotException of kind {@link SnapshotException.Kind#STALE} if there is one of that slot or a later one
-     * @throws IllegalStateException if one is being written
+     * @param sessions the encoded session table, at most {@link #SESSIONS_BYTES_MAX} bytes; not modified
+     * @param pace throttles writing and reading back
+     * @throws SnapshotException of kind {@code STALE} if a snapshot of this slot or a later one exists
+     * @throws IllegalStateException if another snapshot is being written
      */
     public SnapshotWriter create(SnapshotMeta meta, byte[] sessions, Pace pace) throws SnapshotException {
         if (sessions.length > SESSIONS_BYTES_MAX) {
@@ -215,7 +214,7 @@ public final class SnapshotStore {
         String aside = SnapshotNames.aside(meta.slot());
         requireNewer(meta.slot(), aside);
         if (list().contains(aside)) {
-            deleteLeftover(aside); // One that could not be deleted when it failed.
+            deleteLeftover(aside); // left by a failed attempt
         }
         SnapshotFile file = SnapshotFile.create(storage, aside, Math.min(forceEveryBytes, PACED_BYTES), pace);
         SnapshotWriter created = null;
@@ -232,11 +231,10 @@ public final class SnapshotStore {
     }
 
     /**
-     * Begins to receive a snapshot of another member, or goes on with it if a part of the very same is here. Parts of other
-     * ones are deleted.
+     * Begins or resumes the transfer of another member's snapshot. Deletes the partial files of other snapshots.
      *
-     * @throws SnapshotException of kind {@link SnapshotException.Kind#STALE} if there is one of that slot or a later one
-     * @throws IllegalStateException if one is being received
+     * @throws SnapshotException of kind {@code STALE} if a snapshot of this slot or a later one exists
+     * @throws IllegalStateException if another snapshot is being received
      */
     public IncomingSnapshot receive(SnapshotId id) throws SnapshotException {
         if (incoming != null && incoming.isOpen()) {
@@ -259,7 +257,7 @@ public final class SnapshotStore {
         return received;
     }
 
-    /** The snapshot of which a part is here, to go on with; null if there is none. */
+    /** Returns the id of a transfer that can be resumed, or null. */
     public @Nullable SnapshotId partial() throws SnapshotException {
         SnapshotId best = null;
         for (String name : list()) {
@@ -287,7 +285,7 @@ public final class SnapshotStore {
         }
     }
 
-    /** Puts a whole, forced file among the snapshots, or deletes it. */
+    /** Publishes a complete, forced file as a snapshot. Deletes the file if that fails. */
     synchronized void publish(SnapshotId id, String from, Pace pace) throws SnapshotException {
         String name = SnapshotNames.snap(id.slot());
         String now = from;
@@ -329,7 +327,7 @@ public final class SnapshotStore {
         }
     }
 
-    /** Deletes a file nobody needs; one that stays is looked at again at the next start. */
+    /** Deletes an obsolete file. After a failure, the next start tries again. */
     void deleteLeftover(String name) {
         try {
             storage.delete(name);
@@ -349,10 +347,10 @@ public final class SnapshotStore {
     // ---- reading and sending --------------------------------------------------------------------------------
 
     /**
-     * Opens a snapshot to restore from. The caller closes it.
+     * Opens a snapshot for a restore. The caller closes the reader.
      *
-     * @throws SnapshotException of kind {@link SnapshotException.Kind#GONE} if it is not kept; of kind
-     *     {@link SnapshotException.Kind#DAMAGED} if its beginning is damaged
+     * @throws SnapshotException of kind {@code GONE} if it is not kept, or {@code DAMAGED} if its header or session
+     *     table is damaged
      */
     public SnapshotReader read(SnapshotId id) throws SnapshotException {
         SnapshotFile file = openKept(id);
@@ -368,11 +366,11 @@ public final class SnapshotStore {
     }
 
     /**
-     * Bytes of a snapshot's file as they are, to be sent. They are not checked here: who receives them does.
+     * Returns raw bytes of a snapshot for a transfer. The receiver verifies them.
      *
-     * @param offset where in the file, 0 to its length
-     * @param length 0..{@link #READ_BYTES_MAX}; fewer are returned where the file ends
-     * @throws SnapshotException of kind {@link SnapshotException.Kind#GONE} if it is not kept (see {@link #hold})
+     * @param offset from 0 to the file's length
+     * @param length 0..{@link #READ_BYTES_MAX}; the result is shorter at the end of the file
+     * @throws SnapshotException of kind {@code GONE} if the snapshot is not kept; see {@link #hold}
      */
     public byte[] bytes(SnapshotId id, long offset, int length) throws SnapshotException {
         if (offset < 0 || offset > id.bytes()) {
@@ -406,16 +404,16 @@ public final class SnapshotStore {
     }
 
     /**
-     * Keeps a snapshot from being deleted until {@link #release}, as often as it was held. Beyond the two newest only one is
-     * kept, the oldest that is held; another one's transfer ends with {@link SnapshotException.Kind#GONE}.
+     * Protects a snapshot from deletion until the matching {@link #release}. Besides the two newest, only the oldest
+     * held snapshot is protected.
      *
-     * @return whether it is kept
+     * @return whether the snapshot is currently kept
      */
     public boolean hold(SnapshotId id) {
         return kept.hold(id);
     }
 
-    /** Undoes one {@link #hold}; the file is deleted here if nobody needs it any more. */
+    /** Undoes one {@link #hold}, and deletes the file if it is obsolete. */
     public void release(SnapshotId id) {
         kept.release(id);
         deleteUnneeded();

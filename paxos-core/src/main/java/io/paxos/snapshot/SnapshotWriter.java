@@ -10,15 +10,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one snapshot, aside, until {@link #finish} puts it among the others. Whatever fails, they stay as they are; the
- * node need not stop for it.
- *
+ * Writes one snapshot to a temporary file. A failure leaves the other snapshots intact, so the node can continue.
+ * Internal: applications must not depend on this class.
  * <pre>
- * open ──finish──▶ done                       the snapshot is kept
- * open ──a failure, abandon, close──▶ done    what was written is deleted
+ * open ── finish ──▶ done                     the store keeps the snapshot
+ * open ── failure, abandon, close ──▶ done    the file is deleted
  * </pre>
  *
- * <p>Made by {@link SnapshotStore#create}. One thread at a time. Memory: one chunk.
+ * <p>{@link SnapshotStore#create} creates instances. They buffer one chunk and are not thread-safe.
  */
 public final class SnapshotWriter implements Closeable {
 
@@ -31,7 +30,7 @@ public final class SnapshotWriter implements Closeable {
     private volatile boolean isOpen = true;
     private @Nullable IOException failure;
 
-    /** Writes the header and the sessions; deleting the file is the caller's if that fails. */
+    /** Writes the header and the session table. If this fails, the caller deletes the file. */
     SnapshotWriter(SnapshotStore store, SnapshotFile file, String aside, SnapshotMeta meta, byte[] sessions, Pace pace)
             throws SnapshotException {
         this.store = store;
@@ -43,18 +42,17 @@ public final class SnapshotWriter implements Closeable {
     }
 
     /**
-     * Takes the application's state, of any length; the same stream at each call. It needs no buffer in front of it. A write
-     * that fails throws {@link SnapshotException}, and so does everything after it. Closing it does nothing.
+     * Returns the single, buffered stream for the application's state. After a failed write, all calls throw
+     * {@link SnapshotException}. Closing the stream has no effect.
      */
     public DataOutputStream state() {
         return state;
     }
 
     /**
-     * Forces the file, gives it its name, forces the directory, and reads it back whole; then deletes what is not kept any
-     * more. Returns when all of that is done, and the snapshot is one of those kept.
+     * Publishes the file durably and reads it back. Then deletes obsolete snapshots.
      *
-     * @throws SnapshotException if anything failed; what was written is deleted then, and the others are as they were
+     * @throws SnapshotException if a step fails; the file is then deleted, and the other snapshots remain
      */
     public SnapshotId finish() throws SnapshotException {
         requireOpen();
@@ -71,7 +69,7 @@ public final class SnapshotWriter implements Closeable {
         return id;
     }
 
-    /** Deletes what was written, unless it is finished; to be called any number of times. */
+    /** Deletes the file, unless the snapshot is finished. Idempotent. */
     public void abandon() {
         if (isOpen) {
             isOpen = false;
@@ -80,7 +78,7 @@ public final class SnapshotWriter implements Closeable {
         }
     }
 
-    /** The same as {@link #abandon}. */
+    /** Calls {@link #abandon}. */
     @Override
     public void close() {
         abandon();
@@ -90,7 +88,7 @@ public final class SnapshotWriter implements Closeable {
         return isOpen;
     }
 
-    /** After a failed write or force nobody knows what the file holds: it is never written to again (hazard S12). */
+    /** Discards the file, because its content is unknown after a failed write or force. */
     private SnapshotException giveUp(SnapshotException failed) {
         failure = failed;
         abandon();

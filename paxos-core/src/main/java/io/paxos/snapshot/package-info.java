@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The files of snapshots: an image of the state machine in, and after a crash the same image out, or the one before it.
+ * Snapshot files, and their inspection.
  *
- * <p>In: what the runtime says a snapshot is of, the session table, the application's bytes as a stream; or the bytes of
- * another member's file, verbatim. Out: the newest snapshot that is whole, streams to restore from, bytes to send. What
- * must never happen: a byte of a damaged, partial or mixed file handed to a state machine, or the last good snapshot
- * deleted before the next one was read back (hazards R5, S16).
+ * <p><b>The API of this package is {@link io.paxos.snapshot.SnapshotInspection}.</b> All other types are internal, and
+ * may change in any release.
  *
- * <p>{@link io.paxos.snapshot.SnapshotStore} is the door; the bytes are drawn in {@code docs/snapshot-format.md}.
+ * <p>In: metadata, the session table and the application's state, or another member's file. Out: the newest intact
+ * snapshot, streams for a restore, and bytes for a transfer. A state machine must never receive bytes of a damaged,
+ * partial or mixed file. The last intact snapshot must stay until the next one is verified.
+ *
+ * <p>Begin reading at {@link io.paxos.snapshot.SnapshotStore}. The format is in {@code docs/snapshot-format.md}.
  */
 @NullMarked
 package io.paxos.snapshot;

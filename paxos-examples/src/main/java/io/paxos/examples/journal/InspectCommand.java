@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code journal inspect}. Exit code 0 whatever was found, 3 if nothing could be read. */
+/** The command {@code journal inspect}. It exits with 0 after any findings, and with 3 if it cannot check the log. */
 @Command(
         name = "inspect",
         sortOptions = false,
@@ -42,7 +42,7 @@ final class InspectCommand implements Callable<Integer> {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help message and exit.")
-    @SuppressWarnings("UnusedVariable") // picocli acts on it
+    @SuppressWarnings("UnusedVariable") // read by picocli
     private boolean help;
 
     @Spec
@@ -69,7 +69,7 @@ final class InspectCommand implements Callable<Integer> {
         return verdict == Verdict.RUNNING || verdict == Verdict.NO_JOURNAL ? Look.NOT_JUDGED : 0;
     }
 
-    /** Lists records while they are read, so that nobody has to hold them. */
+    /** Prints records as they are read, so that memory use stays constant. */
     private final class Listing extends Look.Progress {
 
         private final Look look;

@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code journal}: looks at a node's directory, and changes nothing in it. */
+/** The command {@code journal}, which inspects a node's directory without changing it. */
 @Command(
         name = "journal",
         subcommands = {InspectCommand.class, VerifyCommand.class},
@@ -21,13 +21,13 @@ public final class JournalCommand implements Runnable {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help message and exit.")
-    @SuppressWarnings("UnusedVariable") // picocli acts on it
+    @SuppressWarnings("UnusedVariable") // read by picocli
     private boolean help;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** The command, for the command line that has it. */
+    /** Creates the command. */
     public JournalCommand() {}
 
     @Override

@@ -13,24 +13,24 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One directory that is looked at.
+ * Inspects one directory for a command, and prints errors and progress.
  *
- * @param directory the node's
- * @param out for what was asked for
- * @param err for progress, and for why there is nothing
- * @param command that looks
+ * @param directory the node's directory
+ * @param out receives the report
+ * @param err receives progress and errors
+ * @param command the command's name, for errors
  */
 record Look(Path directory, PrintWriter out, PrintWriter err, String command) {
 
-    /** Exit code: there is nothing to judge, or nothing that holds still. */
+    /** Exit code if the log is missing, unreadable or in use. */
     static final int NOT_JUDGED = 3;
 
     private static final double MEBIBYTE = 1 << 20;
 
-    /** Says on the error stream how far a long read is. */
+    /** Prints the progress of a long inspection. */
     static class Progress implements JournalInspection.Listener {
 
-        /** Of the calls that come each half second one in so many is told. */
+        /** Progress events per printed line. Events arrive twice a second. */
         private static final int CALLS_PER_LINE = 4;
 
         private final Look look;
@@ -49,7 +49,7 @@ record Look(Path directory, PrintWriter out, PrintWriter err, String command) {
         }
     }
 
-    /** What is there; null if nothing can be said, and why was told. */
+    /** Inspects the log. On failure, prints the reason and returns null. */
     @Nullable
     JournalInspection read(JournalInspection.Listener listener) {
         if (!Files.isDirectory(directory)) {
@@ -64,7 +64,7 @@ record Look(Path directory, PrintWriter out, PrintWriter err, String command) {
         }
     }
 
-    /** The snapshots beside a journal that was read; none if they cannot be listed, and why was told. */
+    /** Inspects the snapshots. On failure, prints the reason and returns an empty list. */
     List<SnapshotInspection> readSnapshots() {
         try {
             return SnapshotInspection.of(directory);

@@ -17,7 +17,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** An inspection in lines. */
+/** Prints an inspection. */
 final class Report {
 
     private static final int RANGES_SHOWN_MAX = 10;
@@ -28,9 +28,9 @@ final class Report {
     private final @Nullable String onlyFile;
 
     /**
-     * Reads the snapshots too, unless nothing is to be judged.
+     * Prepares the report. Also inspects the snapshots, if the report covers a whole stopped node.
      *
-     * @param onlyFile the one segment file of interest, or null for all
+     * @param onlyFile the only segment to list, or null for all
      */
     Report(Look look, JournalInspection found, @Nullable String onlyFile) {
         this.look = look;
@@ -68,7 +68,7 @@ final class Report {
         }
     }
 
-    /** Whether a snapshot that a start would read is not as it was written. */
+    /** Returns whether any complete snapshot is damaged. */
     boolean hasDamagedSnapshot() {
         return snapshots.stream().anyMatch(each -> each.state() == SnapshotInspection.State.DAMAGED);
     }
@@ -166,7 +166,7 @@ final class Report {
         return onlyFile == null || file.equals(onlyFile);
     }
 
-    /** Each place of damage, one line to find it and one to understand it. */
+    /** Prints each damaged location, and what startup does about it. */
     void printDamage() {
         for (Damage each : found.damage()) {
             if (isWanted(each.place().file())) {
@@ -192,7 +192,7 @@ final class Report {
         }
     }
 
-    /** The sentence, and the slots. */
+    /** Describes the damage and the affected slots. */
     static String reason(Damage damage) {
         SlotRange slots = damage.place().slots();
         return damage.place().reason() + (slots == null ? "; no slot is unknown by it" : "; slots unknown: " + slots);

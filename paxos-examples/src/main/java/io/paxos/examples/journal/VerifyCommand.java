@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code journal verify}: the verdict, for people and for scripts. */
+/** The command {@code journal verify}. It prints damage and verdict, and returns the verdict as its exit code. */
 @Command(
         name = "verify",
         sortOptions = false,
@@ -38,7 +38,7 @@ final class VerifyCommand implements Callable<Integer> {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help message and exit.")
-    @SuppressWarnings("UnusedVariable") // picocli acts on it
+    @SuppressWarnings("UnusedVariable") // read by picocli
     private boolean help;
 
     @Spec
