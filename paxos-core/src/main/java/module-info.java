@@ -10,6 +10,7 @@ module io.paxos {
     requires static org.jspecify;
 
     exports io.paxos;
+    exports io.paxos.journal;
     exports io.paxos.message;
     exports io.paxos.model;
     exports io.paxos.session;
@@ -18,6 +19,7 @@ module io.paxos {
     exports io.paxos.simulation.property;
     exports io.paxos.simulation.report;
     exports io.paxos.simulation.trace;
+    exports io.paxos.snapshot;
     exports io.paxos.transport;
     exports io.paxos.callback to
             io.paxos.transport.netty;

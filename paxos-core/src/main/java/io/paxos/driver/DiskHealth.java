@@ -25,6 +25,9 @@ final class DiskHealth {
     private long observedMillis;
     private @Nullable String full;
 
+    /** When the last shortage ended. */
+    private long resumedMillis = Long.MIN_VALUE / 2;
+
     DiskHealth(DiskPatience patience) {
         this.patience = patience;
     }
@@ -32,10 +35,11 @@ final class DiskHealth {
     /**
      * Updates the rating.
      *
-     * @param oldest age in milliseconds of the oldest write that is unforced or has just been forced; 0 if none
+     * @param ageMillis age of the oldest write that is unforced or has just been forced; 0 if none
      * @param nowMillis the core's time
      */
-    void observe(long oldest, long nowMillis) {
+    void observe(long ageMillis, long nowMillis) {
+        long oldest = delayMillis(ageMillis, nowMillis);
         observedMillis = nowMillis;
         oldestMillis = oldest;
         if (oldest > patience.resignAfterMillis()) {
@@ -55,7 +59,15 @@ final class DiskHealth {
 
     /** Records the beginning or end of a shortage in the journal. */
     void space(boolean hasNextSegment, String detail) {
+        if (hasNextSegment && full != null) {
+            resumedMillis = observedMillis;
+        }
         full = hasNextSegment ? null : detail;
+    }
+
+    /** Returns the age of a write without the time that it waited for space. That wait has no limit. */
+    long delayMillis(long ageMillis, long nowMillis) {
+        return full == null ? Math.min(ageMillis, nowMillis - resumedMillis) : 0;
     }
 
     boolean isFitToLead() {

@@ -18,9 +18,6 @@ final class DiskWatch {
     private final long backlogBytesMax;
     private final long stopAfterMillis;
 
-    /** When the last shortage of space ended, in the core's time. */
-    private long resumedMillis = Long.MIN_VALUE / 2;
-
     /** The state that the core last received. */
     private boolean toldFit = true;
 
@@ -41,21 +38,13 @@ final class DiskWatch {
 
     /** Records that all writes up to this one are durable. */
     void forced(long writeSequence) {
-        observe();
+        health.observe(unforced.oldestMillis(clock.coreMillis()), clock.coreMillis());
         unforced.forced(writeSequence);
     }
 
     /** Implements {@link Driver#journalSpace}. */
     void space(boolean hasNextSegment, String detail) {
-        if (hasNextSegment && !health.mayVote()) {
-            resumedMillis = clock.coreMillis();
-        }
         health.space(hasNextSegment, detail);
-    }
-
-    /** Age of the oldest unforced write, without the time that it waited for space. That wait has no limit. */
-    private long diskDelayMillis() {
-        return health.mayVote() ? Math.min(oldestMillis(), clock.coreMillis() - resumedMillis) : 0;
     }
 
     /**
@@ -68,7 +57,7 @@ final class DiskWatch {
 
     /** Rates the disk by its oldest unforced write. */
     void observe() {
-        health.observe(diskDelayMillis(), clock.coreMillis());
+        health.observe(oldestMillis(), clock.coreMillis());
     }
 
     /** Returns the event for the core, or null if nothing has changed since the last one. */
@@ -85,7 +74,7 @@ final class DiskWatch {
     /** Returns why the node must stop, or null. */
     @Nullable
     String reasonToStop() {
-        long oldest = diskDelayMillis();
+        long oldest = health.delayMillis(oldestMillis(), clock.coreMillis());
         return oldest <= stopAfterMillis
                 ? null
                 : "the disk has not forced a write for " + oldest + " ms; allowed are " + stopAfterMillis;

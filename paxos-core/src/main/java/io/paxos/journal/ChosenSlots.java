@@ -85,7 +85,7 @@ final class ChosenSlots {
         } catch (CorruptValueException noBatch) {
             throw new JournalException(
                     JournalException.Kind.DAMAGED,
-                    "journal directory " + storage + ": the value of slot " + slot + " is no batch: "
+                    "journal directory " + storage + ": the value of slot " + slot + " is not a valid batch: "
                             + noBatch.getMessage(),
                     noBatch);
         }

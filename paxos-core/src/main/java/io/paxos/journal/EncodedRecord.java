@@ -43,7 +43,7 @@ record EncodedRecord(RecordType type, long slot, Ballot ballot, Value payload) {
         if (record instanceof DurableRecord.Booted booted) {
             return new EncodedRecord(RecordType.BOOT, 0, Ballot.NONE, number(booted.boot()));
         }
-        throw new IllegalArgumentException("record: " + record + " does not belong into a segment");
+        throw new IllegalArgumentException("record: " + record + " does not belong in a segment");
     }
 
     private static EncodedRecord of(RecordType type, Proposal proposal) {

@@ -184,7 +184,7 @@ record Identity(
             throw new JournalException(
                     JournalException.Kind.UNSUPPORTED,
                     "journal file " + file + ": format version " + version + " with flags " + flags
-                            + " is unknown to this version, which knows " + FORMAT_VERSION);
+                            + " is not supported; this release reads format version " + FORMAT_VERSION);
         }
         try {
             in.getInt();

@@ -124,8 +124,8 @@ final class JournalDirectory implements Closeable {
                         JournalException.Kind.ALREADY_FORMATTED,
                         "journal directory " + storage + ": holds the log of a voter of founding "
                                 + identity.founding().id()
-                                + "; a member that has its directory starts without rejoining. If it must not vote any"
-                                + " more, move the directory away, and rejoin with an empty one");
+                                + ". Start without rejoin to keep its vote. To give up the vote, move the"
+                                + " directory away and rejoin with an empty one");
             }
             directory.writeIdentity(identity.withoutVote());
         }

@@ -245,19 +245,19 @@ public record JournalInspection(
      *     {@link #refusal}
      */
     public static JournalInspection of(Path directory) throws IOException {
-        return of(directory, new Listener() {});
-    }
-
-    /** Like {@link #of(Path)}, and reports progress, records and damage to the listener. */
-    public static JournalInspection of(Path directory, Listener listener) throws IOException {
-        return of(new FileStorage(directory), System::nanoTime, listener);
+        return of(directory, () -> 0, new Listener() {});
     }
 
     /**
-     * Inspects an internal storage. Applications use {@link #of(Path, Listener)}.
+     * Like {@link #of(Path)}, and reports progress, records and damage to the listener.
      *
-     * @param nanoClock a clock like {@link System#nanoTime}, which paces the progress reports
+     * @param nanoClock paces the progress reports; usually {@code System::nanoTime}
      */
+    public static JournalInspection of(Path directory, LongSupplier nanoClock, Listener listener) throws IOException {
+        return of(new FileStorage(directory), nanoClock, listener);
+    }
+
+    /** Inspects an internal storage. Applications use {@link #of(Path, LongSupplier, Listener)}. */
     public static JournalInspection of(Storage storage, LongSupplier nanoClock, Listener listener) throws IOException {
         return new Inspector(storage, nanoClock, listener).run();
     }

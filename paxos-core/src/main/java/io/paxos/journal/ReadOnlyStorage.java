@@ -83,7 +83,8 @@ public final class ReadOnlyStorage implements Storage {
     }
 
     private UnsupportedOperationException changes(String what) {
-        return new UnsupportedOperationException("journal directory " + storage + " is only looked at: " + what);
+        return new UnsupportedOperationException(
+                "journal directory " + storage + " is open for reading only; refused: " + what);
     }
 
     private void reach(String name, long offset) {

@@ -148,7 +148,7 @@ final class Recovery {
                         new Situation(DirectoryLook.NOT_ACTIVATED, SegmentLook.WHOLE, Place.LAST, look, Proof.NONE),
                         reader.name(),
                         SegmentHeader.BYTES,
-                        "there are records, but the identity knows of no activated founding");
+                        "there are records, but the identity file has no activated founding");
             }
             superseded.add(sequence);
         }
@@ -176,8 +176,8 @@ final class Recovery {
             throw JournalException.damaged(
                     SegmentHeader.fileName(lastSegment),
                     0,
-                    "it knows of boot " + log.fold().marks().boot() + ", but the identity of boot " + identity.boot()
-                            + " only: the identity file was put back from a copy");
+                    "the log contains boot " + log.fold().marks().boot() + ", but the identity file has boot "
+                            + identity.boot() + ": the identity file was restored from a copy");
         }
         requireOthersIfInDoubt();
     }
@@ -226,7 +226,7 @@ final class Recovery {
             if (slots != null) {
                 throw new JournalException(
                         JournalException.Kind.DAMAGED,
-                        each + "; this node is its cluster's only voter, so nobody else can have them");
+                        each + "; this node is its cluster's only voter, so no other voter can supply them");
             }
         }
     }

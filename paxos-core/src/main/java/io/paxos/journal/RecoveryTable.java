@@ -12,9 +12,13 @@ import io.paxos.journal.Situation.Place;
 import io.paxos.journal.Situation.Proof;
 import io.paxos.journal.Situation.RecordLook;
 import io.paxos.journal.Situation.SegmentLook;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The decisions of {@link Recovery}. Every {@link Situation} matches exactly one row. Users see the names of the rows
@@ -25,25 +29,27 @@ enum RecoveryTable {
     NOT_FORMATTED(
             directory(DirectoryLook.EMPTY),
             Decision.REFUSE_NOT_FORMATTED,
-            "an empty directory is a new member's, or a lost disk; only an operator knows which"),
+            "only an operator knows whether this is a new member or a lost disk"),
     IDENTITY_LOST(
             directory(DirectoryLook.IDENTITY_MISSING),
             Decision.REFUSE_NOT_FORMATTED,
-            "without the identity nobody knows whose promises these are"),
+            "the owner of these promises is unknown without the identity file"),
     IN_USE(
             directory(DirectoryLook.LOCKED),
             Decision.REFUSE_LOCKED,
-            "two processes would promise different things in one name"),
+            "two processes could make conflicting promises as one member"),
     IDENTITY_UNREADABLE(
             directory(DirectoryLook.IDENTITY_DAMAGED),
             Decision.REFUSE_DAMAGED,
-            "the incarnation, the boot and the founding stand nowhere else as a whole"),
+            "no other file holds the complete identity"),
     IDENTITY_OF_LATER_VERSION(
-            directory(DirectoryLook.IDENTITY_NEWER), Decision.REFUSE_UNSUPPORTED, "a later version wrote it"),
+            directory(DirectoryLook.IDENTITY_NEWER),
+            Decision.REFUSE_UNSUPPORTED,
+            "a newer release wrote it; start that release"),
     NOT_OURS(
             directory(DirectoryLook.OTHER_OWNER),
             Decision.REFUSE_FOREIGN,
-            "the configuration names another directory than it means"),
+            "the configuration names the wrong directory"),
     FOUNDED_WITHOUT_RECORDS(
             new Condition(
                     EnumSet.of(DirectoryLook.NOT_ACTIVATED),
@@ -61,7 +67,7 @@ enum RecoveryTable {
                     EnumSet.of(RecordLook.END_OF_FILE, RecordLook.ZEROS, RecordLook.OLD_BYTES),
                     all(Proof.class)),
             Decision.BEGIN,
-            "a crash came between the first segment and the activation; nothing was appended to it"),
+            "a crash during the activation left an empty segment"),
     RECORDS_BEFORE_ACTIVATION(
             new Condition(
                     EnumSet.of(DirectoryLook.NOT_ACTIVATED),
@@ -70,51 +76,51 @@ enum RecoveryTable {
                     not(RecordLook.END_OF_FILE, RecordLook.ZEROS, RecordLook.OLD_BYTES),
                     all(Proof.class)),
             Decision.REFUSE_DAMAGED,
-            "records exist only after the activation: the identity was put back from an older copy"),
+            "records exist only after the activation, so the identity file was restored from an older copy"),
     LAST_SEGMENT_MISSING(
             segment(EnumSet.of(SegmentLook.MISSING), EnumSet.of(LAST)),
             Decision.REFUSE_PROMISE_LOST,
-            "nothing tells what was promised in it"),
+            "the promise is lost; move the directory away and rejoin with an empty one"),
     SEGMENT_MISSING(
             segment(EnumSet.of(SegmentLook.MISSING), EnumSet.of(FOLLOWED)),
             Decision.UNKNOWN_SLOTS,
-            "its records may have been about any slot not known chosen before it; the next segment tells the promise"),
+            "the lost records may concern any open slot; the next segment holds the promise"),
     SEGMENT_OF_LATER_VERSION(
             segment(EnumSet.of(SegmentLook.NEWER), all(Place.class)),
             Decision.REFUSE_UNSUPPORTED,
-            "a later version wrote it"),
+            "a newer release wrote it; start that release"),
     SEGMENT_RENAMED(
             segment(EnumSet.of(SegmentLook.MISNAMED), all(Place.class)),
             Decision.REFUSE_DAMAGED,
-            "somebody renamed a file; what else was done nobody knows"),
+            "the file was renamed, and the directory may have other changes"),
     SEGMENT_FOREIGN(
             segment(EnumSet.of(SegmentLook.FOREIGN), all(Place.class)),
             Decision.REFUSE_FOREIGN,
-            "somebody mixed two directories"),
+            "files of two directories were mixed"),
     RECORD_WHOLE(
             record(readable(), all(Place.class), EnumSet.of(RecordLook.WHOLE), all(Proof.class)),
             Decision.TAKE,
-            "it is what was written"),
+            "its checksums match"),
     RECORD_OF_LATER_VERSION(
             record(readable(), all(Place.class), EnumSet.of(RecordLook.NEWER), all(Proof.class)),
             Decision.REFUSE_UNSUPPORTED,
-            "skipped, it may be a promise"),
+            "it cannot be skipped, because it may be a promise"),
     RECORD_IMPOSSIBLE(
             record(readable(), all(Place.class), EnumSet.of(RecordLook.IMPOSSIBLE), all(Proof.class)),
             Decision.REFUSE_DAMAGED,
-            "its checksums match, so this is no damage but a bug or an editor"),
+            "its checksums match, so a bug or a manual edit caused this"),
     END_OF_LOG(
             record(readable(), EnumSet.of(LAST), EnumSet.of(RecordLook.END_OF_FILE), EnumSet.of(NONE)),
             Decision.STOP,
-            "nothing was written behind it"),
+            "no later record was written"),
     END_IN_SPACE_AHEAD(
             record(readable(), EnumSet.of(LAST), EnumSet.of(RecordLook.ZEROS), EnumSet.of(NONE)),
             Decision.STOP,
-            "space that was obtained ahead, or a batch of which not even the start reached the disk"),
+            "no record has reached this preallocated space"),
     END_IN_OLD_BYTES(
             record(readable(), EnumSet.of(LAST), EnumSet.of(RecordLook.OLD_BYTES), EnumSet.of(NONE)),
             Decision.STOP,
-            "what the file's space held before it was used again"),
+            "these bytes remain from an earlier use of the file"),
     TORN_TAIL(
             record(
                     EnumSet.of(SegmentLook.WHOLE),
@@ -127,7 +133,7 @@ enum RecoveryTable {
                             RecordLook.PAYLOAD_DAMAGED),
                     EnumSet.of(NONE)),
             Decision.STOP,
-            "the last batch was not forced, or nothing shows that it was; nobody was told of it"),
+            "a crash interrupted the last batch before the node acknowledged it"),
     TAIL_UNDER_DAMAGED_HEADER(
             record(
                     EnumSet.of(SegmentLook.HEADER_DAMAGED),
@@ -140,7 +146,7 @@ enum RecoveryTable {
                             RecordLook.PAYLOAD_DAMAGED),
                     EnumSet.of(NONE)),
             Decision.REFUSE_PROMISE_LOST,
-            "the header would tell what was forced when the segment began, and cannot be read either"),
+            "the damaged segment header may hide a proof that this record was forced"),
     VALUE_DAMAGED(
             new Condition(
                     EnumSet.of(ACTIVATED),
@@ -150,7 +156,7 @@ enum RecoveryTable {
                     all(Proof.class),
                     true),
             Decision.UNKNOWN_SLOT,
-            "the header tells slot, ballot and promise; only the value is gone, and an older vote must not stand for it"),
+            "only the value is lost, and an older vote must not replace it"),
     RECORDS_DAMAGED(
             new Condition(
                     EnumSet.of(ACTIVATED),
@@ -166,18 +172,15 @@ enum RecoveryTable {
                     all(Proof.class),
                     true),
             Decision.UNKNOWN_SLOTS,
-            "nobody knows which slots the lost records were about; the next whole header tells the promise and the highest"
-                    + " slot. If none follows in the last segment, the promise is lost");
+            "the lost records may concern any open slot; the next intact header holds the promise");
 
     /** The action of a row. */
     enum Decision {
         BEGIN("begin an empty log"),
         TAKE("take the record"),
         STOP("the log ends here"),
-        UNKNOWN_SLOT("its slot is unknown; go on behind it"),
-        UNKNOWN_SLOTS(
-                "all slots not known chosen before, up to the highest slot after, are unknown; go on at the next whole"
-                        + " header"),
+        UNKNOWN_SLOT("mark its slot unknown and continue"),
+        UNKNOWN_SLOTS("mark all open slots unknown and continue"),
         REFUSE_NOT_FORMATTED("refuse: not formatted"),
         REFUSE_LOCKED("refuse: locked"),
         REFUSE_FOREIGN("refuse: foreign"),
@@ -300,45 +303,62 @@ enum RecoveryTable {
         throw new IllegalStateException("the recovery table has no row for " + situation);
     }
 
-    /** Returns the Markdown for the documentation: one table each for the directory, a segment and a record. */
+    /** Returns the Markdown table for the documentation. It omits the conditions that nearly all rows share. */
     static String print() {
-        StringBuilder out = new StringBuilder();
-        out.append("| case | directory | segment | record | decision | reason |\n|---|---|---|---|---|---|\n");
+        StringBuilder out = new StringBuilder("| case | found | decision |\n|---|---|---|\n");
         for (RecoveryTable row : values()) {
-            out.append("| ").append(row.label()).append(" | ");
-            out.append(words(row.condition.directories, DirectoryLook.class, each -> each.words))
-                    .append(" | ");
-            out.append(row.segmentWords()).append(" | ").append(row.recordWords());
-            out.append(" | ").append(row.decision.words).append(" | ").append(row.reason);
-            out.append(" |\n");
+            out.append("| " + row.label() + " | " + row.conditionWords() + " | " + row.decision.words + " |\n");
         }
-        return out.toString();
+        return out + "\n*Broken*: " + list(broken(), each -> each.words) + ".\n\n*Absent*: "
+                + list(absent(), each -> each.words) + ".\n";
     }
 
-    private String segmentWords() {
-        String looks = words(condition.segments, SegmentLook.class, each -> each.words);
-        String places = words(condition.places, Place.class, each -> each.words);
-        return places.equals("any") ? looks : looks + "; " + places;
+    private static Set<RecordLook> broken() {
+        return TORN_TAIL.condition.records;
+    }
+
+    private static Set<RecordLook> absent() {
+        return SEGMENT_BEFORE_ACTIVATION.condition.records;
+    }
+
+    private String conditionWords() {
+        List<String> parts = new ArrayList<>();
+        if (!condition.directories.contains(ACTIVATED)) {
+            parts.add(list(condition.directories, each -> each.words));
+        }
+        if (condition.segments.size() == 1) {
+            parts.add("segment: " + list(condition.segments, each -> each.words));
+        }
+        if (condition.places.size() == 1) {
+            parts.add(list(condition.places, each -> each.words));
+        }
+        if (!condition.records.equals(all(RecordLook.class))) {
+            parts.add("record: " + recordWords());
+        }
+        if (condition.onlyDamage) {
+            parts.add(FORCED.words);
+        } else if (condition.proofs.size() == 1) {
+            parts.add(list(condition.proofs, each -> each.words));
+        }
+        return String.join("; ", parts);
     }
 
     private String recordWords() {
-        String looks = words(condition.records, RecordLook.class, each -> each.words);
-        String proofs = words(condition.proofs, Proof.class, each -> each.words);
-        if (condition.onlyDamage) {
-            return looks + "; proven forced, or in a segment that a later one follows";
+        EnumSet<RecordLook> looks = EnumSet.copyOf(condition.records);
+        if (looks.equals(broken())) {
+            return "*broken*";
         }
-        return proofs.equals("any") ? looks : looks + "; " + proofs;
+        if (EnumSet.complementOf(looks).equals(absent())) {
+            return "not *absent*";
+        }
+        if (!looks.containsAll(absent())) {
+            return list(looks, each -> each.words);
+        }
+        looks.removeAll(absent());
+        return looks.isEmpty() ? "*absent*" : "*absent* · " + list(looks, each -> each.words);
     }
 
-    private static <E extends Enum<E>> String words(
-            Set<E> of, Class<E> type, java.util.function.Function<E, String> words) {
-        if (of.size() == type.getEnumConstants().length) {
-            return "any";
-        }
-        StringBuilder out = new StringBuilder();
-        for (E each : of) {
-            out.append(out.length() == 0 ? "" : " · ").append(words.apply(each));
-        }
-        return out.toString();
+    private static <E> String list(Set<E> values, Function<E, String> words) {
+        return values.stream().map(words).collect(Collectors.joining(" · "));
     }
 }

@@ -157,14 +157,14 @@ record SegmentHeader(
             throw damaged(file, "the segment header does not match its checksum");
         }
         if (in.getLong() != MAGIC) {
-            throw damaged(file, "this is no segment");
+            throw damaged(file, "the file is not a segment");
         }
         int version = Short.toUnsignedInt(in.getShort());
         if (version != FORMAT_VERSION) {
             throw new JournalException(
                     JournalException.Kind.UNSUPPORTED,
-                    "journal file " + file + ": format version " + version + " is unknown to this version, which knows "
-                            + FORMAT_VERSION);
+                    "journal file " + file + ": format version " + version
+                            + " is not supported; this release reads format version " + FORMAT_VERSION);
         }
         in.getShort();
         SegmentHeader header = decodeFields(in);
@@ -174,7 +174,7 @@ record SegmentHeader(
         if (header.sequence != sequenceOf(file)) {
             throw new JournalException(
                     JournalException.Kind.FOREIGN,
-                    "journal file " + file + ": its header is of segment sequence " + header.sequence);
+                    "journal file " + file + ": its header names segment sequence " + header.sequence);
         }
         return header;
     }

@@ -130,7 +130,8 @@ final class SegmentReader implements Closeable {
         RecordHeader header = RecordHeader.decode(window);
         if (header == null) {
             return Found.defect(
-                    RecordLook.NEWER, "a record of type " + typeCode + " holds what this version does not know");
+                    RecordLook.NEWER,
+                    "a record of type " + typeCode + " has fields that this release does not support");
         }
         if (header.sequence() != expected) {
             return new Found(
@@ -187,7 +188,7 @@ final class SegmentReader implements Closeable {
         try {
             return new Found(RecordLook.WHOLE, header, record, record.decode(), "");
         } catch (IllegalArgumentException outOfRange) {
-            String detail = "the record makes no sense: " + outOfRange.getMessage();
+            String detail = "the record is invalid: " + outOfRange.getMessage();
             return new Found(RecordLook.IMPOSSIBLE, header, null, null, detail);
         }
     }
@@ -282,7 +283,7 @@ final class SegmentReader implements Closeable {
             window.flip();
             windowOffset = offset;
             if (window.limit() < bytes) {
-                throw JournalException.damaged(name, offset, "the file ends before its length says");
+                throw JournalException.damaged(name, offset, "the file became shorter during the read");
             }
             return;
         }

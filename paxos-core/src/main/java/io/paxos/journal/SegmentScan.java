@@ -104,7 +104,7 @@ final class SegmentScan {
                     reader.name(),
                     0,
                     null,
-                    "the segment header does not match its checksum; its records tell enough");
+                    "the segment header does not match its checksum; its records remain readable");
             return null;
         }
     }
@@ -188,8 +188,8 @@ final class SegmentScan {
         }
         Marks marks = log.fold().marks();
         if (!header.promised().equals(marks.promised()) || header.highestSlot() != marks.highestSlot()) {
-            throw impossible("the promise in force is said to be " + header.promised() + " and the highest slot "
-                    + header.highestSlot() + ", but the records add up to " + marks.promised() + " and "
+            throw impossible("the header states the promise " + header.promised() + " and the highest slot "
+                    + header.highestSlot() + ", but the records result in " + marks.promised() + " and "
                     + marks.highestSlot());
         }
         findings.observer().record(segment, offset, header);
@@ -255,7 +255,7 @@ final class SegmentScan {
             throw new IllegalStateException("a header that cannot be decoded was not refused");
         }
         if (header.sequence() == missingFrom) {
-            findings.report(row, reader.name(), offset, null, "bytes between two records belong to none: " + detail);
+            findings.report(row, reader.name(), offset, null, "stray bytes lie between two records: " + detail);
             offset = at;
             return true;
         }
@@ -276,7 +276,7 @@ final class SegmentScan {
             String all = "nothing can be read from here on: " + detail;
             throw findings.refusal(RecoveryTable.LAST_SEGMENT_MISSING, reader.name(), offset, all);
         }
-        findings.report(row, reader.name(), offset, null, "nothing behind can be read: " + detail);
+        findings.report(row, reader.name(), offset, null, "the remainder of the segment is unreadable: " + detail);
         return false;
     }
 }

@@ -127,7 +127,7 @@ public final class SegmentedJournal implements Journal {
     private static MemberId selfOf(NodeId node, Incarnation incarnation) {
         MemberId self = new MemberId(node, incarnation);
         if (self.isNone()) {
-            throw new IllegalArgumentException("format: node and incarnation are none");
+            throw new IllegalArgumentException("format: a node id and an incarnation are required");
         }
         return self;
     }
@@ -175,7 +175,7 @@ public final class SegmentedJournal implements Journal {
                     RecordHeader header = old.headerAt(located.offset());
                     if (header == null) {
                         throw JournalException.damaged(
-                                old.name(), located.offset(), "the record was there a moment ago");
+                                old.name(), located.offset(), "the record changed during startup");
                     }
                     EncodedRecord record = old.recordAt(located.offset(), header);
                     add(aside, record, header.promised(), header.highestSlot());
@@ -488,7 +488,7 @@ public final class SegmentedJournal implements Journal {
         if (failed != null) {
             throw new JournalException(
                     JournalException.Kind.FAILED,
-                    "journal directory " + directory.storage() + ": latched shut by an earlier failure: " + failed,
+                    "journal directory " + directory.storage() + ": unusable after an earlier failure: " + failed,
                     failed);
         }
     }

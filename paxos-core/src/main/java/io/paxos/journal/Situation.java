@@ -63,7 +63,7 @@ record Situation(DirectoryLook directory, SegmentLook segment, Place place, Reco
 
     /** The position of a segment in the log. */
     enum Place {
-        FOLLOWED("a later one follows"),
+        FOLLOWED("not last"),
         LAST("last");
 
         final String words;
@@ -79,13 +79,13 @@ record Situation(DirectoryLook directory, SegmentLook segment, Place place, Reco
         END_OF_FILE("end of the file"),
         ZEROS("zeros"),
         OLD_BYTES("bytes of an older generation"),
-        HEADER_CUT("header cut by the end of the file"),
-        HEADER_DAMAGED("header damaged, or garbage"),
-        OUT_OF_SEQUENCE("whole header of another record"),
-        PAYLOAD_CUT("payload cut by the end of the file"),
+        HEADER_CUT("header truncated"),
+        HEADER_DAMAGED("header damaged"),
+        OUT_OF_SEQUENCE("wrong sequence"),
+        PAYLOAD_CUT("payload truncated"),
         PAYLOAD_DAMAGED("payload damaged"),
-        NEWER("whole, of a newer format"),
-        IMPOSSIBLE("whole, contradicts what is before it");
+        NEWER("newer format"),
+        IMPOSSIBLE("contradicts earlier records");
 
         final String words;
 
@@ -96,7 +96,7 @@ record Situation(DirectoryLook directory, SegmentLook segment, Place place, Reco
 
     /** Whether a later record, a segment header or the identity proves that the record was forced. */
     enum Proof {
-        NONE("not proven forced"),
+        NONE("unproven"),
         FORCED("proven forced");
 
         final String words;

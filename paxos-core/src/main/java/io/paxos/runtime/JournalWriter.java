@@ -253,11 +253,9 @@ final class JournalWriter {
         if (deferred != null && journal.space().isShort()) {
             tellSpace(); // the node stays paused until the deferred records are written
         }
-        if (!marked || saidShort || journal.space().isShort()) {
-            journal.prepare();
-            if (deferred == null) {
-                tellSpace();
-            }
+        journal.prepare(); // also when idle, because another process can fill the disk
+        if (deferred == null) {
+            tellSpace();
         }
         long untilCheckNanos = checkedNanos + CHECK_NANOS - now;
         return Math.min(untilCheckNanos, !marked ? IDLE_NANOS : saidShort ? RETRY_NANOS : CHECK_NANOS);

@@ -56,7 +56,7 @@ final class ChunkReader {
         int crcAt = Layout.BUFFER_PAYLOAD + claimed;
         int expected = Crc.of(buffer, 0, crcAt);
         if (buffer.getInt(crcAt) != expected) {
-            throw damaged("the chunk does not match its checksum, or does not belong behind the bytes before it");
+            throw damaged("the chunk does not match its checksum, or does not follow the previous chunk");
         }
         take(next, claimed, bytes);
         checksum = expected;
@@ -71,7 +71,7 @@ final class ChunkReader {
                 ? claimed == Layout.END_PAYLOAD_BYTES
                 : claimed >= 1 && claimed <= Layout.PAYLOAD_BYTES_MAX;
         if (!isKnown || !isFitting || next < kind) {
-            throw damaged("what stands there begins no chunk");
+            throw damaged("the chunk has an invalid kind or length");
         }
         return next;
     }
@@ -84,7 +84,7 @@ final class ChunkReader {
                     && buffer.getLong() == stateBytes
                     && buffer.getLong() == position + bytes;
             if (!agrees) {
-                throw damaged("the end does not agree with what is before it");
+                throw damaged("the totals in the end chunk do not match the file");
             }
         } else {
             chunks++;

@@ -157,7 +157,7 @@ public final class IncomingSnapshot implements Closeable {
 
     private SnapshotMeta requireOurs(SnapshotMeta found) throws SnapshotException {
         if (found.slot() != id.slot()) {
-            throw mismatch("its header is of slot " + found.slot());
+            throw mismatch("its header names slot " + found.slot());
         }
         return found;
     }

@@ -54,7 +54,7 @@ final class SnapshotHeader {
      */
     static SnapshotMeta decode(ByteBuffer in, String file) throws SnapshotException {
         if (in.getLong(0) != MAGIC) {
-            throw SnapshotException.damaged(file, 0, "this is no snapshot");
+            throw SnapshotException.damaged(file, 0, "the file is not a snapshot");
         }
         if (Crc.of(in, 0, CRC_OFFSET) != checksum(in)) {
             throw SnapshotException.damaged(file, 0, "the header does not match its checksum");
@@ -75,7 +75,7 @@ final class SnapshotHeader {
             int start = in.position();
             Membership membership = MembershipCodec.decode(in);
             if (in.position() - start != membershipLength) {
-                throw SnapshotException.damaged(file, start, "the membership has not the length it claims");
+                throw SnapshotException.damaged(file, start, "the membership does not match its length field");
             }
             if (in.getInt() != 0) {
                 throw unsupported(file, "a pending membership");
@@ -90,6 +90,6 @@ final class SnapshotHeader {
         return new SnapshotException(
                 SnapshotException.Kind.UNSUPPORTED,
                 file,
-                what + " is unknown to this version, which knows format version " + Layout.FORMAT_VERSION);
+                what + " is not supported; this release reads format version " + Layout.FORMAT_VERSION);
     }
 }

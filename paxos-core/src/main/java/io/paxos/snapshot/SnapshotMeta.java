@@ -18,7 +18,7 @@ public record SnapshotMeta(FoundingId founding, Membership membership, long slot
 
     public SnapshotMeta {
         if (founding.isNone()) {
-            throw new IllegalArgumentException("snapshot founding: is none");
+            throw new IllegalArgumentException("snapshot founding: a founding id is required");
         }
         if (slot < 1 || slot > Slots.MAX) {
             throw new IllegalArgumentException(

@@ -70,7 +70,7 @@ public final class SnapshotReader implements Closeable {
     private static SnapshotMeta readHeader(SnapshotFile file, ChunkReader chunks, long slot) throws SnapshotException {
         SnapshotMeta meta = chunks.readHeader();
         if (meta.slot() != slot) {
-            throw SnapshotException.damaged(file.path(), 0, "its header is of slot " + meta.slot());
+            throw SnapshotException.damaged(file.path(), 0, "its header names slot " + meta.slot());
         }
         return meta;
     }

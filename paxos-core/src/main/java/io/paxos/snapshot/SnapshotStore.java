@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import io.paxos.journal.IoFailures;
 import io.paxos.journal.Storage;
 import io.paxos.model.SnapshotId;
 import java.io.IOException;
@@ -94,7 +95,7 @@ public final class SnapshotStore {
                 }
             }
         } catch (SnapshotException | IllegalArgumentException unreadable) {
-            LOG.warn("snapshot file {}/{}: {}", storage, name, unreadable.getMessage());
+            LOG.warn("cannot identify snapshot file {}/{}: {}", storage, name, IoFailures.describe(unreadable));
         }
         kept.doubt(slot);
     }
@@ -169,7 +170,7 @@ public final class SnapshotStore {
             storage.rename(name, aside);
             return aside;
         } catch (IOException failed) {
-            LOG.warn("snapshot file {}/{}: cannot be set aside: {}", storage, name, failed.toString());
+            LOG.warn("snapshot file {}/{}: is damaged and cannot be renamed: {}", storage, name, failed.toString());
             return name;
         }
     }
@@ -178,8 +179,8 @@ public final class SnapshotStore {
         try {
             for (String name : list()) {
                 if (SnapshotNames.isDamaged(name)) {
-                    String reason =
-                            "snapshot file " + storage + "/" + name + ": was found damaged and set aside before";
+                    String reason = "snapshot file " + storage + "/" + name
+                            + ": an earlier start found it damaged and renamed it";
                     damaged.add(new DamagedSnapshot(name, -1, reason));
                 }
             }
@@ -301,7 +302,7 @@ public final class SnapshotStore {
             forceDirectory();
             SnapshotId found = verify(name, id.slot(), pace);
             if (!found.equals(id)) {
-                throw SnapshotException.damaged(storage + "/" + name, -1, "read back it is " + found + ", not " + id);
+                throw SnapshotException.damaged(storage + "/" + name, -1, "it reads back as " + found + ", not " + id);
             }
             isPublished = true;
         } finally {

@@ -97,7 +97,7 @@ public final class SnapshotWriter implements Closeable {
 
     private void requireOpen() throws SnapshotException {
         if (failure != null) {
-            throw SnapshotException.failed(file.path(), "was given up before", failure);
+            throw SnapshotException.failed(file.path(), "was discarded after an earlier failure", failure);
         }
         if (!isOpen) {
             throw new IllegalStateException("snapshot file " + file.path() + ": the writer is finished or abandoned");

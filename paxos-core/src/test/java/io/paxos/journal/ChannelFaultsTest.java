@@ -213,7 +213,7 @@ final class ChannelFaultsTest {
         assertEquals(JournalException.Kind.FAILED, failed.kind());
         assertInstanceOf(cause, failed.getCause());
         JournalException again = assertThrows(JournalException.class, () -> journal.append(batch));
-        assertTrue(again.getMessage().contains("latched shut by an earlier failure"), again.getMessage());
+        assertTrue(again.getMessage().contains("unusable after an earlier failure"), again.getMessage());
         assertThrows(JournalException.class, journal::markIdle);
         assertThrows(JournalException.class, () -> journal.readChosen(new SlotRange(1, 2), 1_000));
     }

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.paxos.build.Effort;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
@@ -192,7 +193,7 @@ final class JournalCrashTest {
         for (Supplier<MemoryStorage> storages : storages()) {
             int calls = callsOfALife(storages.get());
             for (int n = 1; n <= calls; n++) {
-                for (long seed = 0; seed < 12; seed++) {
+                for (long seed = 0; seed < Effort.of(4, 12); seed++) {
                     crashAt(n, seed, storages.get());
                 }
             }

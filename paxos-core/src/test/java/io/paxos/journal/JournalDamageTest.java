@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.paxos.build.Effort;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
@@ -201,7 +202,7 @@ final class JournalDamageTest {
         DurableState truth = smallLog(founded());
         int end = storage.bytes(FIRST).length - RecordHeader.BYTES;
         int unknown = 0;
-        for (int at = 0; at < end; at++) {
+        for (int at = 0; at < end; at += Effort.of(3, 1)) {
             for (int bit = at % 8; bit < 8; bit += 8) {
                 MemoryStorage copy = flipped(FIRST, at, bit);
                 try (SegmentedJournal damaged = open(copy)) {
@@ -215,7 +216,7 @@ final class JournalDamageTest {
                 assertRefillable(truth, copy, "byte " + at);
             }
         }
-        assertTrue(unknown > 500, unknown + " places make something unknown");
+        assertTrue(unknown * Effort.of(3, 1) > 500, unknown + " places make something unknown");
     }
 
     /** What is unknown is fetched and recorded as chosen, and is known from then on, also after a restart. */
@@ -323,7 +324,7 @@ final class JournalDamageTest {
     @Test
     void aFlippedBitInAnyByteOfASegmentHeaderLosesNothing() throws IOException {
         DurableState truth = smallLog(founded());
-        for (int at = 0; at < SegmentHeader.BYTES; at++) {
+        for (int at = 0; at < SegmentHeader.BYTES; at += Effort.of(3, 1)) {
             try (SegmentedJournal damaged = open(flipped(FIRST, at, at % 8))) {
                 assertEquals(1, damaged.damage().size());
                 assertEquals(truth.votes(), damaged.recovered().votes());
@@ -473,7 +474,7 @@ final class JournalDamageTest {
         byte[] older = storage.bytes("identity");
         open(storage).close();
         storage.replace("identity", older);
-        assertTrue(assertRefused(storage).getMessage().contains("the identity file was put back from a copy"));
+        assertTrue(assertRefused(storage).getMessage().contains("the identity file was restored from a copy"));
     }
 
     @Test
@@ -507,7 +508,7 @@ final class JournalDamageTest {
         assertTrue(
                 refused.getMessage()
                         .startsWith("journal file " + FIRST + " at offset " + start
-                                + ": a record of type 9 holds what this version does not know"),
+                                + ": a record of type 9 has fields that this release does not support"),
                 refused.getMessage());
     }
 
@@ -576,7 +577,7 @@ final class JournalDamageTest {
                 if (start == 0) {
                     JournalDamage found = again.damage().get(0);
                     assertEquals(end, found.offset());
-                    assertTrue(found.reason().startsWith("bytes between two records belong to none"), found.reason());
+                    assertTrue(found.reason().startsWith("stray bytes lie between two records"), found.reason());
                 }
             }
         }

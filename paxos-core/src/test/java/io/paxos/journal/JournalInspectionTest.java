@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.paxos.build.Effort;
 import io.paxos.journal.JournalInspection.Damage;
 import io.paxos.journal.JournalInspection.Line;
 import io.paxos.journal.JournalInspection.Listener;
@@ -234,7 +235,7 @@ final class JournalInspectionTest {
         SegmentedJournal journal = founded(storage);
         fill(journal);
         byte[] bytes = storage.bytes(FIRST);
-        for (int length = 0; length < bytes.length; length++) {
+        for (int length = 0; length < bytes.length; length += Effort.of(3, 1)) {
             MemoryStorage copy = storage.afterKill();
             copy.replace(FIRST, Arrays.copyOf(bytes, length));
             assertAgrees(copy, "cut at " + length);
@@ -276,7 +277,7 @@ final class JournalInspectionTest {
         JournalInspection.End end = Objects.requireNonNull(sound.end());
         assertEquals(last.bytes() - end.offset(), end.bytesBehind());
         assertTrue(end.bytesBehind() > 0);
-        for (int at = 0; at < last.bytes(); at += 11) {
+        for (int at = 0; at < last.bytes(); at += Effort.of(37, 11)) {
             MemoryStorage copy = storage.afterKill();
             copy.flip(last.file(), at);
             assertAgrees(copy, "byte " + at);
@@ -460,6 +461,9 @@ final class JournalInspectionTest {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx64m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                         "-cp",
                         System.getProperty("java.class.path"),
                         JournalProcess.class.getName(),

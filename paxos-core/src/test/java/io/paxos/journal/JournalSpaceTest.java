@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.build.Effort;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
@@ -247,7 +248,7 @@ final class JournalSpaceTest {
         life(whole, acknowledged);
         int calls = whole.calls().size();
         for (int n = 1; n <= calls; n++) {
-            for (long seed = 0; seed < 3; seed++) {
+            for (long seed = 0; seed < Effort.of(1, 3); seed++) {
                 Random random = new Random(n * 31L + seed);
                 MemoryStorage failing = new MemoryStorage(blockBytes);
                 failing.failCall(n);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.build.Effort;
 import io.paxos.model.DurableRecord;
 import java.io.IOException;
 import java.util.Arrays;
@@ -40,7 +40,7 @@ final class SegmentWriterTest {
         MemoryStorage inBlocks = new MemoryStorage(BLOCK_BYTES);
         try (SegmentedJournal one = founded(bytewise, options);
                 SegmentedJournal other = founded(inBlocks, options)) {
-            for (long slot = 1; slot <= 60; slot++) {
+            for (long slot = 1; slot <= Effort.of(30, 60); slot++) {
                 List<DurableRecord> batch = batch(random, slot);
                 one.append(batch);
                 other.append(batch);
@@ -61,7 +61,7 @@ final class SegmentWriterTest {
                 byte[] blocks = inBlocks.bytes(name);
                 assertEquals(0, blocks.length % BLOCK_BYTES, name);
                 int padded = Math.max(bytes.length, blocks.length);
-                assertArrayEquals(Arrays.copyOf(bytes, padded), Arrays.copyOf(blocks, padded), name);
+                assertEquals(-1, Arrays.mismatch(Arrays.copyOf(bytes, padded), Arrays.copyOf(blocks, padded)), name);
             }
         }
     }

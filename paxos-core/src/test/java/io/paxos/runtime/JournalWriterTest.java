@@ -235,7 +235,9 @@ class JournalWriterTest {
         for (int i = 0; i < 5; i++) {
             turnUntilOneAppendsItself();
             eventually("it is marked", () -> {
-                List<RecordingJournal.Step> steps = journal.steps();
+                List<RecordingJournal.Step> steps = journal.steps().stream()
+                        .filter(step -> !step.what().equals("prepare"))
+                        .toList();
                 return steps.get(steps.size() - 1).what().equals("mark");
             });
         }

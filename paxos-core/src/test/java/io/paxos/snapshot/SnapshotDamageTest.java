@@ -96,7 +96,7 @@ final class SnapshotDamageTest {
         assertEquals(stateChunk, damaged.offset());
         assertEquals(
                 "snapshot file memory/" + SECOND + " at offset " + stateChunk
-                        + ": the chunk does not match its checksum, or does not belong behind the bytes before it",
+                        + ": the chunk does not match its checksum, or does not follow the previous chunk",
                 damaged.reason());
     }
 
@@ -136,8 +136,8 @@ final class SnapshotDamageTest {
         NewestSnapshot newest = store.newest();
         assertEquals(10, Objects.requireNonNull(newest.id()).slot());
         assertEquals(
-                "snapshot file memory/" + SECOND + ": format version 2 with flags 0 is unknown to this version, which"
-                        + " knows format version 1",
+                "snapshot file memory/" + SECOND
+                        + ": format version 2 with flags 0 is not supported; this release reads format version 1",
                 newest.damaged().get(0).reason());
         assertEquals(List.of(FIRST, SECOND), storage.list());
     }
@@ -173,7 +173,7 @@ final class SnapshotDamageTest {
                         SnapshotNames.damaged(10),
                         -1,
                         "snapshot file memory/" + SnapshotNames.damaged(10)
-                                + ": was found damaged and set aside before")),
+                                + ": an earlier start found it damaged and renamed it")),
                 newest.damaged());
         SnapshotSamples.write(store, 10);
         assertEquals(10, SnapshotSamples.newestSlot(storage));

@@ -12,8 +12,8 @@ import picocli.CommandLine.Spec;
         name = "journal",
         subcommands = {InspectCommand.class, VerifyCommand.class},
         description = {
-            "Looks at the directory of a stopped node, or at a copy of it, and changes nothing in it.",
-            "It says what a start would do: the log is read by the same code."
+            "Inspects the directory of a stopped node, or a copy of it, without changing it.",
+            "It runs the recovery code, and reports what a start would do."
         })
 public final class JournalCommand implements Runnable {
 

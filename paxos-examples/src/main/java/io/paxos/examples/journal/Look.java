@@ -56,7 +56,7 @@ record Look(Path directory, PrintWriter out, PrintWriter err, String command) {
             return fail(Files.exists(directory) ? "is not a directory" : "does not exist");
         }
         try {
-            return JournalInspection.of(directory, listener);
+            return JournalInspection.of(directory, System::nanoTime, listener);
         } catch (AccessDeniedException denied) {
             return fail("cannot be read: permission denied for " + denied.getFile());
         } catch (IOException failed) {

@@ -119,7 +119,7 @@ final class Report {
                     end.label(),
                     end.detail(),
                     end.bytesBehind(),
-                    end.isTorn() ? "are cut" : "behind");
+                    end.isTorn() ? "are cut" : "follow");
         }
     }
 
@@ -179,11 +179,11 @@ final class Report {
         for (SnapshotInspection each : snapshots) {
             if (each.state() == SnapshotInspection.State.DAMAGED) {
                 look.print("damage    %s", each.detail());
-                look.print("          a start: sets it aside, and goes on from the one before it and the log,"
-                        + " or with another member's state");
+                look.print("          a start: renames it, and uses the previous snapshot and the log,"
+                        + " or another member's state");
             } else if (each.state() == SnapshotInspection.State.UNUSABLE) {
                 look.print("damage    %s", each.detail());
-                look.print("          a start: leaves it where it is and does not use it");
+                look.print("          a start: ignores it");
             }
         }
         long more = found.damageCount() - found.damage().size();
@@ -195,7 +195,7 @@ final class Report {
     /** Describes the damage and the affected slots. */
     static String reason(Damage damage) {
         SlotRange slots = damage.place().slots();
-        return damage.place().reason() + (slots == null ? "; no slot is unknown by it" : "; slots unknown: " + slots);
+        return damage.place().reason() + (slots == null ? "; no slot is affected" : "; slots unknown: " + slots);
     }
 
     void printVerdict() {
@@ -207,7 +207,7 @@ final class Report {
         Refusal refusal = found.refusal();
         String why = refusal == null ? "" : refusal.message();
         return switch (found.verdict()) {
-            case SOUND -> hasDamagedSnapshot() ? "damaged; a start does without the damaged snapshot" : "sound";
+            case SOUND -> hasDamagedSnapshot() ? "damaged; a start skips the damaged snapshot" : "sound";
             case DAMAGED -> {
                 Summary summary = found.summary();
                 boolean isComplete =

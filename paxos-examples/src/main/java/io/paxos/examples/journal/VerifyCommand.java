@@ -16,12 +16,11 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         exitCodeOnInvalidInput = Look.NOT_JUDGED,
         exitCodeOnExecutionException = Look.NOT_JUDGED,
-        description =
-                "Reads every record and snapshot and says whether a start would find anything wrong, and what it would do.",
+        description = "Verifies every record and snapshot, and reports what a start would do.",
         footer = {
             "",
-            "Exit code: 0 sound (a torn tail is: nobody was told of it);",
-            "           1 damage that a start repairs, from the other members where it has to;",
+            "Exit code: 0 sound (an unacknowledged torn tail is no damage);",
+            "           1 damage that a start repairs, from the other members if necessary;",
             "           2 a start would be refused;",
             "           3 not judged: a node runs on it, there is no journal, or a flag is wrong."
         })

@@ -152,7 +152,7 @@ class JournalCommandTest {
         flip(segment(2), SEGMENT_HEADER_BYTES + 200);
         assertEquals(DAMAGED, run("verify", node.toString()), err::toString);
         assertOut("damage    segment-0000000000000002.log at offset 4096, value damaged: ");
-        assertOut("; slots unknown: 4\n          a start: its slot is unknown; go on behind it\n");
+        assertOut("; slots unknown: 4\n          a start: mark its slot unknown and continue\n");
         assertOut("verdict   damaged; a start fetches the unknown slots from the other members\n");
         assertEquals(0, run("inspect", node.toString()));
         assertOut("unknown: 4\n");
@@ -187,7 +187,7 @@ class JournalCommandTest {
         assertEquals(DAMAGED, run("verify", node.toString()), err::toString);
         assertOut("snapshot-0000000000000003.snap at offset 4096: ");
         assertOut("a start: sets it aside, and goes on from the one before it and the log");
-        assertOut("verdict   damaged; a start does without the damaged snapshot\n");
+        assertOut("verdict   damaged; a start skips the damaged snapshot\n");
     }
 
     @Test
