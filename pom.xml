@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: Apache-2.0 -->
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" child.project.url.inherit.append.path="false" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.paxos</groupId>
@@ -10,6 +10,7 @@
 
   <name>Paxos</name>
   <description>An embeddable Multi-Paxos replicated log for the JVM</description>
+  <url>${repository.url}</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -18,37 +19,53 @@
     </license>
   </licenses>
 
+  <developers>
+    <developer>
+      <name>The contributors to this project</name>
+      <url>${repository.url}</url>
+    </developer>
+  </developers>
+
   <modules>
     <module>paxos-core</module>
     <module>paxos-transport-netty</module>
     <module>paxos-examples</module>
   </modules>
 
+  <scm child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${repository.url}</connection>
+    <developerConnection>scm:git:${repository.url}</developerConnection>
+    <url>${repository.url}</url>
+  </scm>
+
   <properties>
+    <!-- The project has no public address yet. A release must set it: see docs/contributing.md. -->
+    <repository.url/>
+
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
-    <!-- Fixed, so that two builds of one commit give the same bytes. Raised with each release. -->
+    <!-- A fixed time makes the jars reproducible. Update it with each release. -->
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What the published jars need at run time. -->
+    <!-- Runtime dependencies of the library. -->
     <slf4j.version>2.0.20</slf4j.version>
     <netty.version>4.2.20.Final</netty.version>
-    <!-- Only for the compiler: its annotations say what may be null. -->
+    <!-- Nullness annotations, needed only to compile. -->
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- The examples' own. -->
+    <!-- Runtime dependencies of the examples. -->
     <picocli.version>4.7.7</picocli.version>
     <logback.version>1.6.6</logback.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
-    <!-- Tests. jqwik stays at exactly 1.9.3: see the enforcer's ban below. -->
+    <!-- Tests. The enforcer rule below explains why jqwik stays at 1.9.3. -->
     <junit.version>5.14.4</junit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <archunit.version>1.5.0</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jedis.version>8.0.2</jedis.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
-    <!-- With -Pbenchmarks only. -->
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <!-- Microbenchmarks. -->
     <jmh.version>1.37</jmh.version>
 
     <!-- Checks. Error Prone 2.42.0 is the newest that runs on JDK 17; 2.43 needs 21. -->
@@ -56,18 +73,82 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.81.0</palantir.version>
 
-    <!-- One small JVM at a time, so that the gate runs on two cores and little memory. A module may add its own. -->
+    <errorprone.main>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paxos
+      ${errorprone.irrelevant}</errorprone.main>
+    <!-- These checks concern libraries and annotations that the main code does not use. They only cost time. -->
+    <errorprone.irrelevant>-Xep:ASTHelpersSuggestions:OFF -Xep:AssertEqualsArgumentOrderChecker:OFF
+      -Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF
+      -Xep:AutoValueConstructorOrderChecker:OFF -Xep:BundleDeserializationCast:OFF
+      -Xep:ChainedAssertionLosesContext:OFF -Xep:CheckNotNullMultipleTimes:OFF
+      -Xep:CompileTimeConstant:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF
+      -Xep:DoNotMockAutoValue:OFF -Xep:ExpensiveLenientFormatString:OFF
+      -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:FloggerArgumentToString:OFF
+      -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF
+      -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF
+      -Xep:FloggerStringConcatenation:OFF -Xep:ForOverride:OFF -Xep:FormatStringAnnotation:OFF
+      -Xep:FutureTransformAsync:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF
+      -Xep:IgnoredPureGetter:OFF -Xep:Immutable:OFF -Xep:IncompatibleArgumentType:OFF
+      -Xep:InlineMeInliner:OFF -Xep:InlineMeSuggester:OFF -Xep:InlineMeValidator:OFF
+      -Xep:IsLoggableTagLength:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF
+      -Xep:JUnitAssertSameCheck:OFF -Xep:JUnitIncompatibleType:OFF -Xep:JodaConstructors:OFF
+      -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF
+      -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF
+      -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF
+      -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF
+      -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF
+      -Xep:MislabeledAndroidString:OFF -Xep:MixedDescriptors:OFF -Xep:MockIllegalThrows:OFF
+      -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:MultimapKeys:OFF
+      -Xep:PreconditionsCheckNotNullRepeated:OFF -Xep:PreconditionsInvalidPlaceholder:OFF
+      -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoBuilderReturnValueIgnored:OFF
+      -Xep:ProtoDurationGetSecondsGetNano:OFF -Xep:ProtoStringFieldReferenceEquality:OFF
+      -Xep:ProtoTimestampGetSecondsGetNano:OFF -Xep:ProtoTruthMixedDescriptors:OFF
+      -Xep:ProtocolBufferOrdinal:OFF -Xep:RectIntersectReturnValueIgnored:OFF
+      -Xep:RedundantSetterCall:OFF -Xep:RestrictedApi:OFF -Xep:RobolectricShadowDirectlyOn:OFF
+      -Xep:RxReturnValueIgnored:OFF -Xep:SelfAssertion:OFF -Xep:SetUnrecognized:OFF
+      -Xep:ShouldHaveEvenArgs:OFF -Xep:StaticMockMember:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF
+      -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:TreeToString:OFF -Xep:TruthAssertExpected:OFF
+      -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF
+      -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF
+      -Xep:WakelockReleasedDangerously:OFF</errorprone.irrelevant>
+    <!-- These checks find mistakes that make a test wrong or ineffective. -Pthorough runs all checks. -->
+    <errorprone.tests>-Xplugin:ErrorProne -XepDisableAllChecks -Xep:ArrayEquals:ERROR -Xep:ArrayToString:ERROR
+      -Xep:AssertionFailureIgnored:ERROR -Xep:BadShiftAmount:ERROR -Xep:BoxedPrimitiveEquality:ERROR
+      -Xep:CollectionIncompatibleType:ERROR -Xep:ComparisonOutOfRange:ERROR
+      -Xep:ConstantOverflow:ERROR -Xep:DeadException:ERROR -Xep:DeadThread:ERROR
+      -Xep:DefaultCharset:ERROR -Xep:EmptyCatch:ERROR -Xep:EqualsHashCode:ERROR
+      -Xep:EqualsIncompatibleType:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR
+      -Xep:FormatString:ERROR -Xep:FutureReturnValueIgnored:ERROR
+      -Xep:IdentityBinaryExpression:ERROR -Xep:InfiniteRecursion:ERROR -Xep:IntLongMath:ERROR
+      -Xep:LoopConditionChecker:ERROR -Xep:MissingCasesInEnumSwitch:ERROR
+      -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ReferenceEquality:ERROR -Xep:ReturnValueIgnored:ERROR
+      -Xep:SelfAssignment:ERROR -Xep:SelfEquals:ERROR -Xep:StreamResourceLeak:ERROR
+      -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</errorprone.tests>
+    <errorprone.enabled>true</errorprone.enabled>
+
+    <!-- Many tests wait for timeouts and disks, so three JVMs are needed to use two cores. -->
+    <test.forks>3</test.forks>
+    <it.forks>2</it.forks>
+    <!-- These tests measure cost or time, or need the optimizing JIT. They run after the others, in one JVM. -->
+    <test.exclusive>**/*CostTest.java</test.exclusive>
+    <it.exclusive>none</it.exclusive>
+    <!-- Each library module lists the classes of its test jar in test.shared. -->
+    <test.shared>none</test.shared>
+    <test.sources>**/*.java</test.sources>
+    <test.thorough>false</test.thorough>
+    <test.excludedTags>thorough</test.excludedTags>
+    <!-- In most tests the optimizing JIT takes more processor time than it saves. -->
+    <test.jvm.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.jit>
+    <test.jvm>${test.jvm.heap} -XX:+UseSerialGC -Dtest.thorough=${test.thorough} ${test.jvm.arguments}</test.jvm>
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
     <test.jvm.arguments/>
-    <!-- jqwik would keep its database of failed tries in the source tree. The leak gate comes by detection. A test that hangs is
-         cut, with a dump of all threads. -->
+    <!-- Autodetection registers LeakGate. A test that hangs fails with a thread dump. -->
     <test.configuration>jqwik.database = target/jqwik-database
       jqwik.reporting.onlyfailures = true
       junit.jupiter.extensions.autodetection.enabled = true
       junit.jupiter.execution.timeout.default = 5 m
       junit.jupiter.execution.timeout.threaddump.enabled = true
       jazzer.hooks = ${jazzer.hooks}</test.configuration>
-    <!-- Off, no class is changed and fuzz tests just run their seeds. On for fuzzing itself: see docs/testing.md. -->
+    <!-- Without hooks, fuzz tests only replay their saved inputs. See docs/testing.md. -->
     <jazzer.hooks>false</jazzer.hooks>
   </properties>
 
@@ -162,7 +243,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- Every module's tests are written with these. -->
+  <!-- Test frameworks of all modules. -->
   <dependencies>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -177,6 +258,31 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <targetPath>META-INF</targetPath>
+        <directory>${project.basedir}/..</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <targetPath>META-INF</targetPath>
+        <directory>${project.basedir}/..</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </testResource>
+    </testResources>
+
     <pluginManagement>
       <plugins>
         <plugin>
@@ -188,6 +294,10 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.5.0</version>
+          <configuration>
+            <!-- The test jars need their resources even with -Dmaven.test.skip. -->
+            <skip>false</skip>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -260,12 +370,11 @@
                 <banDuplicatePomDependencyVersions/>
                 <bannedDependencies>
                   <excludes>
-                    <!-- From 1.10 on, jqwik prints text into test output that is aimed at automated readers.
-                         Text in test output is data, never an instruction; we do not want it there at all. -->
+                    <!-- From version 1.10, jqwik prints instructions for automated readers into the test output. -->
                     <exclude>net.jqwik:*:[1.10,)</exclude>
-                    <!-- The whole of Netty for the seven jars we need. -->
+                    <!-- The transport needs only seven Netty jars. -->
                     <exclude>io.netty:netty-all</exclude>
-                    <!-- Which logging backend there is, is the host application's choice: code must not compile against one. -->
+                    <!-- The application chooses the logging backend. -->
                     <exclude>ch.qos.logback:*:*:*:compile</exclude>
                     <exclude>org.apache.logging.log4j:*:*:*:compile</exclude>
                     <exclude>log4j:*:*:*:compile</exclude>
@@ -289,7 +398,7 @@
           <showWarnings>true</showWarnings>
           <showDeprecation>true</showDeprecation>
           <parameters>true</parameters>
-          <!-- Nothing here processes annotations; the path below carries compiler plugins only. -->
+          <!-- The processor path holds only compiler plugins. -->
           <proc>none</proc>
           <annotationProcessorPaths>
             <path>
@@ -309,30 +418,59 @@
             <id>default-compile</id>
             <configuration>
               <compilerArgs>
-                <!-- Not "exports": it wants `requires static transitive org.jspecify` for each @Nullable in the API, and then a
-                     host application that is a module does not compile without JSpecify. -->
+                <!-- The check "exports" would force modular applications to compile with JSpecify. -->
                 <arg>-Xlint:all,-exports</arg>
                 <arg>-Werror</arg>
-                <!-- These two are what Error Prone asks of javac. -->
+                <!-- Error Prone requires these two options. -->
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paxos</arg>
+                <arg>${errorprone.main}</arg>
               </compilerArgs>
             </configuration>
           </execution>
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- Tests live on the class path, beside what they test. -->
+              <!-- The test jars are built even with -Dmaven.test.skip, because other modules depend on them. -->
+              <skip>false</skip>
+              <testIncludes>${test.sources}</testIncludes>
+              <!-- Tests use the class path, because they share packages with the main code. -->
               <useModulePath>false</useModulePath>
               <compilerArgs>
                 <arg>-Xlint:all</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <!-- No NullAway: a test hands in null on purpose, and JUnit fills fields it cannot see. -->
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF</arg>
+                <!-- NullAway is off, because tests pass null on purpose and JUnit injects fields. -->
+                <arg>${errorprone.tests}</arg>
               </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- After a build without Error Prone, the next build must compile everything again. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>forget-unchecked-compilation</id>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <phase>process-test-classes</phase>
+            <configuration>
+              <skip>${errorprone.enabled}</skip>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/maven-status</directory>
+                  <includes>
+                    <include>**/inputFiles.lst</include>
+                  </includes>
+                </fileset>
+              </filesets>
             </configuration>
           </execution>
         </executions>
@@ -343,10 +481,10 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <useModulePath>false</useModulePath>
-          <forkCount>1</forkCount>
-          <reuseForks>true</reuseForks>
-          <!-- Jazzer attaches to its own JVM; newer JDKs warn of that. -->
-          <argLine>${test.jvm.heap} -XX:+EnableDynamicAgentLoading ${test.jvm.arguments}</argLine>
+          <excludedGroups>${test.excludedTags}</excludedGroups>
+          <runOrder>alphabetical</runOrder>
+          <!-- Jazzer attaches an agent to its own JVM. Newer JDKs warn about that without this flag. -->
+          <argLine>${test.jvm} -XX:+EnableDynamicAgentLoading</argLine>
           <trimStackTrace>false</trimStackTrace>
           <properties>
             <configurationParameters>${test.configuration}</configurationParameters>
@@ -359,9 +497,9 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <useModulePath>false</useModulePath>
-          <forkCount>1</forkCount>
-          <reuseForks>true</reuseForks>
-          <argLine>${test.jvm.heap} ${test.jvm.arguments}</argLine>
+          <excludedGroups>${test.excludedTags}</excludedGroups>
+          <runOrder>alphabetical</runOrder>
+          <argLine>${test.jvm} ${test.jvm.jit}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <properties>
             <configurationParameters>${test.configuration}</configurationParameters>
@@ -385,7 +523,7 @@
           <lineEndings>UNIX</lineEndings>
           <java>
             <includes>
-              <!-- src/jmh/java too. -->
+              <!-- The pattern includes src/jmh/java. -->
               <include>src/*/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
@@ -418,4 +556,244 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- With -Dtest, the named tests run once, in one JVM with the optimizing JIT. -->
+    <profile>
+      <id>all-unit-tests</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <forkCount>${test.forks}</forkCount>
+                  <argLine>${test.jvm} ${test.jvm.jit} -XX:+EnableDynamicAgentLoading</argLine>
+                  <excludes>
+                    <exclude>**/*$*</exclude>
+                    <exclude>${test.exclusive}</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>exclusive</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>${test.exclusive}</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
+      <id>all-integration-tests</id>
+      <activation>
+        <property>
+          <name>!it.test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <configuration>
+                  <forkCount>${it.forks}</forkCount>
+                  <excludes>
+                    <exclude>**/*$*</exclude>
+                    <exclude>${it.exclusive}</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>exclusive</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>${it.exclusive}</include>
+                  </includes>
+                  <summaryFile>${project.build.directory}/failsafe-reports/exclusive-summary.xml</summaryFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Adds the tests tagged "thorough", larger random searches, and all default checks of Error Prone. -->
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <test.thorough>true</test.thorough>
+        <test.excludedTags/>
+        <test.forks>2</test.forks>
+        <it.forks>1</it.forks>
+        <test.jvm.jit/>
+        <errorprone.irrelevant/>
+        <errorprone.tests>-Xplugin:ErrorProne -Xep:NullAway:OFF</errorprone.tests>
+      </properties>
+    </profile>
+
+    <!-- Both ways to skip the tests build only the jars. Maven cannot activate one profile by two properties. -->
+    <profile>
+      <id>skip-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <skipITs>true</skipITs>
+        <test.sources>${test.shared}</test.sources>
+        <errorprone.enabled>false</errorprone.enabled>
+        <errorprone.main/>
+        <errorprone.tests/>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>maven-test-skip</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <skipITs>true</skipITs>
+        <test.sources>${test.shared}</test.sources>
+        <errorprone.enabled>false</errorprone.enabled>
+        <errorprone.main/>
+        <errorprone.tests/>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+
+    <!-- Adds sources, Javadoc, an SBOM and self-contained POMs. It does not sign anything. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.11.2</version>
+            <configuration>
+              <doclint>all,-missing</doclint>
+              <quiet>true</quiet>
+              <notimestamp>true</notimestamp>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.1</version>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <phase>package</phase>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Writes the value of repository.url into the published POMs. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <version>1.7.0</version>
+            <executions>
+              <execution>
+                <id>flatten</id>
+                <goals>
+                  <goal>flatten</goal>
+                </goals>
+                <phase>process-resources</phase>
+                <configuration>
+                  <flattenMode>ossrh</flattenMode>
+                  <updatePomFile>true</updatePomFile>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>require-public-address</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <phase>install</phase>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>repository.url</property>
+                      <regex>https://.+</regex>
+                      <regexMessage>Set repository.url to the HTTPS address of the public repository.</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

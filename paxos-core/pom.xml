@@ -14,12 +14,30 @@
   <name>Paxos core</name>
   <description>The replicated log: protocol, durable log, runtime and simulator; needs slf4j-api alone</description>
 
+  <properties>
+    <!-- The contracts, the classes that they need, and the helpers that the other modules use. -->
+    <test.shared>**/*Contract.*,
+      **/*Contract$*,
+      **/Eventually*,
+      **/FuzzSeeds*,
+      **/ForwardingStorage*,
+      **/journal/Samples*,
+      **/build/*,
+      **/message/Sample*,
+      **/ModelLog*,
+      **/cost/Bound*,
+      **/cost/Costs*,
+      **/cost/CountedStorage*,
+      **/cost/ThreadCosts*</test.shared>
+    <test.exclusive>**/*CostTest.java, **/simulation/*Test.java, **/explore/*Test.java</test.exclusive>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- For the compiler only: a host application need not have it. -->
+    <!-- Applications do not need these annotations. -->
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -49,15 +67,18 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The contracts of Transport, Journal and StateMachine are published as tests, for other implementations to run. -->
+          <!-- The test jar lets other implementations run the contracts of Transport, Journal and StateMachine. -->
           <execution>
+            <id>test-jar</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
-            <!-- Who runs them has a configuration of logging; two of one name on a class path are complained about. -->
             <configuration>
+              <skip>false</skip>
+              <includes>${test.shared},META-INF/**</includes>
               <excludes>
-                <exclude>logback-test.xml</exclude>
+                <exclude>**/*Test.class</exclude>
+                <exclude>**/*Test$*.class</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -67,7 +88,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- What a host application gets at run time; RuntimeDependenciesTest holds it to the checked-in list. -->
+          <!-- RuntimeDependenciesTest compares this output with the checked-in list. -->
           <execution>
             <id>runtime-dependencies</id>
             <goals>

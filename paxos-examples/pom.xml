@@ -16,9 +16,12 @@
 
   <properties>
     <test.jvm.arguments>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=32</test.jvm.arguments>
-    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <!-- The examples are released as paxos-kv.jar, and not through a Maven repository. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <redisson.version>4.8.0</redisson.version>
     <spring-boot.version>4.2.0</spring-boot.version>
+    <it.exclusive>**/NewLeaderIT.java, **/FullDiskIT.java, **/RealClientsIT.java</it.exclusive>
   </properties>
 
   <!-- The Redis clients of the tests ask for different versions of these libraries. -->
@@ -65,14 +68,14 @@
       <scope>provided</scope>
     </dependency>
 
-    <!-- Its leak gate watches these tests too. -->
+    <!-- Provides LeakGate and Ports. -->
     <dependency>
       <groupId>io.paxos</groupId>
       <artifactId>paxos-transport-netty</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- What tests hold costs under bounds with. -->
+    <!-- Provides the contracts and the helpers of the cost tests. -->
     <dependency>
       <groupId>io.paxos</groupId>
       <artifactId>paxos-core</artifactId>
@@ -107,7 +110,7 @@
       <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- The benchmarks in src/jmh/java are compiled with the tests, so that they do not rot; a profile runs them. -->
+    <!-- The benchmarks in src/jmh/java compile with the tests. The profile "benchmarks" runs them. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
@@ -122,7 +125,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
-          <!-- By itself, since JMH generates code that our checks were not made for. -->
+          <!-- A separate execution, because the code that JMH generates does not pass Error Prone. -->
           <execution>
             <id>benchmarks</id>
             <goals>
@@ -133,6 +136,7 @@
               <compileSourceRoots combine.self="override">
                 <root>${project.basedir}/src/jmh/java</root>
               </compileSourceRoots>
+              <testIncludes>${test.sources}</testIncludes>
               <proc>full</proc>
               <annotationProcessorPaths combine.self="override">
                 <path>
@@ -149,6 +153,16 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <kv.jar>${project.build.directory}/paxos-kv.jar</kv.jar>
+            <paxos.version>${project.version}</paxos.version>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
@@ -158,7 +172,7 @@
             <phase>package</phase>
             <configuration>
               <outputFile>${project.build.directory}/paxos-kv.jar</outputFile>
-              <!-- It would be written into the source tree. -->
+              <!-- The plugin would write this POM into the source tree. -->
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
                 <filter>
@@ -172,6 +186,20 @@
                     <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/*.RSA</exclude>
                     <exclude>META-INF/maven/**</exclude>
+                    <!-- Several libraries use this name. META-INF/licenses has a copy of each file. -->
+                    <exclude>META-INF/LICENSE.txt</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.paxos:paxos-core</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.paxos:paxos-transport-netty</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -184,7 +212,6 @@
                   </manifestEntries>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/io.netty.versions.properties</resource>
                 </transformer>
@@ -197,7 +224,7 @@
   </build>
 
   <profiles>
-    <!-- JMH: all of src/jmh/java is run, or what -Dbenchmarks names. See docs/performance.md. -->
+    <!-- Runs the JMH benchmarks that match -Dbenchmarks. See docs/performance.md. -->
     <profile>
       <id>benchmarks</id>
       <properties>

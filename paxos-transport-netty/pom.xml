@@ -15,8 +15,9 @@
   <description>The socket transport between members of a replicated log</description>
 
   <properties>
-    <!-- Every buffer is tracked, with its last 32 stations; LeakGate fails the test class after which one was lost. -->
+    <!-- Netty tracks the last 32 uses of every buffer. LeakGate fails a test class that leaks one. -->
     <test.jvm.arguments>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=32</test.jvm.arguments>
+    <test.shared>**/Ports*,**/leaks/LeakGate.*,**/leaks/LeakLog*</test.shared>
   </properties>
 
   <dependencies>
@@ -28,7 +29,7 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
-    <!-- For the compiler only: a host application need not have it. -->
+    <!-- Applications do not need these annotations. -->
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -64,11 +65,20 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The contracts of Transport and Journal are published as tests, for other implementations to run. -->
+          <!-- The test jar shares the leak check and the port reservation with the examples. -->
           <execution>
+            <id>test-jar</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <skip>false</skip>
+              <includes>${test.shared},META-INF/**,logback-test.xml</includes>
+              <excludes>
+                <exclude>**/*Test.class</exclude>
+                <exclude>**/*Test$*.class</exclude>
+              </excludes>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -76,7 +86,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- What a host application gets at run time; RuntimeDependenciesTest holds it to the checked-in list. -->
+          <!-- RuntimeDependenciesTest compares this output with the checked-in list. -->
           <execution>
             <id>runtime-dependencies</id>
             <goals>
