@@ -56,9 +56,7 @@ class ChaosIT {
             assertEquals(INCREMENTS, clients.totals().size());
             try (KvClient client = new KvClient()) {
                 for (int node = 0; node < KvCluster.NODES; node++) {
-                    assertEquals(
-                            Long.toString(INCREMENTS),
-                            client.call(cluster.port(node), "GET total").reply());
+                    assertEquals(Long.toString(INCREMENTS), client.callUntilAnswered(cluster.port(node), "GET total"));
                 }
             }
             LinearizabilityChecker.of(new KeyValue<Integer, Optional<Long>, Register.Input<Long>, Optional<Long>>(

@@ -20,6 +20,8 @@ final class CountingClients implements AutoCloseable {
     private static final int CLIENTS = 4;
     private static final int PROGRESS = 40;
     private static final long RETRY_MILLIS = 5;
+    private static final long THROTTLE_MILLIS = 200;
+    private static final int KEYS_PER_READ = 50;
 
     private final KvCluster cluster;
     private final String name;
@@ -27,6 +29,9 @@ final class CountingClients implements AutoCloseable {
     private final AtomicLong acknowledgedCount = new AtomicLong();
     private final List<Counting> books = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
+
+    /** Beyond this count the clients slow down, which leaves the processors to a node that is starting. */
+    private volatile long fullSpeedUntil;
 
     private CountingClients(KvCluster cluster, String name) {
         this.cluster = cluster;
@@ -75,6 +80,8 @@ final class CountingClients implements AutoCloseable {
                     if (!fine) {
                         node = (node + 1) % KvCluster.NODES;
                         KvCluster.pause(RETRY_MILLIS);
+                    } else if (acknowledgedCount.get() >= fullSpeedUntil) {
+                        KvCluster.pause(THROTTLE_MILLIS);
                     }
                 }
             }
@@ -112,6 +119,7 @@ final class CountingClients implements AutoCloseable {
     /** Waits until more was acknowledged, by whichever nodes. */
     void awaitProgress() {
         long until = acknowledgedCount.get() + PROGRESS;
+        fullSpeedUntil = until + PROGRESS; // the fault that follows must meet commands in flight
         KvCluster.await("progress", () -> acknowledgedCount.get() >= until);
     }
 
@@ -135,8 +143,7 @@ final class CountingClients implements AutoCloseable {
         long acknowledged = books.stream().mapToLong(book -> book.acknowledged).sum();
         long unknown = books.stream().mapToLong(book -> book.unknown).sum();
         try (KvClient client = new KvClient()) {
-            long total = Long.parseLong(
-                    client.call(cluster.port(0), "GET " + name + "-total").reply());
+            long total = Long.parseLong(client.callUntilAnswered(cluster.port(0), "GET " + name + "-total"));
             System.out.println(name + ": " + acknowledged + " increments acknowledged, " + unknown
                     + " unknown, the total is " + total);
             assertTrue(
@@ -144,14 +151,19 @@ final class CountingClients implements AutoCloseable {
                     acknowledged + " acknowledged and " + unknown + " unknown, but the total is " + total);
             for (Counting book : books) {
                 assertEquals(List.of(), book.violations);
-                for (String token : book.acknowledgedTokens) {
-                    assertEquals(
-                            "1", client.call(cluster.port(1), "GET " + token).reply(), token);
-                }
-                for (String token : book.unknownTokens) {
-                    String value = client.call(cluster.port(2), "GET " + token).reply();
-                    assertTrue(value.equals("1") || value.equals("$-1"), token + " is " + value);
-                }
+                assertValues(client, 1, book.acknowledgedTokens, List.of("1"));
+                assertValues(client, 2, book.unknownTokens, List.of("1", "$-1"));
+            }
+        }
+    }
+
+    private void assertValues(KvClient client, int node, List<String> keys, List<String> allowed) {
+        for (int first = 0; first < keys.size(); first += KEYS_PER_READ) {
+            List<String> batch = keys.subList(first, Math.min(keys.size(), first + KEYS_PER_READ));
+            String[] values = client.callUntilAnswered(cluster.port(node), "MGET " + String.join(" ", batch))
+                    .split(" ", -1);
+            for (int i = 0; i < batch.size(); i++) {
+                assertTrue(allowed.contains(values[i]), batch.get(i) + " is " + values[i]);
             }
         }
     }

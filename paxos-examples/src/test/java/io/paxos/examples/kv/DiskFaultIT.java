@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * System calls of real nodes fail or hang while clients count (fault cases 4, 5, 12 and 13). Skipped, with a printed reason,
+ * System calls of real nodes fail or hang while clients count. Skipped, with a printed reason,
  * where there is no {@code strace} that may attach. Once with a log that is written past the page cache, once with
  * one that is written to it and forced.
  */

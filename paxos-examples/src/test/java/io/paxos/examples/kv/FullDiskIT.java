@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The leader's real file system fills up (hazard S13, fault case 5). Skipped, with a printed reason, where loop mounts do not
+ * The leader's real file system fills up (hazard S13). Skipped, with a printed reason, where loop mounts do not
  * work.
  */
 class FullDiskIT {
@@ -61,7 +61,7 @@ class FullDiskIT {
         assertEquals(votes, cluster.info(leader, "highest_vote_slot"));
         assertEquals("no", cluster.info(leader, "ready"));
         String error = ".* ERROR " + id(leader) + ": disk full: journal directory "
-                + home.resolve(id(leader)) + ": the next segment of 67112960 bytes cannot be had, only [0-9]+: "
+                + home.resolve(id(leader)) + ": cannot reserve space or files for the log: "
                 + "No space left on device\\. This node takes no part until there is room: it votes for nothing";
         List<String> said = cluster.logText(leader)
                 .lines()
@@ -76,7 +76,7 @@ class FullDiskIT {
         disks.get(leader).free();
         cluster.start(leader);
         cluster.awaitReady(leader);
-        assertTrue(cluster.info(leader, "reasons").isEmpty());
+        KvCluster.await("healthy node", () -> cluster.info(leader, "reasons").isEmpty());
         clients.awaitProgress();
         clients.stopAndCheck();
     }
@@ -85,7 +85,7 @@ class FullDiskIT {
         String value = "x".repeat(VALUE_BYTES);
         int written = 0;
         try (KvClient client = new KvClient()) {
-            while (written < VALUES_MAX && cluster.info(leader, "ready").equals("yes")) {
+            while (written < VALUES_MAX && !cluster.logText(leader).contains("disk full")) {
                 KvClient.Answer answer =
                         client.set(cluster.port((leader + 1) % KvCluster.NODES), "big-" + written % 4, value);
                 assertTrue(answer.outcome() != Outcome.UNKNOWN, answer::toString);

@@ -9,15 +9,16 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that keeps honest books: for each command it says whether it was acknowledged, refused for certain, or unknown.
- * It never sends a command twice.
+ * A client that classifies each command as acknowledged, refused or unknown.
+ * Only {@link #callUntilAnswered} repeats a command.
  */
 final class KvClient implements AutoCloseable {
 
-    /** What became of a command. */
+    /** The outcome of a command. */
     enum Outcome {
         /** It was applied, and this is its reply. */
         ACKNOWLEDGED,
@@ -39,12 +40,26 @@ final class KvClient implements AutoCloseable {
     private @Nullable Socket socket;
     private int connectedTo;
 
-    /** Sends an inline command to that port and waits for its one-line (or bulk) reply. */
+    /** Sends an inline command to that port and waits for its reply. */
     Answer call(int port, String command) {
         return send(port, (command + "\r\n").getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Sends a SET, whose value may be longer than a line may be. */
+    /** Repeats an idempotent command until it is acknowledged, and returns the reply. */
+    String callUntilAnswered(int port, String command) {
+        Answer[] last = new Answer[1];
+        try {
+            KvCluster.await("answer to " + command, () -> {
+                last[0] = call(port, command);
+                return last[0].outcome() == Outcome.ACKNOWLEDGED;
+            });
+        } catch (AssertionError timeout) {
+            throw new AssertionError(command + " ended with " + last[0], timeout);
+        }
+        return last[0].reply();
+    }
+
+    /** Sends a SET whose value may be too long for an inline command. */
     Answer set(int port, String key, String value) {
         String command = "*3\r\n$3\r\nSET\r\n$" + key.length() + "\r\n" + key + "\r\n$" + value.length() + "\r\n"
                 + value + "\r\n";
@@ -60,9 +75,9 @@ final class KvClient implements AutoCloseable {
         }
         try {
             socket.getOutputStream().write(command);
-            String reply = readReply(socket.getInputStream());
+            String reply = readReply(new BufferedInputStream(socket.getInputStream()));
             boolean error = reply.startsWith("-");
-            boolean unknown = reply.startsWith("-UNKNOWN");
+            boolean unknown = reply.startsWith("-UNKNOWN") || reply.startsWith("-APPLIED");
             return new Answer(unknown ? Outcome.UNKNOWN : error ? Outcome.REFUSED : Outcome.ACKNOWLEDGED, reply);
         } catch (IOException e) {
             close();
@@ -82,14 +97,22 @@ final class KvClient implements AutoCloseable {
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
     }
 
+    /** Returns the elements of an array separated by spaces. */
     private static String readReply(InputStream in) throws IOException {
-        InputStream buffered = new BufferedInputStream(in);
-        String line = readLine(buffered);
+        String line = readLine(in);
+        if (line.startsWith("*")) {
+            StringJoiner elements = new StringJoiner(" ");
+            for (int left = Integer.parseInt(line.substring(1)); left > 0; left--) {
+                elements.add(readReply(in));
+            }
+            return elements.toString();
+        }
         if (!line.startsWith("$") || line.equals("$-1")) {
             return line;
         }
-        byte[] bulk = buffered.readNBytes(Integer.parseInt(line.substring(1)) + 2);
-        return new String(bulk, 0, bulk.length - 2, StandardCharsets.UTF_8);
+        byte[] bulk = in.readNBytes(Integer.parseInt(line.substring(1)));
+        readLine(in);
+        return new String(bulk, StandardCharsets.UTF_8);
     }
 
     private static String readLine(InputStream in) throws IOException {
@@ -110,7 +133,7 @@ final class KvClient implements AutoCloseable {
                 socket.close();
             }
         } catch (IOException e) {
-            // it is gone either way
+            // the socket is unusable anyway
         }
         socket = null;
     }

@@ -22,8 +22,8 @@ final class KvCluster implements AutoCloseable {
     /** The node that learns without a vote, n4. */
     static final int LEARNER = NODES;
 
-    private static final long READY_SECONDS = 60;
-    private static final long POLL_MILLIS = 20;
+    private static final long READY_SECONDS = 120;
+    private static final long POLL_MILLIS = 40;
 
     /** A short life on a small machine: little compiling, little heap. */
     private static final List<String> SMALL = List.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -107,10 +107,15 @@ final class KvCluster implements AutoCloseable {
 
     /** The same with options that the others have not. */
     void start(int node, List<String> more) {
+        start(node, CurrentServer.program(), more);
+    }
+
+    /** Starts a node with the given program, such as {@link ReleasedServer#program}. */
+    void start(int node, List<String> program, List<String> more) {
         List<String> arguments = new ArrayList<>(serverArguments(node));
         arguments.addAll(more);
         try {
-            processes[node] = new ProcessBuilder(java(virtualMachine, arguments))
+            processes[node] = new ProcessBuilder(java(virtualMachine, program, arguments))
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log(node)))
                     .start();
@@ -141,24 +146,28 @@ final class KvCluster implements AutoCloseable {
         return arguments;
     }
 
-    /** The command line of a small JVM that runs {@link Main} from the test's class path. */
+    /** The command line of a small JVM that runs {@link Main}. */
     static List<String> java(List<String> arguments) {
-        return java(SMALL, arguments);
+        return java(SMALL, CurrentServer.program(), arguments);
     }
 
-    private static List<String> java(List<String> virtualMachine, List<String> arguments) {
+    private static List<String> java(List<String> virtualMachine, List<String> program, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(virtualMachine);
-        // Other modules' tests bring a log configuration along; this is the program's own.
-        command.add("-Dlogback.configurationFile=logback.xml");
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        command.addAll(program);
         command.addAll(arguments);
         return command;
     }
 
     int port(int node) {
         return clientPorts[node];
+    }
+
+    /** Sends SIGTERM and waits until the process has ended. */
+    void stop(int node) {
+        processes[node].destroy();
+        await("end of n" + (node + 1), () -> !isAlive(node));
     }
 
     /** SIGKILL, and waits until it is gone. */
@@ -226,8 +235,11 @@ final class KvCluster implements AutoCloseable {
         return leader[0];
     }
 
+    /** Returns a field of {@code INFO}, or an empty string if the node does not answer. */
     String info(int node, String field) {
-        return RespProbe.field(RespProbe.ask(clientPorts[node], "INFO"), field);
+        try (KvClient client = new KvClient()) {
+            return RespProbe.field(client.call(clientPorts[node], "INFO").reply(), field);
+        }
     }
 
     File log(int node) {

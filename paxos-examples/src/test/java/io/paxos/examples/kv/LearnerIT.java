@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,9 +30,9 @@ class LearnerIT {
                 cluster.awaitReady(LEARNER);
                 assertEquals("learner", cluster.info(LEARNER, "role"));
                 clients.awaitProgress();
-                int leader = cluster.awaitLeader();
-                KvCluster.await("a leader that heard how far n4 is", () -> cluster.info(leader, "learner_n4")
-                        .matches("known_chosen_slot=[1-9].*,silent_millis=[0-9]+"));
+                KvCluster.await(
+                        "a leader that heard how far n4 is", () -> cluster.info(cluster.awaitLeader(), "learner_n4")
+                                .matches("known_chosen_slot=[1-9].*,silent_millis=[0-9]+"));
 
                 cluster.kill(LEARNER);
                 clients.awaitProgress();
@@ -48,22 +47,18 @@ class LearnerIT {
                 clients.awaitProgress();
                 clients.stopAndCheck();
                 KvCluster.await("a learner that has all", () -> cluster.info(LEARNER, "applied_slot")
-                        .equals(cluster.info(leader, "applied_slot")));
-                KvCluster.await("a leader that knows it", () -> cluster.info(leader, "learner_n4")
+                        .equals(cluster.info(cluster.awaitLeader(), "applied_slot")));
+                KvCluster.await("a leader that knows it", () -> cluster.info(cluster.awaitLeader(), "learner_n4")
                         .contains("lag_slots=0"));
+                assertCommandsAreAnsweredByTheLearner(cluster);
             }
         }
     }
 
-    @Test
-    void commandsToALearnerAreAnsweredWithTheirResults() {
-        try (KvCluster cluster = new KvCluster(home).withLearner()) {
-            for (int node : List.of(0, 1, 2, LEARNER)) {
-                cluster.start(node);
-            }
-            cluster.awaitReady(LEARNER);
-            assertEquals("+OK\r\n", RespProbe.ask(cluster.port(LEARNER), "SET a 1"));
-            assertEquals(":2\r\n", RespProbe.ask(cluster.port(LEARNER), "INCR a"));
+    private static void assertCommandsAreAnsweredByTheLearner(KvCluster cluster) {
+        try (KvClient client = new KvClient()) {
+            assertEquals("+OK", client.call(cluster.port(LEARNER), "SET a 1").reply());
+            assertEquals(":2", client.call(cluster.port(LEARNER), "INCR a").reply());
         }
     }
 }

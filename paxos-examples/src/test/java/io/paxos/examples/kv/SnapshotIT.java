@@ -136,14 +136,12 @@ class SnapshotIT {
 
     private void assertEverythingIsThere(KvCluster cluster, int node) {
         client.close(); // the node was started anew since the client spoke to it
-        assertEquals(
-                ":" + written.size(), client.call(cluster.port(node), "DBSIZE").reply());
+        assertEquals(":" + written.size(), client.callUntilAnswered(cluster.port(node), "DBSIZE"));
         // One without a vote hears of what was chosen a heartbeat later: that is a tenth of a second for each answer.
         int step = node == AWAY ? 16 : 1;
         for (int i = 0; i < written.size(); i += step) {
             String key = written.get(i);
-            assertEquals(
-                    value(key), client.call(cluster.port(node), "GET " + key).reply(), key);
+            assertEquals(value(key), client.callUntilAnswered(cluster.port(node), "GET " + key), key);
         }
     }
 

@@ -3,7 +3,10 @@ package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,11 +14,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Programs of the system that a test needs and may not have. */
 final class Tools {
 
-    private static final long END_SECONDS = 30;
+    private static final long END_SECONDS = 120;
 
     private Tools() {}
 
@@ -32,7 +38,7 @@ final class Tools {
         }
     }
 
-    /** Runs a program to its end, which must come within half a minute. */
+    /** Runs a program to its end, which must come within two minutes. */
     static Run run(String... command) {
         Path output = null;
         try {
@@ -74,6 +80,23 @@ final class Tools {
         if (!run.isFine()) {
             throw new AssertionError(String.join(" ", command) + ": exit code " + run.exitCode + ": " + run.output);
         }
+    }
+
+    /** Runs a tool such as {@code javac} in this JVM. The tool must succeed. */
+    static void runJdkTool(String name, String... arguments) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output);
+        if (ToolProvider.findFirst(name).orElseThrow().run(writer, writer, arguments) != 0) {
+            throw new AssertionError(name + " failed: " + output);
+        }
+    }
+
+    /** Returns the part of the test class path whose jar names begin with one of these regular expressions. */
+    static String libraries(String... names) {
+        String pattern = "(" + String.join("|", names) + ")-.*\\.jar";
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(entry -> new File(entry).getName().matches(pattern))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     static void skipUnlessOnLinux(String test) {

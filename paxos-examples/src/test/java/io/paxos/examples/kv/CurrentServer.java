@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+/**
+ * Starts the program of this build: {@code paxos-kv.jar} in Maven's integration tests, and the class path elsewhere.
+ *
+ * <p>The tests start about a hundred JVMs. A class data archive spares each of them the loading of the same classes.
+ */
+final class CurrentServer {
+
+    private static final String JAR = System.getProperty("kv.jar", "");
+
+    private CurrentServer() {}
+
+    /** Returns the JVM arguments that precede the program's own. */
+    static synchronized List<String> program() {
+        if (JAR.isEmpty()) {
+            // The test class path can hold a logback-test.xml, which would take precedence.
+            return List.of(
+                    "-Dlogback.configurationFile=logback.xml",
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    Main.class.getName());
+        }
+        try {
+            return List.of("-XX:SharedArchiveFile=" + classArchive(), "-Xlog:cds*=off", "-jar", JAR);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The first test JVM creates the archive. A JVM ignores an archive that is missing or does not fit. */
+    private static Path classArchive() throws IOException {
+        Path jar = Path.of(JAR);
+        Path directory = Files.createDirectories(jar.resolveSibling("class-archive"));
+        Path archive = directory.resolve("server.jsa");
+        Path run = directory.resolve("run-" + Files.getLastModifiedTime(jar).toMillis());
+        try (FileChannel lock =
+                FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            if (!Files.exists(run)) {
+                recordClasses(Files.createDirectory(run), archive);
+            }
+        }
+        return archive;
+    }
+
+    private static void recordClasses(Path home, Path archive) {
+        try (KvCluster cluster = new KvCluster(home);
+                KvClient client = new KvClient()) {
+            cluster.start(0, List.of("-XX:ArchiveClassesAtExit=" + archive, "-jar", JAR), List.of());
+            cluster.start(1, List.of("-jar", JAR), List.of());
+            cluster.start(2, List.of("-jar", JAR), List.of());
+            cluster.awaitReady(0);
+            client.callUntilAnswered(cluster.port(0), "SET a 1");
+            cluster.stop(0);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Upgrades a cluster of the last release node by node under load, and rolls the upgrade back. */
+class MixedClusterIT {
+
+    @TempDir
+    Path home;
+
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void aRollingUpgradeAndItsRollbackLoseNothing() throws IOException {
+        List<String> released = ReleasedServer.program();
+        List<String> current = CurrentServer.program();
+        try (KvCluster cluster = new KvCluster(home)) {
+            IntStream.range(0, KvCluster.NODES).forEach(node -> cluster.start(node, released, List.of()));
+            IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
+            try (CountingClients clients = CountingClients.start(cluster, "MixedClusterIT")) {
+                clients.awaitProgress();
+                for (List<String> program : List.of(current, released)) {
+                    for (int node = 0; node < KvCluster.NODES; node++) {
+                        replace(cluster, clients, node, program);
+                    }
+                }
+                clients.stopAndCheck();
+            }
+        }
+    }
+
+    /** While the second node is down, the only quorum consists of one node of each version. */
+    private static void replace(KvCluster cluster, CountingClients clients, int node, List<String> program) {
+        String snapshotSlot = takeSnapshot(cluster, node);
+        clients.awaitProgress();
+        cluster.stop(node);
+        clients.awaitProgress();
+        cluster.start(node, program, List.of());
+        cluster.awaitReady(node);
+        clients.awaitProgress();
+        assertEquals(snapshotSlot, cluster.info(node, "snapshot_slot"), () -> cluster.logText(node));
+        assertEquals("0", cluster.info(node, "damaged_places"), () -> cluster.logText(node));
+    }
+
+    private static String takeSnapshot(KvCluster cluster, int node) {
+        String previous = cluster.info(node, "snapshot_slot");
+        try (KvClient client = new KvClient()) {
+            client.callUntilAnswered(cluster.port(node), "SET snapshot-of " + node);
+            client.callUntilAnswered(cluster.port(node), "BGSAVE");
+        }
+        KvCluster.await(
+                "new snapshot", () -> !cluster.info(node, "snapshot_slot").equals(previous));
+        return cluster.info(node, "snapshot_slot");
+    }
+}

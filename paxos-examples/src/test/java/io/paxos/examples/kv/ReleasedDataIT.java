@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+
+/** Starts this build on the data directories of released versions. See {@code resources/compatibility/README.md}. */
+class ReleasedDataIT {
+
+    private static final Path ARCHIVES = Path.of("src", "test", "resources", "compatibility");
+    private static final int TIMEOUT_MILLIS = 60_000;
+
+    @TempDir
+    Path home;
+
+    @Test
+    void everyNodeOpensFormatOneCompletely() throws IOException {
+        Archives.extract(ARCHIVES.resolve("format-1.zip"), home);
+        try (KvCluster cluster = KvCluster.start(home);
+                KvClient client = new KvClient()) {
+            for (int node = 0; node < KvCluster.NODES; node++) {
+                // The values alone prove too little: a node can replace an unreadable file from its log or its peers.
+                assertEquals("551", cluster.info(node, "snapshot_slot"), cluster.logText(node));
+                assertEquals("0", cluster.info(node, "damaged_places"), cluster.logText(node));
+                assertValues(cluster.port(node));
+            }
+            assertEquals(":5", client.callUntilAnswered(cluster.port(0), "ONCE billing-7 5 incr invoices"));
+            assertEquals("5", client.callUntilAnswered(cluster.port(1), "GET invoices"));
+            assertEquals(":6", client.callUntilAnswered(cluster.port(2), "ONCE billing-7 6 incr invoices"));
+        }
+    }
+
+    private static void assertValues(int port) {
+        try (Jedis redis = new Jedis("127.0.0.1", port, TIMEOUT_MILLIS)) {
+            assertEquals(3_006, redis.dbSize());
+            for (int first = 0; first < 3_000; first += 500) {
+                List<String> values = redis.mget(IntStream.range(first, first + 500)
+                        .mapToObj(i -> "k" + i)
+                        .toArray(String[]::new));
+                for (int i = first; i < first + 500; i++) {
+                    assertEquals(i == 7 ? null : "v" + i, values.get(i - first)); // k7 was deleted
+                }
+            }
+            assertEquals("800", redis.get("n"));
+            assertEquals("x".repeat(300_000), redis.get("big"));
+            assertArrayEquals(new byte[] {0, 1, '\r', '\n', -1}, redis.get(new byte[] {'b', 'i', 'n', 0, -1}));
+            assertEquals("значение", redis.get("ключ"));
+            assertEquals("yes", redis.get("after-snapshot"));
+        }
+    }
+}
