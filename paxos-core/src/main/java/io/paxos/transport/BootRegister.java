@@ -18,10 +18,10 @@ final class BootRegister {
      *
      * @param run tells two starts with the same boot number apart; unique within the network
      */
-    record Registration(Introduction self, long run) {}
+    record TransportStart(Introduction self, long run) {}
 
     private final NodeId owner;
-    private final Map<NodeId, Registration> latest = new ConcurrentHashMap<>();
+    private final Map<NodeId, TransportStart> latest = new ConcurrentHashMap<>();
 
     BootRegister(NodeId owner) {
         this.owner = owner;
@@ -29,15 +29,15 @@ final class BootRegister {
 
     /** Remembers the peer and returns null, or returns why it is a copy. */
     @Nullable
-    CopyRefusal admit(Registration peer) {
-        Registration known = latest.get(peer.self().self().node());
+    CopyRefusal admit(TransportStart peer) {
+        TransportStart known = latest.get(peer.self().self().node());
         return known != null && known.run() == peer.run() ? null : admitNew(peer);
     }
 
-    private synchronized @Nullable CopyRefusal admitNew(Registration peer) {
+    private synchronized @Nullable CopyRefusal admitNew(TransportStart peer) {
         MemberId member = peer.self().self();
         long boot = peer.self().boot();
-        Registration known = latest.getOrDefault(member.node(), peer);
+        TransportStart known = latest.getOrDefault(member.node(), peer);
         long knownBoot = known.self().boot();
         if (known.run() == peer.run() || !known.self().self().equals(member) || boot > knownBoot) {
             latest.put(member.node(), peer);

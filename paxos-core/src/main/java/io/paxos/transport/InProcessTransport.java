@@ -44,19 +44,19 @@ public final class InProcessTransport implements Transport {
     /** Read: a frame is being received. Write: the transport is being closed, so that none is received afterwards. */
     private final ReentrantReadWriteLock receiving = new ReentrantReadWriteLock();
 
-    /** What was queued since the last flush; of whoever turns the core. */
-    private final Map<NodeId, Turn> turns = new TreeMap<>();
+    /** What was queued since the last flush; of whoever queues the core. */
+    private final Map<NodeId, UnflushedFrames> queues = new TreeMap<>();
 
     private volatile boolean closed;
 
-    private record Member(BootRegister.Registration registration, Receiver receiver) {
+    private record Member(BootRegister.TransportStart start, Receiver receiver) {
         Introduction self() {
-            return registration.self();
+            return start.self();
         }
     }
 
     /** Frames for one node, between two flushes. */
-    private static final class Turn {
+    private static final class UnflushedFrames {
         private final List<Frame> frames = new ArrayList<>();
         private long bytes;
     }
@@ -74,7 +74,7 @@ public final class InProcessTransport implements Transport {
             throw new IllegalArgumentException(
                     "self: " + self.self() + " starts a transport that was made for " + node);
         }
-        Member started = new Member(new BootRegister.Registration(self, network.nextRun()), receiver);
+        Member started = new Member(new BootRegister.TransportStart(self, network.nextRun()), receiver);
         if (closed || !member.compareAndSet(null, started)) {
             throw new IllegalStateException("the in-process transport of " + node + " was started or closed before");
         }
@@ -101,12 +101,12 @@ public final class InProcessTransport implements Transport {
                 || !here.self().cluster().equals(there.self().cluster())) {
             return false;
         }
-        CopyRefusal refusal = peer.boots.admit(here.registration());
+        CopyRefusal refusal = peer.boots.admit(here.start());
         if (refusal != null) {
             here.receiver().refusedAsCopy(refusal);
             return false;
         }
-        return boots.admit(there.registration()) == null;
+        return boots.admit(there.start()) == null;
     }
 
     @Override
@@ -115,14 +115,14 @@ public final class InProcessTransport implements Transport {
             dropped.increment();
             return;
         }
-        Turn turn = turns.computeIfAbsent(to, unused -> new Turn());
+        UnflushedFrames queue = queues.computeIfAbsent(to, unused -> new UnflushedFrames());
         long bytes = encodedLength(frame);
-        if (turn.bytes + bytes > linkBytesMax) {
+        if (queue.bytes + bytes > linkBytesMax) {
             dropped.increment();
             return;
         }
-        turn.bytes += bytes;
-        turn.frames.add(frame);
+        queue.bytes += bytes;
+        queue.frames.add(frame);
     }
 
     private static long encodedLength(Frame frame) {
@@ -139,16 +139,16 @@ public final class InProcessTransport implements Transport {
         if (self == null) {
             return;
         }
-        for (Map.Entry<NodeId, Turn> entry : turns.entrySet()) {
-            Turn turn = entry.getValue();
-            for (Frame frame : turn.frames) {
+        for (Map.Entry<NodeId, UnflushedFrames> entry : queues.entrySet()) {
+            UnflushedFrames queue = entry.getValue();
+            for (Frame frame : queue.frames) {
                 InProcessTransport target = closed ? null : network.route(node, entry.getKey());
                 if (target == null || !handshake(target) || !target.take(self.self(), frame)) {
                     dropped.increment();
                 }
             }
-            turn.frames.clear();
-            turn.bytes = 0;
+            queue.frames.clear();
+            queue.bytes = 0;
         }
     }
 

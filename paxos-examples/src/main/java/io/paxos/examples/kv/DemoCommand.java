@@ -2,17 +2,23 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.DevelopmentCa;
+import io.paxos.transport.netty.TlsFiles;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -32,32 +38,42 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
         sortOptions = false,
-        description = "Starts a cluster of real processes on this machine and says what to try. Ctrl-C stops it.")
+        description = "Starts a cluster of real processes on this machine and suggests commands to try. Ctrl-C stops it.")
 final class DemoCommand implements Callable<Integer> {
 
     private static final int PEER_PORT_OFFSET = 100;
     private static final int READY_SECONDS = 60;
+    private static final String CERTIFICATES = "demo-certificates";
+
+    /** Ctrl-C signals the nodes too. A node can exit this long before the demo's shutdown hook runs. */
+    private static final int SIGNAL_DELAY_MILLIS_MAX = 2_000;
+
+    private final CountDownLatch stopping = new CountDownLatch(1);
+    private final LinkedBlockingQueue<DemoNode> exited = new LinkedBlockingQueue<>();
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Where the nodes keep their data, formatted when new (default: a new temporary directory).")
+            description = "Directory for the data and logs of the nodes (default: a new temporary directory).")
     private @Nullable Path dir;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "How many nodes, 1..7 (default: ${DEFAULT-VALUE}).")
+            description = "Number of nodes, 1..7 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
             defaultValue = "7001",
-            description = "Clients connect to PORT and the ones after it, the nodes to each other 100 above"
+            description = "Client port of n1. The other nodes use the next ports. Member ports are 100 higher"
                     + " (default: ${DEFAULT-VALUE}).")
     private int basePort;
+
+    @Option(names = "--tls", description = "Connect the nodes with mutual TLS. Each start creates new certificates in DIR/" + CERTIFICATES + ".")
+    private boolean tls;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -66,73 +82,76 @@ final class DemoCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         require("--nodes", nodes, 1, ClusterOption.MEMBERS_MAX);
         require("--base-port", basePort, 1, 65_535 - PEER_PORT_OFFSET - nodes + 1);
-        Path home = home();
-        requireTheSameNodes(home);
-        List<DemoNode> members = members(home);
-        for (DemoNode member : members) {
-            requireFree(member.clientPort());
-            requireFree(member.clientPort() + PEER_PORT_OFFSET);
+        ClusterOption cluster = cluster();
+        DemoDirectory home = DemoDirectory.open(dir);
+        try {
+            home.requireNodes(cluster.voters());
+            for (int i = 0; i < nodes; i++) {
+                requireFree(basePort + i);
+                requireFree(basePort + PEER_PORT_OFFSET + i);
+            }
+            run(home.path(), members(cluster, home.path()));
+        } finally {
+            home.deleteIfEmpty();
         }
-        PrintWriter out = spec.commandLine().getOut();
-        Thread cleanUp = new Thread(() -> DemoNode.stopAll(members), "demo-shutdown");
-        Runtime.getRuntime().addShutdownHook(cleanUp);
-        LinkedBlockingQueue<DemoNode> gone = new LinkedBlockingQueue<>();
-        for (DemoNode member : members) {
-            member.start(gone::add);
-        }
-        String leader = awaitLeader(members, gone);
-        welcome(out, home, members, leader);
-        int running = members.size();
-        while (running > 0) {
-            DemoNode member = gone.take();
-            out.printf("%n%s%nStart it again with:%n  %s%n", member.obituary(), member.shellCommand());
-            out.flush();
-            running--;
-        }
-        out.println("\nNo node of this demo is running any more.");
-        out.flush();
         return CommandLine.ExitCode.OK;
     }
 
-    private Path home() throws OperatorException {
+    private void run(Path home, List<DemoNode> members) throws IOException, InterruptedException, OperatorException {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> onShutdown(home, members), "demo-shutdown"));
         try {
-            Path chosen = dir;
-            if (chosen == null) {
-                return Files.createTempDirectory("paxos-kv-demo-");
+            print("Starting %s ...%n", nodes == 1 ? "1 node" : nodes + " nodes");
+            for (DemoNode member : members) {
+                member.start(exited::add);
             }
-            return Files.createDirectories(chosen.toAbsolutePath().normalize());
-        } catch (IOException e) {
-            throw new OperatorException("--dir: cannot create the directory for the data: " + e);
+            String leader = awaitLeader(members);
+            if (leader != null) {
+                welcome(home, members, leader);
+                reportExits();
+            }
+        } finally {
+            stopping.countDown();
         }
     }
 
-    /** The founding voters are fixed for good: five nodes on the data of three would wait for each other without end. */
-    private void requireTheSameNodes(Path home) throws OperatorException {
-        List<String> present = new ArrayList<>();
-        List<String> expected = new ArrayList<>();
-        for (int i = 1; i <= ClusterOption.MEMBERS_MAX; i++) {
-            if (Files.exists(home.resolve("n" + i))) {
-                present.add("n" + i);
-            }
-            if (i <= nodes) {
-                expected.add("n" + i);
-            }
-        }
-        if (!present.isEmpty() && !present.equals(expected)) {
-            throw new OperatorException("--dir: " + home + " holds the data of " + present + ", not of " + expected
-                    + "; start it with the nodes it was made for, or choose another directory");
+    private void onShutdown(Path home, List<DemoNode> members) {
+        boolean interrupted = stopping.getCount() > 0;
+        stopping.countDown();
+        DemoNode.stopAll(members);
+        if (interrupted) {
+            print("%nStopped the demo. Its data and logs stay in %s%n", home);
         }
     }
 
-    private List<DemoNode> members(Path home) throws IOException {
-        StringBuilder cluster = new StringBuilder();
+    private void reportExits() throws InterruptedException {
+        for (int running = nodes; running > 0; running--) {
+            DemoNode member = exited.take();
+            if (stopsWithDemo(member)) {
+                return;
+            }
+            print("%n%s%nStart it again with:%n  %s%n", member.describeExit(), member.shellCommand());
+        }
+        print("%nAll nodes that this demo started have exited.%n");
+    }
+
+    private boolean stopsWithDemo(DemoNode member) throws InterruptedException {
+        return stopping.await(member.wasKilled() ? 0 : SIGNAL_DELAY_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    }
+
+    private ClusterOption cluster() {
+        Map<NodeId, ClusterOption.Address> addresses = new TreeMap<>();
         for (int i = 0; i < nodes; i++) {
-            cluster.append(i == 0 ? "" : ",").append('n').append(i + 1).append("=127.0.0.1:");
-            cluster.append(basePort + PEER_PORT_OFFSET + i);
+            addresses.put(new NodeId(i + 1), new ClusterOption.Address("127.0.0.1", basePort + PEER_PORT_OFFSET + i));
         }
+        return new ClusterOption(addresses, Set.of());
+    }
+
+    private List<DemoNode> members(ClusterOption cluster, Path home) throws IOException {
+        DevelopmentCa ca = tls ? DevelopmentCa.create() : null;
         List<DemoNode> members = new ArrayList<>();
-        for (int i = 0; i < nodes; i++) {
-            members.add(DemoNode.of("n" + (i + 1), ClusterOption.parse(cluster.toString()), home, basePort + i));
+        for (NodeId id : cluster.voters()) {
+            TlsFiles files = ca == null ? null : ca.issue(home.resolve(CERTIFICATES), DemoNode.CLUSTER_NAME, id);
+            members.add(DemoNode.of(id.toString(), cluster, home, basePort + members.size(), files));
         }
         return members;
     }
@@ -147,16 +166,17 @@ final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    /** Waits until every node answers what needs a leader, and tells who leads. */
-    private static String awaitLeader(List<DemoNode> members, LinkedBlockingQueue<DemoNode> gone)
+    /** Waits until every node answers a read. Returns the leader, or null if the demo stops first. */
+private @Nullable String awaitLeader(List<DemoNode> members)
             throws InterruptedException, OperatorException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
         String leader = "";
         for (DemoNode member : members) {
             while (!RespProbe.ask(member.clientPort(), "DBSIZE").startsWith(":")) {
-                DemoNode dead = gone.poll(50, TimeUnit.MILLISECONDS);
+                DemoNode dead = exited.poll(50, TimeUnit.MILLISECONDS);
                 if (dead != null) {
-                    throw new OperatorException(dead.lastWords());
+                    if (stopsWithDemo(dead)) {return null;}
+throw new OperatorException(dead.describeStartFailure());
                 }
                 if (System.nanoTime() > deadline) {
                     throw new OperatorException(
@@ -168,30 +188,40 @@ final class DemoCommand implements Callable<Integer> {
         return leader;
     }
 
-    private static void welcome(PrintWriter out, Path home, List<DemoNode> members, String leader) {
-        out.printf("%d nodes are running. Their data and logs are in %s and stay there.%n%n", members.size(), home);
-        for (DemoNode member : members) {
-            String role = member.id().equals(leader) ? "leader" : "";
-            out.println(String.format(
-                            "  %s  pid %-8d redis-cli -p %d   %s", member.id(), member.pid(), member.clientPort(), role)
-                    .stripTrailing());
+    private void welcome(Path home, List<DemoNode> members, String leader) {
+        print("%s running. Data and logs are in %s and stay there.%n", nodes == 1 ? "1 node is" : nodes + " nodes are", home);
+        if (tls) {
+            print("The nodes use mutual TLS, with the certificates in %s. Clients use plain TCP.%n", CERTIFICATES);
         }
-        out.printf("%nTry, in another terminal:%n");
+        print("%n");
+        for (DemoNode member : members) {
+            String role = member.id().equals(leader) ? "   leader" : "";
+            print("  %s  pid %-8d redis-cli -p %d%s%n", member.id(), member.pid(), member.clientPort(), role);
+        }
+        print("%nTry, in another terminal:%n");
         // Every line is to work after the ones before it, the kill too: so the clients talk to the nodes that stay.
         List<DemoNode> order = new ArrayList<>(members);
         order.sort(Comparator.comparing((DemoNode member) -> member.id().equals(leader)));
         int first = order.get(0).clientPort();
         int second = order.get(Math.min(1, order.size() - 1)).clientPort();
-        out.printf("  redis-cli -p %d set greeting hello%n", first);
-        out.printf("  redis-cli -p %d get greeting%n", second);
+        print("  redis-cli -p %d set greeting hello%n", first);
+        print("  redis-cli -p %d get greeting%n", second);
         if (members.size() > 2) {
             long pid = order.get(order.size() - 1).pid();
-            out.printf("  %-36s the leader; the others elect a new one and go on%n", "kill -9 " + pid);
-            out.printf("  redis-cli -p %d get greeting%n", first);
+            print("  %-36s # the leader; the others elect a new one%n", "kill -9 " + pid);
+            print("  redis-cli -p %d get greeting%n", first);
         }
-        out.printf("  %-36s role, leader, slots and peers of a node%n", "redis-cli -p " + first + " info");
-        out.printf("%nCtrl-C stops the nodes.%n");
-        out.flush();
+        print("  %-36s # role, leader, slots and peers of a node%n", "redis-cli -p " + first + " info");
+        if (tls) {
+            print("  %-36s # the TLS state of each peer%n", "redis-cli -p " + first + " info | grep tls");
+        }
+        print("%nCtrl-C stops the nodes.%n");
+    }
+
+    /** Formats independently of the user's locale, because users paste the output into a shell. */
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a new dependency
+    private void print(String format, Object... arguments) {
+        spec.commandLine().getOut().printf(Locale.ROOT, format, arguments).flush();
     }
 
     private void require(String option, int value, int min, int max) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.model.ClusterId;
+import io.paxos.transport.netty.TlsFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,14 +18,16 @@ import org.jspecify.annotations.Nullable;
 /** One node of the demo: a process of this same program, with its directory and its log file beside it. */
 final class DemoNode {
 
-    private static final long STOP_SECONDS = 5;
+    static final ClusterId CLUSTER_NAME = new ClusterId("demo");
+
+private static final long STOP_SECONDS = 5;
     private static final int KILLED = 128 + 9;
 
     private final String id;
     private final int clientPort;
     private final Path log;
     private final List<String> command;
-    private @Nullable Process process;
+    private volatile @Nullable Process process;
 
     private DemoNode(String id, int clientPort, Path log, List<String> command) {
         this.id = id;
@@ -33,21 +37,26 @@ final class DemoNode {
     }
 
     /** A node that keeps its data in {@code home/id}; not started yet. */
-    static DemoNode of(String id, ClusterOption cluster, Path home, int clientPort) throws IOException {
+    static DemoNode of(String id, ClusterOption cluster, Path home, int clientPort, @Nullable TlsFiles tls) throws IOException {
         List<String> command = ThisProgram.command(List.of());
         command.addAll(List.of("server", "--id", id, "--cluster", cluster.toString()));
         command.addAll(
-                List.of("--cluster-name", "demo", "--data", home.resolve(id).toString()));
+                List.of("--cluster-name", CLUSTER_NAME.name(), "--data", home.resolve(id).toString()));
         command.addAll(List.of("--port", Integer.toString(clientPort)));
-        return new DemoNode(id, clientPort, home.resolve(id + ".log"), command);
+        if (tls != null) {
+command.addAll(List.of("--tls-certificate", tls.certificate().toString()));
+command.addAll(List.of("--tls-key", tls.privateKey().toString()));
+command.addAll(List.of("--tls-ca", tls.trustedCas().toString()));
+}
+return new DemoNode(id, clientPort, home.resolve(id + ".log"), command);
     }
 
     /**
      * Starts the process.
      *
-     * @param gone called when it has ended, on another thread
+     * @param onExit called when it has ended, on another thread
      */
-    void start(Consumer<DemoNode> gone) throws IOException {
+    void start(Consumer<DemoNode> onExit) throws IOException {
         List<String> child = new ArrayList<>(command);
         // Even a demo that is killed leaves no node behind.
         child.addAll(List.of("--parent", Long.toString(ProcessHandle.current().pid())));
@@ -57,7 +66,7 @@ final class DemoNode {
                 .redirectInput(ProcessBuilder.Redirect.from(new File(nullDevice())))
                 .start();
         process = started;
-        var unused = started.onExit().thenRun(() -> gone.accept(this));
+        var unused = started.onExit().thenRun(() -> onExit.accept(this));
     }
 
     private static String nullDevice() {
@@ -110,15 +119,16 @@ final class DemoNode {
         return current;
     }
 
-    /** How it ended, in a sentence. */
-    String obituary() {
+    boolean wasKilled() {return started().exitValue() == KILLED;}
+
+String describeExit() {
         int code = started().exitValue();
-        String how = code == KILLED ? "was killed" : "ended with exit code " + code + ", see " + log;
+        String how = wasKilled() ? "was killed" : "exited with code " + code + ", see " + log;
         return id + " (pid " + pid() + ") " + how + ".";
     }
 
     /** Why it did not come up: the last line it printed. */
-    String lastWords() {
+    String describeStartFailure() {
         String last = "";
         try {
             for (String line : Files.readAllLines(log, StandardCharsets.UTF_8)) {

@@ -26,7 +26,7 @@ import picocli.CommandLine.TypeConversionException;
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
         sortOptions = false,
-        description = "Runs one node. The very first start of a cluster needs all of its nodes once.",
+        description = "Runs one node. The first start of a cluster needs all of its voters.",
         footer = {
             "",
             "Example:",
@@ -43,7 +43,7 @@ final class ServerCommand implements Callable<Integer> {
             required = true,
             paramLabel = "ID",
             converter = Ids.class,
-            description = "This node, one of the cluster or of the learners: n1, n2, ...")
+            description = "The id of this node, such as n1. It must appear in --cluster or --learners.")
     private NodeId id = NodeId.NONE;
 
     @Option(
@@ -52,7 +52,8 @@ final class ServerCommand implements Callable<Integer> {
             paramLabel = "MEMBERS",
             converter = Clusters.class,
             description =
-                    "Where the nodes listen for each other: n1=host:port,n2=host:port,... The same on every node.")
+                    "The voters and their member addresses: n1=host:port,n2=host:port,... Use the same list on"
++ " every node.")
     private ClusterOption cluster = ClusterOption.parse("n1=localhost:1");
 
     @Option(
@@ -60,33 +61,33 @@ final class ServerCommand implements Callable<Integer> {
             paramLabel = "NODES",
             converter = Clusters.class,
             description =
-                    "Nodes without a vote, written as in --cluster: they apply what the cluster chooses, take commands,"
-                            + " and are waited for by nobody. The same on every node.")
+                    "Nodes without a vote, in the format of --cluster. They apply the log and accept commands,"
++ " but are part of no quorum. Use the same list on every node.")
     private @Nullable ClusterOption learners;
 
     @Option(
             names = "--data",
             required = true,
             paramLabel = "DIR",
-            description = "This node's directory. If it is empty or absent it is formatted for this node;"
-                    + " never do that in place of a lost one, but see --rejoin.")
+            description = "The data directory. The node formats it if it is empty or absent. To replace a lost"
++ " directory, add --rejoin.")
     private Path data = Path.of("");
 
     @Option(
             names = "--buffered-writes",
             description =
-                    "Write the log to the page cache and force it, also on file systems where it could be written past it"
-                            + " (ext4, xfs). As durable, and slower.")
+                    "Write the log through the page cache, even where direct I/O is available (ext4, xfs). This"
++ " is equally durable, but slower.")
     private boolean bufferedWrites;
 
     @Option(
             names = "--rejoin",
             description =
-                    "This node's directory was lost: format the empty or absent one in its place to follow without a"
-                            + " vote. The directory remembers it, so later starts need not say so.")
+                    "Replace a lost data directory. The node formats the empty or absent directory and follows"
++ " without a vote. Later starts do not need this option.")
     private boolean rejoin;
 
-    @Option(names = "--port", required = true, paramLabel = "PORT", description = "Port for clients.")
+    @Option(names = "--port", required = true, paramLabel = "PORT", description = "Port for Redis clients.")
     private int port;
 
     @Option(
@@ -94,8 +95,8 @@ final class ServerCommand implements Callable<Integer> {
             paramLabel = "PORT",
             defaultValue = "0",
             description =
-                    "Port for PaxosClient, on the same address (default: ${DEFAULT-VALUE}, none). What it submits and"
-                            + " queries are this server's encoded commands.")
+                    "Port for PaxosClient, on the same host (default: ${DEFAULT-VALUE}, disabled). Commands and"
++ " queries must use this server's encoding.")
     private int clientPort;
 
     @Option(
@@ -117,7 +118,7 @@ final class ServerCommand implements Callable<Integer> {
             names = "--timeout-millis",
             paramLabel = "N",
             defaultValue = "5000",
-            description = "A command that has no result after this long is answered with an error"
+            description = "Time limit for a command. After it, the client receives an error"
                     + " (default: ${DEFAULT-VALUE}).")
     private int timeoutMillis;
 
@@ -126,22 +127,22 @@ final class ServerCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "86400000",
             description =
-                    "A client of ONCE that sends nothing for this long is forgotten, and what it sends then may take"
-                            + " effect again (default: ${DEFAULT-VALUE}, a day).")
+                    "Idle time after which the server forgets a ONCE client. A command repeated later may take"
++ " effect again (default: ${DEFAULT-VALUE}, one day).")
     private long onceTimeoutMillis;
 
     @Option(
             names = "--value-bytes-max",
             paramLabel = "N",
             defaultValue = "524288",
-            description = "Longest value a client may set (default: ${DEFAULT-VALUE}).")
+            description = "Maximum size of a value, in bytes (default: ${DEFAULT-VALUE}).")
     private int valueBytesMax;
 
     @Option(
             names = "--store-bytes-max",
             paramLabel = "N",
-            description = "Above this size of keys and values no command is taken that may add to it"
-                    + " (default: half of the heap). Give every node the same.")
+            description = "Maximum size of all keys and values, in bytes. Above it, the server refuses commands that"
++ " may add data (default: half of the heap). Use the same value on every node.")
     private @Nullable Long storeBytesMax;
 
     @Option(
@@ -149,38 +150,38 @@ final class ServerCommand implements Callable<Integer> {
             paramLabel = "BYTES",
             defaultValue = "67108864",
             description =
-                    "A snapshot is taken after so many bytes of log, give or take a quarter; two are kept, and the log"
-                            + " behind the older one (default: ${DEFAULT-VALUE}; 0: only when BGSAVE asks for one).")
+                    "Bytes of log between snapshots, varied by up to 25%%. The node keeps two snapshots and the"
++ " log after the older one (default: ${DEFAULT-VALUE}; 0: only on BGSAVE).")
     private long snapshotEvery;
 
     @Option(
             names = "--snapshot-rate",
             paramLabel = "BYTES",
             defaultValue = "0",
-            description = "Bytes a second at which another node's snapshot is fetched at most"
-                    + " (default: ${DEFAULT-VALUE}, as fast as it can).")
+            description = "Maximum rate for fetching a snapshot, in bytes per second"
++ " (default: ${DEFAULT-VALUE}, unlimited).")
     private long snapshotRate;
 
     @Option(
             names = "--snapshot-write-percent",
             paramLabel = "N",
             defaultValue = "25",
-            description = "Writing a snapshot takes so much of the time at most and rests in between"
-                    + " (default: ${DEFAULT-VALUE}; 100: no rest).")
+            description = "Maximum share of time spent writing a snapshot, in percent"
++ " (default: ${DEFAULT-VALUE}; 100: no pauses).")
     private int snapshotWritePercent;
 
     @Option(
             names = "--snapshot-retained",
             paramLabel = "BYTES",
             defaultValue = "1073741824",
-            description = "So much log is kept at most for another node that is fetching a snapshot"
+            description = "Maximum bytes of log kept for a node that is fetching a snapshot"
                     + " (default: ${DEFAULT-VALUE}).")
     private long snapshotRetained;
 
     @Mixin
     private TlsOptions tls = new TlsOptions();
 
-    @Option(names = "--parent", hidden = true, description = "Stops when the process of this id is gone.")
+    @Option(names = "--parent", hidden = true, description = "Stop when the process with this id exits.")
     private long parent;
 
     @Spec
@@ -213,13 +214,13 @@ final class ServerCommand implements Callable<Integer> {
                             + (all.learners().isEmpty() ? "" : " nor its learners " + all.learners()));
         }
         if (rejoin && all.learners().contains(id)) {
-            throw wrong("--rejoin", id + " is a learner, and has no vote to lose: start it without");
+            throw wrong("--rejoin", id + " is a learner and has no vote to lose; omit this option");
         }
         if (self.port() == port && self.host().equals(host)) {
-            throw wrong("--port", port + " is " + id + "'s port for the other nodes already");
+            throw wrong("--port", port + " is already the member port of " + id);
         }
         if (clientPort == port || (self.port() == clientPort && self.host().equals(host))) {
-            throw wrong("--client-port", clientPort + " is used for something else already");
+            throw wrong("--client-port", clientPort + " is already the Redis port or the member port");
         }
         KvServer.Settings settings = new KvServer.Settings(
                 name,

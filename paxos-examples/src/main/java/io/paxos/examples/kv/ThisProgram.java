@@ -42,7 +42,7 @@ public final class ThisProgram {
                     .getLocation()
                     .toURI());
         } catch (URISyntaxException e) {
-            throw new IOException("cannot tell from where this program was started: " + e);
+            throw new IOException("cannot find the location of this program: " + e);
         }
     }
 }

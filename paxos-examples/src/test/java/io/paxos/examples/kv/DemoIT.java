@@ -26,8 +26,10 @@ class DemoIT {
         int port = basePort();
         Path data = home.resolve("the data");
         Path out = home.resolve("demo.out");
-        Process demo = new ProcessBuilder(
-                        KvCluster.java(List.of("demo", "--base-port", "" + port, "--dir", data.toString())))
+        List<String> command = new ArrayList<>(KvCluster.java(List.of("demo", "--tls", "--base-port", "" + port, "--dir", data.toString())));
+        // This locale has digits that a shell cannot read.
+        command.addAll(1, List.of("-Duser.language=ar", "-Duser.country=EG"));
+        Process demo = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
                 .start();
@@ -42,17 +44,23 @@ class DemoIT {
             }
             assertEquals(3, nodes.size(), welcome);
             assertEquals("+OK\r\n", RespProbe.ask(port, "SET greeting hello"));
+            assertTrue(welcome.startsWith("Starting 3 nodes") && welcome.contains("redis-cli -p " + port), welcome);
+            KvCluster.await("TLS", () -> RespProbe.ask(port, "INFO").contains("tls_n2:yes"));
+            assertEquals("required", RespProbe.field(RespProbe.ask(port, "INFO"), "member_tls"));
 
             nodes.get(2).destroyForcibly();
-            KvCluster.await("obituary", () -> text(out).contains("Start it again with:"));
+            KvCluster.await("the exit of n3", () -> text(out).contains("Start it again with:"));
             assertEquals("$5\r\nhello\r\n", RespProbe.ask(port + 1, "GET greeting"));
             nodes.add(restart(text(out)));
             KvCluster.await("n3", () -> RespProbe.ask(port + 2, "GET greeting").equals("$5\r\nhello\r\n"));
             nodes.get(3).destroyForcibly();
+nodes.forEach(ProcessHandle::destroy); // like Ctrl-C, which signals the nodes too
         } finally {
             demo.destroy();
         }
         demo.onExit().join();
+        assertEquals(1, text(out).lines().filter("Start it again with:"::equals).count(), text(out));
+        assertTrue(text(out).strip().endsWith("Stopped the demo. Its data and logs stay in " + data), text(out));
         for (ProcessHandle node : nodes) {
             KvCluster.await("end of " + node.pid(), () -> !node.isAlive());
         }

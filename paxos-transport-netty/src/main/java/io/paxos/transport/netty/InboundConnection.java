@@ -57,7 +57,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     }
 
     private final LocalNode local;
-    private final Consumer<NodeId> heardFrom;
+    private final Consumer<NodeId> onPeerWelcomed;
     private State state = State.UNIDENTIFIED;
     private @Nullable Channel channel;
     private volatile String remote = "an unknown address";
@@ -76,11 +76,11 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private volatile ConnectionSecurity security = ConnectionSecurity.NOT_CONNECTED;
 
     /**
-     * @param heardFrom told when a peer was welcomed: it is up, so that it can be dialled now
+     * @param onPeerWelcomed told when a peer was welcomed: it is up, so that it can be dialled now
      */
-    InboundConnection(LocalNode local, Consumer<NodeId> heardFrom) {
+    InboundConnection(LocalNode local, Consumer<NodeId> onPeerWelcomed) {
         this.local = local;
-        this.heardFrom = heardFrom;
+        this.onPeerWelcomed = onPeerWelcomed;
     }
 
     @Override
@@ -118,7 +118,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             evicted.pipeline().fireUserEventTriggered(Evicted.TOO_MANY);
         }
         helloTimeout = ctx.executor()
-                .schedule(() -> helloMissing(ctx), local.limits().helloTimeoutMillis(), TimeUnit.MILLISECONDS);
+                .schedule(() -> onHelloTimeout(ctx), local.limits().helloTimeoutMillis(), TimeUnit.MILLISECONDS);
         super.channelActive(ctx);
     }
 
@@ -130,10 +130,10 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
         if (event == Evicted.TOO_MANY && state == State.UNIDENTIFIED) {
-            closeStranger(
+            closeUnidentified(
                     ctx,
                     "more than " + local.limits().unidentifiedConnectionsMax()
-                            + " connections have not said hello, and it was silent longest");
+                            + " connections have sent no hello, and this was the oldest");
         }
         if (event instanceof SslHandshakeCompletionEvent handshake
                 && handshake.cause() instanceof SSLException failed) {
@@ -149,9 +149,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         }
     }
 
-    private void helloMissing(ChannelHandlerContext ctx) {
+    private void onHelloTimeout(ChannelHandlerContext ctx) {
         if (state == State.UNIDENTIFIED) {
-            closeStranger(ctx, "no hello in " + local.limits().helloTimeoutMillis() + " ms");
+            closeUnidentified(ctx, "no hello in " + local.limits().helloTimeoutMillis() + " ms");
         } else {
             ctx.close(); // a failed TLS handshake may still wait to send its alert
         }
@@ -174,24 +174,24 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         }
         if (in.getInt(in.readerIndex()) != ControlCodec.MAGIC) {
             int shown = Math.min(in.readableBytes(), Stranger.SHOWN_BYTES_MAX);
-            closeStranger(ctx, Stranger.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shown)));
+            closeUnidentified(ctx, Stranger.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shown)));
             return;
         }
         security = ConnectionSecurity.of(ctx.channel());
         if (security != ConnectionSecurity.TLS && local.requiresTls()) {
-            closeStranger(ctx, "it uses plain TCP, but this node requires TLS");
+            closeUnidentified(ctx, "it uses plain TCP, but this node requires TLS");
             return;
         }
         ControlFrame first = ControlCodec.read(in);
         if (first instanceof ControlFrame.Hello hello) {
             answer(ctx, hello.greeting());
         } else if (first != null) {
-            closeStranger(ctx, "expected a hello, but received " + first);
+            closeUnidentified(ctx, "expected a hello, but received " + first);
         }
     }
 
     private void answer(ChannelHandlerContext ctx, Greeting hello) {
-        identified(ctx);
+        stopWaitingForHello(ctx);
         // Authenticate first, so that the register remembers only proven claims.
         NodeId claimed = hello.self().node();
         String failure = local.authenticate(ctx.channel(), claimed);
@@ -210,7 +210,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         LOG.debug("{}: {} is connected from {}", local.name(), hello, remote);
         Greeting welcome = local.greeting().to(hello.self().node());
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(new ControlFrame.Welcome(welcome))));
-        heardFrom.accept(hello.self().node());
+        onPeerWelcomed.accept(hello.self().node());
     }
 
     private void refuse(ChannelHandlerContext ctx, ControlFrame.Refusal refusal, String warning) {
@@ -224,7 +224,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private void decodeProbe(ChannelHandlerContext ctx, ByteBuf in) {
         ControlFrame control = ControlCodec.read(in);
         if (control != null && !(control instanceof ControlFrame.Probe)) {
-            misbehaved(ctx, "an unexpected " + control);
+            closeMisbehaving(ctx, "an unexpected " + control);
         }
     }
 
@@ -259,7 +259,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
                 || !frame.sender().equals(introduced.self())
                 || frame.boot() != introduced.boot()
                 || frame.group() != introduced.group()) {
-            misbehaved(ctx, "a frame of " + frame.sender() + " boot " + frame.boot() + " group " + frame.group());
+            closeMisbehaving(ctx, "a frame of " + frame.sender() + " boot " + frame.boot() + " group " + frame.group());
             return;
         }
         local.tally().framesReceived.increment();
@@ -320,13 +320,13 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             LOG.debug("{}: the connection from {} failed", local.name(), remote, reason);
             close(ctx);
         } else if (state == State.IDENTIFIED) {
-            misbehaved(ctx, "a malformed frame, " + reason.getMessage());
+            closeMisbehaving(ctx, "a malformed frame, " + reason.getMessage());
         } else if (state == State.UNIDENTIFIED) {
-            closeStranger(ctx, "its hello is malformed, " + reason.getMessage());
+            closeUnidentified(ctx, "its hello is malformed, " + reason.getMessage());
         }
     }
 
-    private void closeStranger(ChannelHandlerContext ctx, String why) {
+    private void closeUnidentified(ChannelHandlerContext ctx, String why) {
         reportUnidentified(why);
         close(ctx);
     }
@@ -336,7 +336,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         local.warn(Complaints.Kind.STRANGER, "closed a connection from " + remote + ": " + why);
     }
 
-    private void misbehaved(ChannelHandlerContext ctx, String what) {
+    private void closeMisbehaving(ChannelHandlerContext ctx, String what) {
         deliver(ctx); // what came before it was right
         local.tally().strangersClosed.increment();
         local.warn(
@@ -350,7 +350,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         ctx.close();
     }
 
-    private void identified(ChannelHandlerContext ctx) {
+    private void stopWaitingForHello(ChannelHandlerContext ctx) {
         local.unidentified().remove(ctx.channel());
         Future<?> timeout = helloTimeout;
         if (timeout != null) {
@@ -362,14 +362,14 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         active = false;
         state = State.CLOSED;
-        identified(ctx);
+        stopWaitingForHello(ctx);
         Future<?> pending = receipt;
         if (pending != null) {
             pending.cancel(false);
         }
-        Greeting gone = peer;
-        if (gone != null) {
-            local.register().leave(gone.self().node(), this);
+        Greeting departed = peer;
+        if (departed != null) {
+            local.register().leave(departed.self().node(), this);
         }
         super.channelInactive(ctx);
     }

@@ -54,7 +54,7 @@ public final class NettyTransportBuilder {
     /** Where a peer listens. An entry for the node itself does no harm, so that all nodes can be given the same list. */
     public NettyTransportBuilder peer(NodeId node, String host, int port) {
         if (node.isNone()) {
-            throw new IllegalArgumentException("peer: none is no node");
+            throw new IllegalArgumentException("peer: NodeId.NONE is not allowed");
         }
         peers.put(node, Address.checked("peer " + node, host, port, 1));
         return this;
@@ -228,7 +228,7 @@ public final class NettyTransportBuilder {
      */
     public NettyTransport build() {
         if (bind == null && peers.isEmpty()) {
-            throw new IllegalArgumentException("bind: missing, say where to listen");
+            throw new IllegalArgumentException("bind: missing; set bind, or include this node in the peers");
         }
         Limits limits = new Limits(
                 frameBytesMax,

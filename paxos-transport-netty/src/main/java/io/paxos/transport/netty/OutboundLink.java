@@ -57,12 +57,12 @@ final class OutboundLink implements PeerConnector.Listener {
     private final NodeId peer;
     private final EventLoop loop;
     private final PeerConnector connector;
-    private final AtomicLong bytesOnTheirWay = new AtomicLong();
+    private final AtomicLong bytesInFlight = new AtomicLong();
     private volatile @Nullable Open open;
     private volatile int frameVersion = FrameCodec.VERSION;
 
     // Whoever turns the core.
-    private List<Outgoing> turn = new ArrayList<>();
+    private List<Outgoing> unflushed = new ArrayList<>();
 
     /** Handed to the event loop and not yet written by it: what comes behind them must not overtake. */
     private final AtomicInteger tasks = new AtomicInteger();
@@ -91,8 +91,8 @@ final class OutboundLink implements PeerConnector.Listener {
             local.tally().framesDropped.increment();
             return;
         }
-        bytesOnTheirWay.addAndGet(bytes);
-        turn.add(new Outgoing(frame, bytes, urgency));
+        bytesInFlight.addAndGet(bytes);
+        unflushed.add(new Outgoing(frame, bytes, urgency));
     }
 
     private static int encodedLength(Frame frame) {
@@ -106,35 +106,30 @@ final class OutboundLink implements PeerConnector.Listener {
 
     private boolean fits(int bytes, Urgency urgency, Open connection) {
         if (bytes > connection.frameBytesMax()) {
-            local.complaints()
-                    .warn(
-                            Complaints.Kind.FRAME_TOO_LARGE,
-                            local.name() + ": dropped a frame of " + bytes + " bytes for " + peer
-                                    + ", with which at most " + connection.frameBytesMax()
-                                    + " are agreed; frameBytesMax must be the same on all nodes and hold the"
-                                    + " protocol's largest page");
+            local.warn(Complaints.Kind.FRAME_TOO_LARGE, "dropped a frame of " + bytes + " bytes for " + peer
+                                    + ", because the connection's limit is " + connection.frameBytesMax() + "; set the same frameBytesMax on all nodes, large enough for a page");
             return false;
         }
         // Heartbeats and acknowledgements get through while all else has to wait (hazard V14).
         int reserve = urgency == Urgency.URGENT ? 0 : Limits.URGENT_RESERVE_BYTES;
-        return bytesOnTheirWay.get() + bytes <= local.limits().peerBudgetBytesMax() - reserve;
+        return bytesInFlight.get() + bytes <= local.limits().peerBudgetBytesMax() - reserve;
     }
 
-    /** Writes the frames of this turn, or hands them to the event loop as one task. */
+    /** Writes the frames of this unflushed, or hands them to the event loop as one task. */
     void flush() {
-        if (turn.isEmpty()) {
+        if (unflushed.isEmpty()) {
             return;
         }
         if (loop.inEventLoop() && tasks.get() == 0) {
             try {
-                write(turn);
+                write(unflushed);
             } finally {
-                turn.clear();
+                unflushed.clear();
             }
             return;
         }
-        List<Outgoing> frames = turn;
-        turn = new ArrayList<>(frames.size());
+        List<Outgoing> frames = unflushed;
+        unflushed = new ArrayList<>(frames.size());
         tasks.incrementAndGet();
         try {
             loop.execute(() -> {
@@ -187,15 +182,15 @@ final class OutboundLink implements PeerConnector.Listener {
         while (from < passed.size()) {
             int to = from;
             long bytes = 0;
-            int ofValues = 0;
+            int valueBytes = 0;
             while (to < passed.size() && (to == from || bytes + passed.get(to).bytes() <= BUFFER_BYTES)) {
                 Outgoing frame = passed.get(to);
                 bytes += frame.bytes();
-                ofValues += frame.urgency() == Urgency.VALUES ? frame.bytes() : 0;
+                valueBytes += frame.urgency() == Urgency.VALUES ? frame.bytes() : 0;
                 to++;
             }
             List<Outgoing> part = to - from == passed.size() ? passed : passed.subList(from, to);
-            write(channel, part, (int) bytes, values, ofValues);
+            write(channel, part, (int) bytes, values, valueBytes);
             from = to;
         }
         writeNext(channel, values);
@@ -239,7 +234,7 @@ final class OutboundLink implements PeerConnector.Listener {
     }
 
     /** The operating system has taken so many bytes of that lane, or never will. */
-    private void ended(Channel channel, Lane lane, int bytes) {
+    private void onWriteDone(Channel channel, Lane lane, int bytes) {
         lane.taken(bytes);
         if (!lane.isEmpty() && channel.isActive()) {
             // Later: a write that ends at once must not write the next one within itself.
@@ -250,8 +245,8 @@ final class OutboundLink implements PeerConnector.Listener {
         }
     }
 
-    /** @param ofLane so many of the bytes count as those of that lane in the socket */
-    private void write(Channel channel, List<Outgoing> frames, int bytes, Lane lane, int ofLane) {
+    /** @param laneBytes so many of the bytes count as those of that lane in the socket */
+    private void write(Channel channel, List<Outgoing> frames, int bytes, Lane lane, int laneBytes) {
         ByteBuf buffer;
         try {
             buffer = encode(frames, bytes);
@@ -264,19 +259,19 @@ final class OutboundLink implements PeerConnector.Listener {
                     peer,
                     failed);
             drop(frames);
-            ended(channel, lane, ofLane);
+            onWriteDone(channel, lane, laneBytes);
             return;
         }
         int count = frames.size();
         channel.write(buffer).addListener(written -> {
             if (written.isSuccess()) {
-                bytesOnTheirWay.addAndGet(-bytes);
+                bytesInFlight.addAndGet(-bytes);
                 local.tally().framesSent.add(count);
                 local.tally().bytesSent.add(bytes);
             } else {
                 drop(count, bytes);
             }
-            ended(channel, lane, ofLane);
+            onWriteDone(channel, lane, laneBytes);
         });
     }
 
@@ -305,7 +300,7 @@ final class OutboundLink implements PeerConnector.Listener {
     }
 
     private void drop(int count, long bytes) {
-        bytesOnTheirWay.addAndGet(-bytes);
+        bytesInFlight.addAndGet(-bytes);
         local.tally().framesDropped.add(count);
     }
 

@@ -105,11 +105,11 @@ final class PeerRegister {
             return refusal;
         }
         synchronized (seats) {
-            Seat seat = seats.get(wanted);
-            if (seat == null || !seat.member().equals(answer.self())) {
+            Seat known = seats.get(wanted);
+            if (known == null || !known.member().equals(answer.self())) {
                 return null;
             }
-            return copy(answer, at, seat);
+            return copy(answer, at, known);
         }
     }
 
@@ -118,17 +118,17 @@ final class PeerRegister {
         synchronized (seats) {
             seats.computeIfPresent(
                     node,
-                    (unused, seat) -> seat.connection() == connection
-                            ? new Seat(seat.member(), seat.boot(), seat.run(), seat.remote(), null)
-                            : seat);
+                    (unused, known) -> known.connection() == connection
+                            ? new Seat(known.member(), known.boot(), known.run(), known.remote(), null)
+                            : known);
         }
     }
 
     /** Returns the protection of the peer's inbound connection. */
     ConnectionSecurity security(NodeId node) {
         synchronized (seats) {
-            Seat seat = seats.get(node);
-            Held connection = seat == null ? null : seat.connection();
+            Seat known = seats.get(node);
+            Held connection = known == null ? null : known.connection();
             return connection == null ? ConnectionSecurity.NOT_CONNECTED : connection.security();
         }
     }
@@ -165,32 +165,32 @@ final class PeerRegister {
         return null;
     }
 
-    private static @Nullable Refusal compare(Greeting hello, String from, Seat seat) {
-        if (!seat.member().equals(hello.self())) {
-            return seat.isAlive()
+    private static @Nullable Refusal compare(Greeting hello, String from, Seat known) {
+        if (!known.member().equals(hello.self())) {
+            return known.isAlive()
                     ? new Refusal(
                             Reason.OTHER_INCARNATION,
-                            hello.self() + " comes from " + from + " while " + seat.member() + " is connected from "
-                                    + seat.remote() + ": two processes run as "
+                            hello.self() + " comes from " + from + " while " + known.member() + " is connected from "
+                                    + known.remote() + ": two processes run as "
                                     + hello.self().node())
                     : null;
         }
-        return copy(hello, from, seat);
+        return copy(hello, from, known);
     }
 
-    private static @Nullable Refusal copy(Greeting theirs, String from, Seat seat) {
-        if (theirs.boot() < seat.boot()) {
+    private static @Nullable Refusal copy(Greeting theirs, String from, Seat known) {
+        if (theirs.boot() < known.boot()) {
             return new Refusal(
                     Reason.OLD_BOOT,
                     theirs.self() + " is at " + from + " with boot " + theirs.boot() + ", but was heard from "
-                            + seat.remote() + " with boot " + seat.boot());
+                            + known.remote() + " with boot " + known.boot());
         }
-        return seat.isAnotherProcess(theirs)
+        return known.isAnotherProcess(theirs)
                 ? new Refusal(
                         Reason.SAME_BOOT_TWICE,
                         theirs.self() + " is at " + from + " with boot " + theirs.boot()
-                                + ", with which another process " + (seat.isAlive() ? "is" : "was") + " connected from "
-                                + seat.remote())
+                                + ", with which another process " + (known.isAlive() ? "is" : "was") + " connected from "
+                                + known.remote())
                 : null;
     }
 }

@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.paxos.build.Effort;
 import io.paxos.message.Frame;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * loop, no frame is delivered that was not sent, and no buffer is larger than the bytes that came.
  */
 class DecoderFuzzTest {
-    private static final int STREAMS = 100_000;
+    private static final int STREAMS = Effort.of(5_000, 100_000);
 
     private static final List<Frame> FRAMES =
             List.of(heartbeat(2, 3, 1), accept(2, 3, 40), heartbeat(2, 3, 2), accept(2, 3, 700));

@@ -346,8 +346,8 @@ class InboundConnectionTest {
         assertTrue(third.isActive());
         assertEquals(2, wire.local.unidentified().size());
         assertEquals(
-                List.of("n1: closed a connection from embedded: more than 2 connections have not said hello, and it was"
-                        + " silent longest"),
+                List.of("n1: closed a connection from embedded: more than 2 connections have sent no hello, and this"
++ " was the oldest"),
                 lines(warnings));
         second.finishAndReleaseAll();
         third.finishAndReleaseAll();

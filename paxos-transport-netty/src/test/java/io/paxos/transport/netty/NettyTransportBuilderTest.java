@@ -27,7 +27,7 @@ class NettyTransportBuilderTest {
         table.put("bind port: 65536 is outside the allowed range 0..65535", b -> b.bind("a", 65_536));
         table.put("peer n2 port: 0 is outside the allowed range 1..65535", b -> b.peer(N2, "a", 0));
         table.put("peer n2 host: '' must not be blank", b -> b.peer(N2, "", 1));
-        table.put("peer: none is no node", b -> b.peer(NodeId.NONE, "a", 1));
+        table.put("peer: NodeId.NONE is not allowed", b -> b.peer(NodeId.NONE, "a", 1));
         table.put("frameBytesMax: 4095 is outside the allowed range 4096..268435456", b -> b.frameBytesMax(4_095));
         table.put(
                 "peerBudgetBytesMax: 4194304 is outside the allowed range 4259840..1099511627776",
@@ -60,7 +60,7 @@ class NettyTransportBuilderTest {
             assertEquals(message, refused.getMessage());
         });
         assertEquals(
-                "bind: missing, say where to listen",
+                "bind: missing; set bind, or include this node in the peers",
                 assertThrows(IllegalArgumentException.class, () -> NettyTransport.builder()
                                 .build())
                         .getMessage());

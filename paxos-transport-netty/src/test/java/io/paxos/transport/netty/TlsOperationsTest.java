@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.paxos.build.Effort;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import java.io.IOException;
@@ -127,7 +128,7 @@ class TlsOperationsTest {
         Set<Ballot> promises = cluster.promises();
         NodeId leader = cluster.node(N1).status().leader().orElseThrow();
         SSLContext distrustful = RawConnection.contextOf(issue(DevelopmentCa.create(), N2, 30));
-        int handshakes = 150;
+        int handshakes = Effort.of(150, 1_000);
         ScheduledExecutorService clients = Executors.newScheduledThreadPool(4);
         try {
             List<Future<ControlFrame>> answers = new ArrayList<>();

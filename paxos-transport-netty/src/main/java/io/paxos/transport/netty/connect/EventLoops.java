@@ -111,16 +111,16 @@ public final class EventLoops {
     public static void shutDown(EventLoopGroup group, long secondsMax) {
         for (EventExecutor loop : group) {
             if (loop instanceof SingleThreadEventExecutor executor && !loop.isShuttingDown()) {
-                anotherRoundAtTheEndOf(executor);
+                forceFinalIteration(executor);
             }
         }
         group.shutdownGracefully(1, TimeUnit.SECONDS.toNanos(secondsMax), TimeUnit.NANOSECONDS);
         if (!isOnLoopOf(group) && !group.terminationFuture().awaitUninterruptibly(secondsMax, TimeUnit.SECONDS)) {
-            LOG.warn("an I/O thread did not end within {} s: what it called hangs", secondsMax);
+            LOG.warn("an I/O thread did not end within {} s: a handler or callback blocks it", secondsMax);
         }
     }
 
-    private static void anotherRoundAtTheEndOf(SingleThreadEventExecutor loop) {
+    private static void forceFinalIteration(SingleThreadEventExecutor loop) {
         try {
             loop.addShutdownHook(() -> LOG.trace("{} ends", loop));
         } catch (RejectedExecutionException shutDown) {

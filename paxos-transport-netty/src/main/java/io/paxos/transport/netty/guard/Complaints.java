@@ -28,7 +28,7 @@ public final class Complaints {
 
     private static final class Window {
         private long nextNanos;
-        private long keptBack;
+        private long suppressed;
     }
 
     private final Logger log;
@@ -42,24 +42,24 @@ public final class Complaints {
 
     public void warn(Kind kind, String line) {
         long now = nanoTime.getAsLong();
-        long keptBack;
+        long suppressed;
         synchronized (windows) {
             Window window = windows.get(kind);
             if (window == null) {
                 window = new Window();
                 windows.put(kind, window);
             } else if (now - window.nextNanos < 0) {
-                window.keptBack++;
+                window.suppressed++;
                 return;
             }
             window.nextNanos = now + INTERVAL_NANOS;
-            keptBack = window.keptBack;
-            window.keptBack = 0;
+            suppressed = window.suppressed;
+            window.suppressed = 0;
         }
-        if (keptBack == 0) {
+        if (suppressed == 0) {
             log.warn("{}", line);
         } else {
-            log.warn("{} (and {} more of this kind before)", line, keptBack);
+            log.warn("{} (and {} more of this kind before)", line, suppressed);
         }
     }
 }

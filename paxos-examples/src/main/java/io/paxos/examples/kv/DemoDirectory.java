@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.journal.WorkingDirectory;
+import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The directory of a demo. It holds a data directory and a log file for each node, and the certificates. */
+final class DemoDirectory {
+    private final Path path;
+
+    /** The directories that this demo created, innermost first. */
+    private final List<Path> created = new ArrayList<>();
+
+    private DemoDirectory(Path path) {
+        this.path = path;
+    }
+
+    /** Opens or creates the given directory. Null selects a new temporary one. */
+    static DemoDirectory open(@Nullable Path chosen) throws OperatorException {
+        try {
+            if (chosen == null) {
+                DemoDirectory temporary = new DemoDirectory(Files.createTempDirectory("paxos-kv-demo-").toAbsolutePath());
+                temporary.created.add(temporary.path);
+                return temporary;
+            }
+            DemoDirectory directory = new DemoDirectory(WorkingDirectory.resolve(chosen).normalize());
+            directory.create();
+            return directory;
+        } catch (IOException failed) {
+            // The message of a FileSystemException can be a bare path, so its type is the reason.
+            String reason = failed instanceof FileSystemException ? failed.toString() : failed.getMessage();
+            throw new OperatorException("--dir: cannot create the directory for the data: " + reason);
+        }
+    }
+
+    private void create() throws IOException {
+        for (Path missing = path; missing != null && Files.notExists(missing, LinkOption.NOFOLLOW_LINKS); missing = missing.getParent()) {
+            created.add(missing);
+        }
+        try {
+            if (!Files.isDirectory(path)) {
+                Files.createDirectories(path);
+            }
+        } catch (IOException failed) {
+            deleteIfEmpty();
+            throw failed;
+        }
+    }
+
+    Path path() {
+        return path;
+    }
+
+    /** The first start fixes the voters, so existing data must belong to exactly the requested nodes. */
+    void requireNodes(List<NodeId> expected) throws OperatorException {
+        List<NodeId> present = IntStream.rangeClosed(1, ClusterOption.MEMBERS_MAX)
+                .mapToObj(NodeId::new)
+                .filter(node -> Files.exists(path.resolve(node.toString())))
+                .toList();
+        if (!present.isEmpty() && !present.equals(expected)) {
+            throw new OperatorException("--dir: " + path + " holds the data of " + present + ", not of " + expected
+                    + "; use the original number of nodes, or choose another directory");
+        }
+    }
+
+    /** Deletes the directories that this demo created, unless they contain anything. */
+    void deleteIfEmpty() {
+        for (Path directory : created) {
+            boolean unused = directory.toFile().delete();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code server} and {@code demo} refuse bad options in one line, and leave no directory behind. */
+class StartErrorsTest {
+    @TempDir
+    private Path home;
+
+    @Test
+    void incompleteTlsOptionsAndMissingFilesAreNamed() throws IOException {
+        String absent = home.resolve("absent.pem").toString();
+        assertFails(2, "--tls-certificate: missing", server("--member-tls", "required"));
+        assertFails(2, "--tls-ca: missing", server("--tls-certificate", absent, "--tls-key", absent));
+        assertFails(2, "'on' is not off, optional or required", server("--member-tls", "on"));
+        assertFails(1, "tls: " + absent + ": no such file", server("--tls-certificate", absent, "--tls-key", absent, "--tls-ca", absent));
+    }
+
+    @Test
+    void demoDeletesItsNewDirectoriesIfAPortIsInUse() throws IOException {
+        int port = KvCluster.freePorts(1)[0];
+        try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            assertFails(1, "port " + taken.getLocalPort(), "demo", "--tls", "--base-port=" + port, "--dir=" + home.resolve("a/b"));
+        }
+    }
+
+    private String[] server(String... options) {
+        Stream<String> required = Stream.of("server", "--id=n1", "--cluster=n1=127.0.0.1:2", "--port=1", "--data=" + home.resolve("n1"));
+        return Stream.concat(required, Stream.of(options)).toArray(String[]::new);
+    }
+
+    private void assertFails(int exitCode, String part, String... arguments) throws IOException {
+        StringWriter err = new StringWriter();
+        assertEquals(exitCode, Main.commandLine().setErr(new PrintWriter(err)).execute(arguments), err::toString);
+        assertEquals(1, err.toString().lines().count(), err::toString);
+        assertTrue(err.toString().contains(part), err::toString);
+        try (Stream<Path> files = Files.list(home)) {
+            assertEquals(List.of(), files.toList());
+        }
+    }
+}
