@@ -2,7 +2,7 @@
 /** The socket transport between members of a replicated log, on Netty. */
 module io.paxos.transport.netty {
     requires transitive io.paxos;
-    // A host application may hand in its own event loops and allocator.
+    // An application may supply its own event loops and allocator.
     requires transitive io.netty.buffer;
     requires transitive io.netty.transport;
     requires io.netty.codec;

@@ -4,24 +4,24 @@ package io.paxos.transport;
 import io.paxos.model.NodeId;
 
 /**
- * A peer does not listen to this process, because it knows another process of the same member: the directory was copied, and
- * both copies were started. Two processes of one member forget each other's promises, so the one that hears this stops.
+ * Reports that a peer has seen another process of this member, so the directory was copied or restored. Each process
+ * lacks the other's promises. The refused process must therefore stop.
  *
  * @param by the peer that refuses
- * @param why what it knows
- * @param detail where the two processes are, in the peer's words; one line
+ * @param why the peer's evidence
+ * @param detail the peer's one-line description of the two processes
  */
 public record CopyRefusal(NodeId by, Why why, String detail) {
 
-    /** What a peer can know of the other process. */
+    /** The peer's evidence of the other process. */
     public enum Why {
-        /** It was heard at a higher boot: it started later, and wins. */
+        /** The other process had a higher boot number. */
         NEWER_BOOT,
-        /** It has the same boot and is connected to the peer: it was there first, and wins. */
+        /** The other process connected first with the same boot number. It may have ended since. */
         SAME_BOOT
     }
 
-    /** A sentence for the operator: what happened, where, and what to do. */
+    /** Returns the cause and the remedy, for operators. */
     public String reason() {
         String what = why == Why.NEWER_BOOT
                 ? "this process runs on an older copy of its directory"

@@ -10,10 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects several nodes of one JVM, for trying things out and for tests of host applications. Its links can be cut and
- * healed, one direction at a time, so that an application meets the partitions that it will meet in earnest. Every method may
- * be called from any thread.
- *
+ * Connects nodes within one JVM, for experiments and tests. A test can cut and heal each direction of a link to create
+ * partitions. Thread-safe.
  * <pre>{@code
  * InProcessNetwork network = new InProcessNetwork();
  * Transport first = network.transport(new NodeId(1));
@@ -22,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InProcessNetwork {
 
-    /** Frames queued from one node to another between two flushes, in bytes, unless the constructor is told otherwise. */
+    /** Default limit of the bytes queued from one node to another between two flushes. */
     public static final long LINK_BYTES_MAX_DEFAULT = 16L << 20;
 
     private static final long LINK_BYTES_MAX_LEAST = 1_024;
@@ -35,15 +33,16 @@ public final class InProcessNetwork {
 
     private record Link(NodeId from, NodeId to) {}
 
-    /** A network whose links hold {@link #LINK_BYTES_MAX_DEFAULT} bytes each. */
+    /** Creates a network whose links hold {@link #LINK_BYTES_MAX_DEFAULT} bytes each. */
     public InProcessNetwork() {
         this(LINK_BYTES_MAX_DEFAULT);
     }
 
     /**
-     * @param linkBytesMax most bytes queued from one node to another between two flushes; frames beyond are dropped and
-     *     counted
-     * @throws IllegalArgumentException if it is outside 1 KiB..1 TiB
+     * Creates a network with the given link capacity.
+     *
+     * @param linkBytesMax maximum bytes queued for one node between two flushes; further frames are dropped and counted
+     * @throws IllegalArgumentException if the limit is outside 1 KiB..1 TiB
      */
     public InProcessNetwork(long linkBytesMax) {
         if (linkBytesMax < LINK_BYTES_MAX_LEAST || linkBytesMax > LINK_BYTES_MAX_MOST) {
@@ -53,7 +52,7 @@ public final class InProcessNetwork {
         this.linkBytesMax = linkBytesMax;
     }
 
-    /** A transport for that node, not started yet; a new one each time, as a node that restarts needs. */
+    /** Creates a transport for the node. Each start of a node needs a new one. */
     public InProcessTransport transport(NodeId node) {
         if (node.isNone()) {
             throw new IllegalArgumentException("node: none has no transport");
@@ -61,7 +60,7 @@ public final class InProcessNetwork {
         return new InProcessTransport(this, node, linkBytesMax);
     }
 
-    /** From now on, what {@code from} sends to {@code to} is dropped; the other direction stays as it is. */
+    /** Drops all frames from {@code from} to {@code to}. The other direction is unaffected. */
     public void cut(NodeId from, NodeId to) {
         cut.add(new Link(from, to));
     }
@@ -76,7 +75,7 @@ public final class InProcessNetwork {
         cut.clear();
     }
 
-    /** Takes the node's place in the network; false if a transport of that node is started already. */
+    /** Registers the transport. Returns false if the node already has a running one. */
     boolean join(NodeId node, InProcessTransport transport) {
         return started.putIfAbsent(node, transport) == null;
     }
@@ -93,7 +92,7 @@ public final class InProcessNetwork {
         started.remove(node, transport);
     }
 
-    /** Who receives what {@code from} sends to {@code to} just now; null if nobody. */
+    /** Returns the recipient's transport, or null if it is not running or the link is cut. */
     @Nullable
     InProcessTransport route(NodeId from, NodeId to) {
         return cut.contains(new Link(from, to)) ? null : started.get(to);

@@ -18,14 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node's place in an {@link InProcessNetwork}.
+ * The transport of one node in an {@link InProcessNetwork}. It can be started once.
  *
- * <p>It has no thread of its own: {@link #flush} calls the receivers of the other nodes, on the sender's thread, and they take
- * the frames into their queues without waiting, as {@link Transport.Receiver} demands. Frames are handed over as they are,
- * without being encoded: they are immutable. What is queued for one node between two flushes has a bound in bytes; frames beyond
- * are dropped and counted.
+ * <p>It has no thread. {@link #flush} calls the other nodes' receivers on the sender's thread. Frames are immutable, so
+ * they pass without encoding. Frames beyond the link's capacity are dropped and counted.
  *
- * <p>Life: new, started, closed; it never goes back.
+ * <p>The transport remembers the boot numbers of its peers. It refuses a peer that repeats or lowers its number,
+ * because that peer runs on a copied or restored directory.
  */
 public final class InProcessTransport implements Transport {
 
@@ -41,10 +40,10 @@ public final class InProcessTransport implements Transport {
     private final LongAdder dropped = new LongAdder();
     private final LongAdder received = new LongAdder();
 
-    /** Read: a frame is being received. Write: the transport is being closed, so that none is received afterwards. */
+    /** Deliveries hold the read lock. Closing takes the write lock to wait for them. */
     private final ReentrantReadWriteLock receiving = new ReentrantReadWriteLock();
 
-    /** What was queued since the last flush; of whoever queues the core. */
+    /** Frames queued since the last flush. Belongs to the thread that runs the core. */
     private final Map<NodeId, UnflushedFrames> queues = new TreeMap<>();
 
     private volatile boolean closed;
@@ -152,7 +151,7 @@ public final class InProcessTransport implements Transport {
         }
     }
 
-    /** Gives the frame to this node's receiver, unless it is closed or the frame is not the sender's. */
+    /** Delivers the frame, unless this transport is closed or the frame names another sender. */
     private boolean take(Introduction from, Frame frame) {
         Member self = member.get();
         if (self == null
@@ -167,7 +166,7 @@ public final class InProcessTransport implements Transport {
             }
             received.increment();
             self.receiver().receive(frame);
-        } catch (Throwable thrown) { // this node's bug must not stop the sender, which did nothing wrong
+        } catch (Throwable thrown) { // a bug in this node must not stop the sender
             LOG.error(
                     "{}: the receiver failed on {} from {}",
                     node,
@@ -196,12 +195,12 @@ public final class InProcessTransport implements Transport {
         return FrameCodec.VERSION_MAX;
     }
 
-    /** Frames of this node that were dropped: budget spent, link cut, receiver absent, sender forged, or closed. */
+    /** Returns the number of frames that this node sent and that were not delivered. */
     public long framesDropped() {
         return dropped.sum();
     }
 
-    /** Frames handed to this node's receiver. */
+    /** Returns the number of frames passed to this node's receiver. */
     public long framesReceived() {
         return received.sum();
     }
@@ -211,10 +210,10 @@ public final class InProcessTransport implements Transport {
         closed = true;
         network.leave(node, this);
         if (receiving.getReadHoldCount() > 0) {
-            return; // called by the receiver itself, which is the last frame
+            return; // the receiver itself is closing the transport
         }
         try {
-            // Whoever is in the receiver just now finishes; one that hangs must not make close hang.
+            // Wait for deliveries in progress, with a limit in case a receiver blocks.
             if (receiving.writeLock().tryLock(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
                 receiving.writeLock().unlock();
             }

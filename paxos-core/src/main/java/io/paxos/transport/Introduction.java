@@ -5,11 +5,11 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.MemberId;
 
 /**
- * How a node introduces itself to its peers.
+ * The identity that a node presents to its peers.
  *
  * @param cluster the cluster's name; peers of another cluster are refused
  * @param self node id and incarnation
- * @param boot number of this start, from 1; of two connections of one member the one with the higher boot wins
+ * @param boot number of this start, from 1; a higher number replaces the member's earlier connection
  */
 public record Introduction(ClusterId cluster, MemberId self, long boot) {
 

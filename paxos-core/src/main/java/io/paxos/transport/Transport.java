@@ -9,37 +9,39 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Carries frames between members. It may lose, delay, duplicate and reorder them: the protocol repeats what matters. It
- * must not corrupt them, and must not say that a frame came from someone else. {@code TransportContract}, in the tests
- * of this module, is the contract as a test.
+ * Carries frames between members. A transport may lose, delay, duplicate and reorder frames. It must not corrupt them
+ * or misreport their sender. {@code TransportContract} in this module's test jar checks an implementation.
  *
- * <p>Life: {@link #start} once, then any number of {@link #send} and {@link #flush}, then {@link #close}. A transport is
- * not started again.
+ * <p>The node calls {@link #start} once, then {@link #send} and {@link #flush} repeatedly, and finally {@link #close}.
  */
 public interface Transport extends AutoCloseable {
 
     /**
-     * Opens the transport. Called once, before any send.
+     * Opens the transport. The node calls this once, before any send.
      *
-     * @param self how this node introduces itself
-     * @param receiver called for every frame that arrives, from any thread, also from several at once
-     * @throws IOException if the address is taken, or cannot be bound
+     * @param self this node's identity
+     * @param receiver receives every arriving frame, possibly on several threads at once
+     * @throws IOException if the address cannot be bound
      */
     void start(Introduction self, Receiver receiver) throws IOException;
 
     /**
-     * Queues a frame. Called by one thread at a time, whichever turns the node's core, so also by one of the transport's
-     * own within {@link Receiver#receive(List)}. Never blocks and never throws; when the bounded
-     * budget of that peer is spent, when it is not connected, or after close, the frame is dropped and counted.
+     * Queues a frame. Never blocks or throws. If the peer's budget is used up, the peer is not connected, or the
+     * transport is closed, it drops and counts the frame.
      *
-     * @param to any node of the cluster but the sender
+     * <p>One thread at a time calls this method. That can be a transport thread inside {@link Receiver#receive(List)}.
+     *
+     * @param to any node of the cluster except the sender
      */
     void send(NodeId to, Frame frame);
 
-    /** Sends what was queued since the last flush; called once a turn, by the thread that calls {@link #send}. */
+    /** Sends the queued frames. The thread that calls {@link #send} calls this once per iteration of the core. */
     void flush();
 
-    /** Whether frames to that node seem to get through just now. A hint for status, never for the protocol. */
+    /**
+     * Returns whether frames currently seem to reach the node. Safety never depends on the answer. Any thread may call
+     * this method, and it must not block.
+     */
     boolean isReachable(NodeId node);
 
     /**
@@ -59,47 +61,46 @@ public interface Transport extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Longest frame it carries, encoded, in bytes; it drops what is longer. Asked before it is started. */
+    /** Returns the maximum size of an encoded frame. Larger frames are dropped. Called before {@link #start}. */
     default int frameBytesMax() {
         return Integer.MAX_VALUE;
     }
 
     /**
-     * Whether the threads that call the receiver are the transport's own, and may be kept for as long as a quick force takes, a
-     * fraction of a millisecond: who waits for a disk then does so without a hand-over between threads. Asked once.
+     * Returns whether the node may block the receiver's thread for a fast fsync, a fraction of a millisecond. This
+     * saves a thread switch. Return true only for threads that the transport owns. Called once.
      */
     default boolean lendsThreads() {
         return false;
     }
 
-    /** Stops delivering, releases sockets and threads, within a few seconds. Idempotent. */
+    /** Stops delivery and releases sockets and threads within a few seconds. Idempotent. */
     @Override
     void close();
 
-    /** Where arriving frames go. */
+    /** Receives the arriving frames. */
     interface Receiver {
 
         /**
-         * Takes a frame. Must not block and must not throw. It may drop.
+         * Receives a frame. Must not block or throw, and may drop the frame.
          *
-         * @param frame its sender is whom the connection was introduced as
+         * @param frame a frame whose sender matches the identity of its connection
          */
         void receive(Frame frame);
 
         /**
-         * Takes frames that arrived together, in their order: the same as one after another, at a lower price. The node may work
-         * on them in the calling thread. Must not throw; it may drop.
+         * Receives frames that arrived together, in order. This is cheaper than one call per frame. The node may
+         * process them on the calling thread. Must not throw, and may drop frames.
          *
-         * @param frames all of the same sender
+         * @param frames frames of one sender
          */
         default void receive(List<Frame> frames) {
             frames.forEach(this::receive);
         }
 
         /**
-         * A peer refuses this process for good, because it knows another one of the same member. Whoever gets to know this
-         * stops: the transport goes on dialling, but it will not be let in. Must not block and must not throw; any thread,
-         * and as often as a peer says so. A transport that cannot tell two processes of one member apart never calls it.
+         * Reports that a peer refuses this process as a copy. The node then stops. Any thread may call this,
+         * repeatedly. Must not block or throw. A transport that cannot detect copies never calls it.
          */
         default void refusedAsCopy(CopyRefusal refusal) {}
     }

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The SPI between members, and the transport for several nodes in one JVM.
+ * The interface for transports between members, and an implementation for nodes in one JVM.
  *
- * <p>In: frames from whoever turns a node's core. Out: the same frames, perhaps late, twice, in another order, or not at all,
- * to the receiver of another node. A transport never blocks, never throws on send, and never delivers bytes that were
- * not sent.
+ * <p>A transport takes frames from a node's core and delivers them to another node's receiver. Frames may arrive late,
+ * twice, out of order or not at all. Sending never blocks or throws. A transport never delivers altered frames.
  */
 @NullMarked
 package io.paxos.transport;

@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members and where each listens for the others, written {@code n1=host:port,n2=host:port}.
+ * The members and their addresses, written as {@code n1=host:port,n2=host:port}.
  *
- * @param addresses by node, in the order of the ids
- * @param learners those of them that have no vote
+ * @param addresses the address of each node, ordered by id
+ * @param learners the nodes without a vote
  */
 public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners) {
 
@@ -68,9 +68,9 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
     }
 
     /**
-     * Reads what {@link #toString} writes.
+     * Parses the format of {@link #toString}.
      *
-     * @throws IllegalArgumentException with a message that quotes what is wrong
+     * @throws IllegalArgumentException with a message that quotes the invalid part
      */
     public static ClusterOption parse(String text) {
         Map<NodeId, Address> addresses = new TreeMap<>();
@@ -89,10 +89,10 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
     }
 
     /**
-     * The same with learners beside.
+     * Returns a copy with additional learners.
      *
-     * @param more all of them learners; null for none
-     * @throws IllegalArgumentException if one of them is a member already, or has a member's address
+     * @param more the learners, or null for none
+     * @throws IllegalArgumentException if a learner has the id or the address of a voter
      */
     ClusterOption withLearners(@Nullable ClusterOption more) {
         if (more == null) {
@@ -107,7 +107,7 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
         return new ClusterOption(all, more.addresses.keySet());
     }
 
-    /** The ids of those with a vote, ascending. */
+    /** Returns the ids of the voters in ascending order. */
     public List<NodeId> voters() {
         return addresses.keySet().stream().filter(id -> !learners.contains(id)).toList();
     }

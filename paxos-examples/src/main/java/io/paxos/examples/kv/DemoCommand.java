@@ -30,8 +30,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code demo}: a cluster on this machine, a process a node, so that one can be killed. It restarts nothing, says how to,
- * and ends its nodes when it ends.
+ * The {@code demo} command runs a local cluster with one process per node. If a node exits, it prints the command that
+ * restarts it. The nodes stop with the demo.
  */
 @Command(
         name = "demo",
@@ -199,7 +199,7 @@ throw new OperatorException(dead.describeStartFailure());
             print("  %s  pid %-8d redis-cli -p %d%s%n", member.id(), member.pid(), member.clientPort(), role);
         }
         print("%nTry, in another terminal:%n");
-        // Every line is to work after the ones before it, the kill too: so the clients talk to the nodes that stay.
+        // The suggested commands use followers, so that they still work after the leader is killed.
         List<DemoNode> order = new ArrayList<>(members);
         order.sort(Comparator.comparing((DemoNode member) -> member.id().equals(leader)));
         int first = order.get(0).clientPort();

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One node of the demo: a process of this same program, with its directory and its log file beside it. */
+/** One node of the demo: a child process with a data directory and a log file. */
 final class DemoNode {
 
     static final ClusterId CLUSTER_NAME = new ClusterId("demo");
@@ -36,7 +36,7 @@ private static final long STOP_SECONDS = 5;
         this.command = List.copyOf(command);
     }
 
-    /** A node that keeps its data in {@code home/id}; not started yet. */
+    /** Prepares a node with its data in {@code home/id}. Without TLS files, it uses plain TCP. */
     static DemoNode of(String id, ClusterOption cluster, Path home, int clientPort, @Nullable TlsFiles tls) throws IOException {
         List<String> command = ThisProgram.command(List.of());
         command.addAll(List.of("server", "--id", id, "--cluster", cluster.toString()));
@@ -54,11 +54,11 @@ return new DemoNode(id, clientPort, home.resolve(id + ".log"), command);
     /**
      * Starts the process.
      *
-     * @param onExit called when it has ended, on another thread
+     * @param onExit called on another thread when the process exits
      */
     void start(Consumer<DemoNode> onExit) throws IOException {
         List<String> child = new ArrayList<>(command);
-        // Even a demo that is killed leaves no node behind.
+        // The node watches this process, so it stops even if the demo is killed.
         child.addAll(List.of("--parent", Long.toString(ProcessHandle.current().pid())));
         Process started = new ProcessBuilder(child)
                 .redirectErrorStream(true)
@@ -73,7 +73,7 @@ return new DemoNode(id, clientPort, home.resolve(id + ".log"), command);
         return File.separatorChar == '\\' ? "NUL" : "/dev/null";
     }
 
-    /** Ends all that run: asks first, then insists. */
+    /** Asks all running nodes to stop, and kills those that exceed the time limit. */
     static void stopAll(List<DemoNode> nodes) {
         List<Process> running = new ArrayList<>();
         for (DemoNode node : nodes) {
@@ -127,7 +127,7 @@ String describeExit() {
         return id + " (pid " + pid() + ") " + how + ".";
     }
 
-    /** Why it did not come up: the last line it printed. */
+    /** Quotes the last line of the node's log. */
     String describeStartFailure() {
         String last = "";
         try {
@@ -140,7 +140,7 @@ String describeExit() {
         return id + " did not start: " + last;
     }
 
-    /** The command that starts it again, to be pasted into a shell. */
+    /** Returns a shell command that restarts the node. */
     String shellCommand() {
         return command.stream().map(DemoNode::quoted).collect(Collectors.joining(" "));
     }

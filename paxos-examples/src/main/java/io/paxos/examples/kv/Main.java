@@ -17,8 +17,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The command line. What an operator did or met is answered with one line on the error stream and exit code 2 (arguments)
- * or 1 (everything else), unless the command has codes of its own; a stack trace means a bug.
+ * The command line of {@code paxos-kv}. An expected failure prints one line to standard error. The exit code is 2 for
+ * invalid arguments and 1 otherwise, unless a command defines its own. A stack trace indicates a bug.
  */
 @Command(
         name = "paxos-kv",
@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
         footer = {"", "Start with: java -jar paxos-kv.jar demo"})
 public final class Main implements Runnable {
 
-    /** What an operator can mend. The message is one line: what is wrong, and what to do. */
+    /** A failure that an operator can fix. Its one-line message states the cause and the remedy. */
     static final class OperatorException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -69,8 +69,8 @@ public final class Main implements Runnable {
         int code = CommandLine.ExitCode.SOFTWARE;
         try {
             code = commandLine().execute(arguments);
-        } catch (Throwable error) { // exceptions are explained; an error must not leave a process that looks alive
-            LoggerFactory.getLogger(Main.class).error("paxos-kv ends", error);
+        } catch (Throwable error) { // picocli handles exceptions; the process must also exit after an error
+            LoggerFactory.getLogger(Main.class).error("paxos-kv exits after an unexpected error", error);
         }
         System.exit(code);
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code server}: one node, until it is told to stop or fails. */
+/** The {@code server} command runs one node until it is stopped or fails. */
 @Command(
         name = "server",
         mixinStandardHelpOptions = true,
@@ -276,7 +276,7 @@ final class ServerCommand implements Callable<Integer> {
         return new ParameterException(spec.commandLine(), option + ": " + problem);
     }
 
-    /** Reads what the model's own parsers refuse with an {@link IllegalArgumentException}. */
+    /** Reports a parser's {@link IllegalArgumentException} as a usage error. */
     abstract static class Converter<T> implements ITypeConverter<T> {
         @Override
         public T convert(String text) {

@@ -9,16 +9,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How this very program was started, so that it can be started again as another process: with {@code -jar}, or a class path. */
+/** Builds the command line that starts this program in another process, with {@code -jar} or a class path. */
 public final class ThisProgram {
 
     private ThisProgram() {}
 
     /**
-     * The command line that starts this program again, to which its arguments are to be added.
+     * Returns a modifiable command line, to which the caller adds the program's arguments.
      *
-     * @param jvmOptions for the new process
-     * @throws IOException if that cannot be told
+     * @param jvmOptions options for the new JVM
+     * @throws IOException if the program's code cannot be found or read
      */
     public static List<String> command(List<String> jvmOptions) throws IOException {
         List<String> command = new ArrayList<>();

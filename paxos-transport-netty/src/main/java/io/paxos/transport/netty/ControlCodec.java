@@ -14,8 +14,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The binary form of a {@link ControlFrame}, frozen (big-endian):
- *
+ * Encodes and decodes {@link ControlFrame}s. The layout is big-endian and never changes:
  * <pre>
  * magic u32      f1 'P' 'X' 'C'
  * version u16    1
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * checksum u32   CRC32C of everything before
  * </pre>
  *
- * <p>A later version may append fields to a body; this one skips what it does not know. Without state; any thread.
+ * <p>A later release may append fields to a body, and this class ignores them. Stateless and thread-safe.
  */
 final class ControlCodec {
     static final int MAGIC = 0xF1_50_58_43;
@@ -101,10 +100,10 @@ final class ControlCodec {
     }
 
     /**
-     * Length of the control frame that starts at the buffer's position, whose first {@link #HEADER_BYTES} bytes are there.
-     * Reads absolutely.
+     * Returns the length of the control frame at the buffer's position. The buffer must contain {@link #HEADER_BYTES}
+     * bytes. The position does not move.
      *
-     * @throws MalformedFrameException if none of this version and of an allowed length starts here
+     * @throws MalformedFrameException if the magic number, the version or the length is invalid
      */
     static int lengthOf(ByteBuffer in) {
         ByteBuffer header = in.slice();
@@ -126,9 +125,9 @@ final class ControlCodec {
     }
 
     /**
-     * Reads the one control frame that fills the buffer.
+     * Decodes a buffer that contains exactly one control frame.
      *
-     * @throws MalformedFrameException if it is none; nothing else is thrown
+     * @throws MalformedFrameException for all invalid input
      */
     static ControlFrame decode(ByteBuffer in) {
         ByteBuffer whole = in.slice();
@@ -211,7 +210,7 @@ final class ControlCodec {
         return new String(text, StandardCharsets.ISO_8859_1);
     }
 
-    /** A log is no place for another side's control characters. */
+    /** Replaces control characters, because the text comes from another process and goes into the log. */
     private static String printable(String text) {
         StringBuilder clean = new StringBuilder();
         for (int i = 0; i < text.length() && i < TEXT_LENGTH_MAX; i++) {

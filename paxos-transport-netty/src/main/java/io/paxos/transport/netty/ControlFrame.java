@@ -5,26 +5,26 @@ import io.paxos.transport.CopyRefusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the two ends of a connection say to each other about the connection itself. The dialer says hello first; it is welcomed
- * or refused. After a welcome the dialer sends frames, and the other end sends receipts.
+ * A message about the connection itself. The connecting end sends a hello, and receives a welcome or a refusal. After a
+ * welcome, it sends frames and probes, and receives receipts.
  */
 sealed interface ControlFrame {
 
-    /** The dialer's first words. */
+    /** The first message of the connecting end. */
     record Hello(Greeting greeting) implements ControlFrame {}
 
     /** The answer to a hello that was accepted. */
     record Welcome(Greeting greeting) implements ControlFrame {}
 
     /**
-     * The answer to a hello that was not accepted; the connection is closed behind it.
+     * The answer to a hello that was refused. The connection closes after it.
      *
-     * @param reason for programs
-     * @param text for the other side's log; printable ASCII
+     * @param reason the machine-readable cause
+     * @param text printable ASCII for the log of the other end
      */
     record Refusal(Reason reason, String text) implements ControlFrame {}
 
-    /** "I have read something since the last receipt." A dialer that sends and gets none takes its peer for dead. */
+    /** Confirms that bytes arrived since the last receipt. A sender that receives no receipts reconnects. */
     record Receipt() implements ControlFrame {}
 
     /** Requests a receipt on an idle connection. */
@@ -39,17 +39,17 @@ sealed interface ControlFrame {
         UNKNOWN(0),
         /** The cluster ids differ. */
         OTHER_CLUSTER(1),
-        /** The dialer wanted another node: its list of addresses is wrong, or the address was reused. */
+        /** The hello is for another node. The sender's peer list is wrong, or the address was reused. */
         WRONG_NODE(2),
-        /** The dialer is not among the peers, or claims to be this very node. */
+        /** The sender is not among the peers, or claims the receiver's node id. */
         UNKNOWN_NODE(3),
-        /** This node heard the same member at a higher boot: the dialer is an older copy. */
+        /** The receiver has seen this member with a higher boot number. The sender runs on an older copy. */
         OLD_BOOT(4),
-        /** Another process is connected as the same member with the same boot: the directory was copied. */
+        /** Another process has used this member's boot number. The directory was copied or restored. */
         SAME_BOOT_TWICE(5),
-        /** The node is connected, alive, with another incarnation. */
+        /** Another incarnation of the node has a live connection. */
         OTHER_INCARNATION(6),
-        /** No version of frames that both read. */
+        /** The two ends have no frame version in common. */
         WIRE_VERSION(7),
         /** The groups differ. */
         OTHER_GROUP(8),
@@ -66,7 +66,7 @@ sealed interface ControlFrame {
             return code;
         }
 
-        /** What it says of another process of the dialer's member; null if it says nothing of one. */
+        /** Returns why the refused process is a copy, or null if this reason is not about copies. */
         CopyRefusal.@Nullable Why whyCopy() {
             if (this == OLD_BOOT) {
                 return CopyRefusal.Why.NEWER_BOOT;

@@ -8,18 +8,17 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 
 /**
- * Who one end of a connection says it is, and what it understands.
+ * The identity and the capabilities that one end of a connection claims.
  *
  * @param cluster the cluster's name
  * @param self node id and incarnation
  * @param boot number of this start, from 1
- * @param run random number of this transport: the same member and boot with another run is another process, hence a copy of
- *     the directory, while the same run is the same process that dials again
- * @param other whom this end believes to be talking to
- * @param group the log it speaks of; 0 for now
- * @param wireVersionMin oldest version of frames it reads
- * @param wireVersionMax newest version of frames it reads
- * @param frameBytesMax longest frame it takes, in bytes
+ * @param run a random number per transport, which distinguishes a reconnecting process from a copy with the same boot
+ * @param other the node expected at the other end
+ * @param group the number of the log; always 0
+ * @param wireVersionMin lowest frame version that this end reads
+ * @param wireVersionMax highest frame version that this end reads
+ * @param frameBytesMax maximum frame size that this end accepts
  */
 record Greeting(
         ClusterId cluster,
@@ -40,7 +39,7 @@ record Greeting(
         }
     }
 
-    /** What this build says to that node. */
+    /** Creates an instance with the frame versions of this release. */
     static Greeting of(Introduction self, long run, NodeId other, int frameBytesMax) {
         return new Greeting(
                 self.cluster(),

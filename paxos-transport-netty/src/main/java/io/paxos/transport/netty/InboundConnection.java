@@ -27,24 +27,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The accepting end of a connection: a peer dials, says hello, and sends frames.
- *
+ * The accepting end of a connection. It checks the peer's hello, decodes its frames and sends receipts.
  * <pre>
  * UNIDENTIFIED --hello accepted--> IDENTIFIED
  *      |                                |
- *      | anything else, hello refused,  | malformed or oversize frame, a frame of someone else,
- *      | no hello in time, evicted      | the receiver threw, a better connection came
- *      +-----------> CLOSED <-----------+
+ *      | TLS failure, refusal, timeout, | invalid frame, wrong sender, exception from
+ *      | invalid input, eviction        | the receiver, newer connection
+ *      +-----------> CLOSED &lt;-----------+
  * </pre>
  *
- * <p>No length is believed before magic, version and range fit, and memory grows only with bytes that have really come: up to
- * 4 KiB and one read before the hello, up to one frame and one read after it. Frames leave here as objects; no buffer does.
+ * <p>Memory grows only with bytes that have arrived, never with an announced length. Before the hello, the limit is 4
+ * KiB plus one read. After it, the limit is one frame plus one read. The receiver gets decoded frames, never buffers.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close ends in channelInactive, which is heard
+@SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class InboundConnection extends ByteToMessageDecoder implements PeerRegister.Held {
     private static final Logger LOG = LoggerFactory.getLogger(InboundConnection.class);
 
-    /** With four bytes every magic number and every banner can be told apart. */
+    /** Four bytes distinguish the magic numbers from each other and from other protocols. */
     private static final int MAGIC_BYTES = 4;
 
     private static final ControlFrame.Refusal NOT_AUTHENTICATED =
@@ -65,19 +64,17 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private @Nullable Future<?> helloTimeout;
     private @Nullable Future<?> receipt;
 
-    /** Length of the frame that is arriving; 0 while its header is not there. */
+    /** Length of the current frame, or 0 until its header is complete. */
     private int arrivingLength;
 
-    /** Decoded and not yet handed on: those of one read go together. */
+    /** Decoded frames of the current read. The receiver gets them in one call. */
     private List<Frame> arrived = new ArrayList<>();
 
     private volatile long lastReadNanos = System.nanoTime();
     private volatile boolean active;
     private volatile ConnectionSecurity security = ConnectionSecurity.NOT_CONNECTED;
 
-    /**
-     * @param onPeerWelcomed told when a peer was welcomed: it is up, so that it can be dialled now
-     */
+    /** @param onPeerWelcomed lets the transport connect back to the peer without waiting for its backoff */
     InboundConnection(LocalNode local, Consumer<NodeId> onPeerWelcomed) {
         this.local = local;
         this.onPeerWelcomed = onPeerWelcomed;
@@ -122,7 +119,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         super.channelActive(ctx);
     }
 
-    /** Told to a connection that must make room for another one. */
+    /** An event that closes an unidentified connection to admit a newer one. */
     private enum Evicted {
         TOO_MANY
     }
@@ -275,7 +272,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         arrived = new ArrayList<>(frames.size());
         try {
             local.receiver().receive(frames);
-        } catch (Throwable thrown) { // anything, also an Error: the event loop serves other connections too
+        } catch (Throwable thrown) { // includes errors, because the event loop serves other connections too
             LOG.error(
                     "{}: the receiver failed on {} frames from {}; closing that connection",
                     local.name(),
@@ -303,7 +300,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     private void confirm(ChannelHandlerContext ctx) {
         receipt = null;
-        // A peer that does not read its receipts must not make us hoard them.
+        // Receipts must not accumulate if the peer does not read them.
         if (state == State.IDENTIFIED && ctx.channel().isWritable()) {
             ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(new ControlFrame.Receipt())));
         }
@@ -316,7 +313,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             onTlsFailure(failed);
         }
         if (!(reason instanceof MalformedFrameException)) {
-            // A reset, mostly. Anything else is a bug of ours, and worth a look in the debug log.
+            // Usually a connection reset.
             LOG.debug("{}: the connection from {} failed", local.name(), remote, reason);
             close(ctx);
         } else if (state == State.IDENTIFIED) {
@@ -337,7 +334,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     }
 
     private void closeMisbehaving(ChannelHandlerContext ctx, String what) {
-        deliver(ctx); // what came before it was right
+        deliver(ctx); // the earlier frames were valid
         local.tally().strangersClosed.increment();
         local.warn(
                 Complaints.Kind.MISBEHAVING_PEER,

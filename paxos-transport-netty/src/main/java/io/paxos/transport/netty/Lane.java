@@ -6,10 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Frames of one {@link Urgency}, on their way into the socket few at a time: so that whatever is more urgent queues behind few
- * of them, however slow the link (hazard V14). Those that find no room wait here, in their order.
- *
- * <p>Owned by the event loop.
+ * Queues the frames of one {@link Urgency}, and limits how many of their bytes are in the channel. Urgent frames
+ * therefore wait for only a few others, even on a slow link. Belongs to the event loop.
  */
 final class Lane {
 
@@ -17,14 +15,14 @@ final class Lane {
     private final ArrayDeque<OutboundLink.Outgoing> waiting = new ArrayDeque<>();
     private long inSocketBytes;
 
-    /** @param inSocketBytesMax so much, or one frame, is handed to the socket and not taken by the operating system yet */
+    /** @param inSocketBytesMax limit of unwritten bytes in the channel; a single frame may exceed it */
     Lane(int inSocketBytesMax) {
         this.inSocketBytesMax = inSocketBytesMax;
     }
 
     /**
-     * Whether the frame may be handed to the socket at once, since there is room and nothing waits; it is to be {@link #taken}
-     * then. If not, it waits here.
+     * Returns true if the caller may write the frame immediately. The caller must call {@link #taken} afterwards.
+     * Otherwise queues the frame.
      */
     boolean passes(OutboundLink.Outgoing frame) {
         if (waiting.isEmpty() && hasRoomFor(frame)) {
@@ -47,7 +45,7 @@ final class Lane {
         return waiting.isEmpty();
     }
 
-    /** The frames that may be handed to the socket now; each is to be {@link #taken} later. */
+    /** Removes and returns the frames that fit into the channel. The caller must call {@link #taken} for each. */
     List<OutboundLink.Outgoing> next() {
         List<OutboundLink.Outgoing> next = new ArrayList<>();
         for (OutboundLink.Outgoing first = waiting.peek(); first != null && hasRoomFor(first); first = waiting.peek()) {
@@ -58,12 +56,12 @@ final class Lane {
         return next;
     }
 
-    /** The operating system has taken so many bytes of them, or never will. */
+    /** Records that a write of this many bytes has completed or failed. */
     void taken(int bytes) {
         inSocketBytes -= bytes;
     }
 
-    /** What still waits; it waits no more. */
+    /** Removes and returns all queued frames. */
     List<OutboundLink.Outgoing> clear() {
         List<OutboundLink.Outgoing> left = List.copyOf(waiting);
         waiting.clear();

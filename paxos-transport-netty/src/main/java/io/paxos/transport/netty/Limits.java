@@ -3,9 +3,7 @@ package io.paxos.transport.netty;
 
 import io.paxos.transport.netty.connect.KeepAlive;
 
-/**
- * Every bound and every time of the transport, with its unit in the name; {@link NettyTransportBuilder} says what each is for.
- */
+/** The limits and timeouts of a transport. {@link NettyTransportBuilder} describes each. */
 record Limits(
         int frameBytesMax,
         long peerBudgetBytesMax,
@@ -26,10 +24,7 @@ record Limits(
     /** The part of each peer's budget that only urgent frames (heartbeats, acknowledgements) may use. */
     static final int URGENT_RESERVE_BYTES = 64 << 10;
 
-    /**
-     * How long a node waits before it confirms what it read, in milliseconds: a peer counts as dead after {@link
-     * #deadPeerMillis} without a confirmation, so that this must be well below its least value.
-     */
+    /** Delay between a read and its receipt. It must be well below the minimum of {@link #deadPeerMillis}. */
     static final int RECEIPT_DELAY_MILLIS = 250;
 
     static final int DEAD_PEER_MILLIS_MIN = 4 * RECEIPT_DELAY_MILLIS;

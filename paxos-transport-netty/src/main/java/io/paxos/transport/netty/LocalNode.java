@@ -10,17 +10,13 @@ import io.paxos.transport.netty.guard.UnidentifiedConnections;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all connections of one started transport share.
+ * The state that all connections of a running transport share.
  *
- * @param greeting what this node says, to nobody in particular
- * @param receiver where frames go
- * @param limits the bounds
- * @param register whom to listen to
- * @param unidentified inbound connections that have not said hello
- * @param tally the counters
- * @param complaints warnings that outsiders can provoke
- * @param allocator of every buffer
- * @param sockets of every connection
+ * @param greeting this node's identity, without a recipient
+ * @param register decides which connections to admit
+ * @param unidentified inbound connections that have sent no hello yet
+ * @param complaints logs warnings that other processes can trigger
+ * @param tls null in mode {@link TlsMode#OFF}
  */
 record LocalNode(
         Greeting greeting,

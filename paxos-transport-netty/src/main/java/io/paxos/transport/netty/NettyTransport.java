@@ -43,29 +43,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries frames between members over TCP.
- *
+ * Carries frames between members over TCP, with or without mutual TLS.
  * <pre>{@code
  * Transport transport = NettyTransport.builder()
- *         .bind("10.0.0.1", 7001)
- *         .peer(new NodeId(2), "10.0.0.2", 7001)
- *         .peer(new NodeId(3), "10.0.0.3", 7001)
+ *         .peers("n1=10.0.0.1:7101,n2=10.0.0.2:7101,n3=10.0.0.3:7101")
+ *         .tls(Path.of("n1.crt"), Path.of("n1.key"), Path.of("ca.crt"))
  *         .build();
  * }</pre>
  *
- * <p>Each node dials each of its peers and sends on that connection alone; it only reads from the connections that it accepts.
- * A connection begins with a hello in which both ends say who they are; nothing else is read before it, and frames of anyone
- * else than the introduced member close the connection. Each peer has a bounded budget of bytes on their way; beyond it, and
- * while there is no connection, frames are dropped and counted, since the protocol repeats what matters.
+ * <p>Each node opens one connection to each peer and sends frames only on that connection. A connection begins with a
+ * hello, in which both ends identify themselves. A frame with another sender closes the connection.
  *
- * <p><b>Plain TCP.</b> Nothing is encrypted, and a node is who it says it is. Use it on a network where that is true; binding
- * an address other than loopback logs a warning. TLS between members is not there yet.
+ * <p>Each peer has a budget of bytes in flight. If the budget is used up or no connection is open, the transport drops
+ * and counts frames. The protocol retransmits them.
  *
- * <p>Threads: {@link #send} and {@link #flush} by one thread, all else by any. The receiver is called on threads named {@code
- * paxos-<node>-io}, or those of the event loops that the builder was given; it must not block, for it would hold up every
- * connection of that thread. If it throws, the error is logged and the connection closed.
+ * <p><b>Without {@linkplain NettyTransportBuilder#tls(TlsFiles) TLS}, any process that reaches the port can act as a
+ * member.</b> See {@code docs/security.md}.
+ *
+ * <p>One thread at a time may call {@link #send} and {@link #flush}. Any thread may call the other methods. The
+ * receiver runs on an event loop, by default {@code paxos-<node>-io}, and must not block. If it throws, the transport
+ * logs the error and closes the connection.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close ends in channelInactive, which is heard
+@SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 public final class NettyTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
@@ -81,7 +80,7 @@ public final class NettyTransport implements Transport {
     private volatile boolean closed;
     private volatile @Nullable Running running;
 
-    /** What exists from start to close. */
+    /** The resources of a started transport. */
     private record Running(
             LocalNode local,
             Map<NodeId, OutboundLink> links,
@@ -94,7 +93,7 @@ public final class NettyTransport implements Transport {
         this.settings = settings;
     }
 
-    /** Says where to bind and who the peers are. */
+    /** Returns a builder with the default settings. */
     public static NettyTransportBuilder builder() {
         return new NettyTransportBuilder();
     }
@@ -158,7 +157,7 @@ public final class NettyTransport implements Transport {
                 tls == null ? null : new MemberTls(tls, self, settings.peers(), limits));
     }
 
-    /** Tells the receiver nothing once this transport is closed. */
+    /** Forwards calls to the receiver until the transport closes. */
     private final class UntilClosed implements Receiver {
         private final Receiver receiver;
 
@@ -243,7 +242,7 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    /** Threads that ask the name servers; one for each peer, so that none waits for another's. They end when idle. */
+    /** Creates one lookup thread per peer, so that a slow name does not delay other peers. Idle threads end. */
     private static ThreadPoolExecutor resolver(NodeId node, int peers) {
         int size = Math.max(1, peers);
         ThreadPoolExecutor resolver = new ThreadPoolExecutor(
@@ -280,17 +279,17 @@ public final class NettyTransport implements Transport {
         return settings.limits().frameBytesMax();
     }
 
-    /** Whether its event loops are its own; those of a host have other things to do. */
+    /** Returns true unless the application supplied the event loops, which then have other work. */
     @Override
     public boolean lendsThreads() {
         return settings.eventLoopGroup() == null;
     }
 
     /**
-     * The event loops that it runs on, for others on the same node: a client endpoint on them saves a hand-over between
-     * threads each way. Its own end with it.
+     * Returns the transport's event loops. A client endpoint that shares them saves one thread switch in each
+     * direction. Event loops that the transport created end when it closes.
      *
-     * @throws IllegalStateException before it was started, which a node does
+     * @throws IllegalStateException if the node has not started the transport yet
      */
     public EventLoopGroup eventLoopGroup() {
         Running now = running;
@@ -344,12 +343,12 @@ public final class NettyTransport implements Transport {
         return Optional.of(Collections.unmodifiableSet(settings.peers().keySet()));
     }
 
-    /** What happened so far. */
+    /** Returns the current values of the counters. */
     public NettyTransportCounters counters() {
         return tally.counters();
     }
 
-    /** Where it listens, with the real port if 0 was asked for; null before start. */
+    /** Returns the listening address with the actual port, or null before the start. */
     public @Nullable InetSocketAddress localAddress() {
         Running now = running;
         return now == null ? null : (InetSocketAddress) now.server().localAddress();
@@ -370,14 +369,14 @@ public final class NettyTransport implements Transport {
         now.links().values().forEach(OutboundLink::close);
         shutDown(now.local(), now.group(), now.resolver());
         if (settings.eventLoopGroup() != null && !EventLoops.isOnLoopOf(now.group())) {
-            // The group lives on; the sockets must not.
+            // The application's event loops continue, so wait for the sockets themselves.
             EventLoops.awaitClosed(List.of(now.server()), CLOSE_SECONDS_MAX);
             EventLoops.awaitClosed(now.accepted(), CLOSE_SECONDS_MAX);
             EventLoops.awaitSelect(now.server(), CLOSE_SECONDS_MAX);
         }
     }
 
-    /** A receiver that closes its transport runs on a thread of it, which is not waited for. */
+    /** Waits for the event loops, unless the caller runs on one of them. */
     private void shutDown(LocalNode local, EventLoopGroup group, ThreadPoolExecutor resolver) {
         resolver.shutdownNow();
         if (local.tls() != null) {

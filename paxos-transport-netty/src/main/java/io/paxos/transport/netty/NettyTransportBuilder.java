@@ -16,9 +16,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how a {@link NettyTransport} is to be. Only {@link #bind} is required. What is out of range is an {@link
- * IllegalArgumentException} that names field, value and allowed range; addresses are checked at once, numbers when it is
- * {@linkplain #build built}.
+ * Configures a {@link NettyTransport}. It needs {@link #bind}, or an entry for the local node in {@link #peers}. Not
+ * thread-safe.
+ *
+ * <p>An invalid value causes an {@link IllegalArgumentException} that names the setting, the value and the allowed
+ * range. Setters check addresses and durations, and {@link #build} checks numbers and files.
  */
 public final class NettyTransportBuilder {
     private static final int TLS_RELOAD_MILLIS_DEFAULT = 60_000;
@@ -45,13 +47,19 @@ public final class NettyTransportBuilder {
 
     NettyTransportBuilder() {}
 
-    /** Where to listen; port 0 takes any free one. */
+    /**
+     * Sets the listening address. Port 0 selects a free port. If the host has several addresses, the transport uses the
+     * first that belongs to this machine. Default: the local node's entry in the peer list.
+     */
     public NettyTransportBuilder bind(String host, int port) {
         bind = Address.checked("bind", host, port, 0);
         return this;
     }
 
-    /** Where a peer listens. An entry for the node itself does no harm, so that all nodes can be given the same list. */
+    /**
+     * Adds a peer. The transport tries all addresses of the host in turn. An entry for the local node is allowed, so
+     * all nodes can use the same list.
+     */
     public NettyTransportBuilder peer(NodeId node, String host, int port) {
         if (node.isNone()) {
             throw new IllegalArgumentException("peer: NodeId.NONE is not allowed");
@@ -113,8 +121,8 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Longest frame to send or take, in bytes; 4 KiB to 256 MiB, 4 MiB by default. Between two nodes the smaller of theirs
-     * holds. It must hold the protocol's largest page and one command batch.
+     * Sets the maximum frame size. Range: 4 KiB to 256 MiB. Default: 4 MiB. A connection uses the smaller limit of its
+     * two ends. A frame must hold the protocol's largest page and one command batch.
      */
     public NettyTransportBuilder frameBytesMax(int bytes) {
         frameBytesMax = bytes;
@@ -122,8 +130,8 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Most bytes on their way to one peer, from send until the operating system takes them; at least {@link #frameBytesMax}
-     * and 64 KiB, 16 MiB by default. The last 64 KiB are kept for frames up to 512 bytes.
+     * Sets the maximum bytes per peer that the operating system has not accepted yet. Minimum: {@link #frameBytesMax}
+     * plus 64 KiB. Default: 16 MiB. The last 64 KiB are reserved for small, urgent frames.
      */
     public NettyTransportBuilder peerBudgetBytesMax(long bytes) {
         peerBudgetBytesMax = bytes;
@@ -131,21 +139,25 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Size of the operating system's buffer for what is sent to a peer, in bytes; 16 KiB to 64 MiB, 256 KiB by default. What is
-     * in it goes ahead of the next heartbeat; and in one round trip no more can be sent.
+     * Sets the socket's send buffer for each peer. Range: 16 KiB to 64 MiB. Default: 256 KiB. Linux limits it to
+     * {@code net.core.wmem_max}. A larger buffer allows more bytes per round trip, but delays heartbeats on a slow
+     * link.
      */
     public NettyTransportBuilder sendBufferBytes(int bytes) {
         sendBufferBytes = bytes;
         return this;
     }
 
-    /** Most inbound connections that have not said hello; 1 to 65,536, 64 by default. One more closes the oldest. */
+    /**
+     * Sets the maximum number of inbound connections that have sent no hello. A further one closes the oldest. Range: 1
+     * to 65,536. Default: 64.
+     */
     public NettyTransportBuilder unidentifiedConnectionsMax(int connections) {
         unidentifiedConnectionsMax = connections;
         return this;
     }
 
-    /** I/O threads, unless an event loop group is given; 1 to 64, 1 by default. */
+    /** Sets the number of I/O threads, unless {@link #eventLoopGroup} is set. Range: 1 to 64. Default: 1. */
     public NettyTransportBuilder ioThreads(int threads) {
         ioThreads = threads;
         return this;
@@ -200,31 +212,28 @@ public final class NettyTransportBuilder {
         return this;
     }
 
-    /** Where buffers come from; Netty's pool by default, whatever system properties say. */
+    /** Sets the buffer allocator. Default: Netty's pooled allocator, regardless of system properties. */
     public NettyTransportBuilder allocator(ByteBufAllocator given) {
         allocator = given;
         return this;
     }
 
-    /**
-     * The kind of TCP sockets; {@link Sockets#NIO} by default. A host that hands in its own event loops, too, says of which kind
-     * they are.
-     */
+    /** Sets the socket implementation, which must match any {@link #eventLoopGroup}. Default: {@link Sockets#NIO}. */
     public NettyTransportBuilder sockets(Sockets given) {
         sockets = given;
         return this;
     }
 
-    /** Event loops of the host application, made for that kind of {@link #sockets}. The transport does not shut them down. */
+    /** Uses the application's event loops, which must match {@link #sockets}. The transport does not shut them down. */
     public NettyTransportBuilder eventLoopGroup(EventLoopGroup given) {
         eventLoopGroup = given;
         return this;
     }
 
     /**
-     * A transport as described so far, not started.
+     * Reads the TLS files, if any, and creates the transport. The node starts it.
      *
-     * @throws IllegalArgumentException if it was not said where to bind, or a number is out of range
+     * @throws IllegalArgumentException if no address is set, a number is out of range, or a TLS file is unusable
      */
     public NettyTransport build() {
         if (bind == null && peers.isEmpty()) {

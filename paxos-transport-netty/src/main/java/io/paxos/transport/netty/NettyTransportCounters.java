@@ -2,18 +2,20 @@
 package io.paxos.transport.netty;
 
 /**
- * What a {@link NettyTransport} has done since it was built, for status and metrics. Each number only grows.
+ * The counters of a {@link NettyTransport} since it was built. They never decrease.
  *
- * @param framesSent frames given to the operating system
- * @param bytesSent their bytes
- * @param framesReceived frames handed to the receiver
- * @param bytesReceived their bytes
- * @param framesDropped frames not sent: no connection, budget spent, too large for the peer, or closed
- * @param connectionsOpened connections to peers that were welcomed
- * @param connectionsAccepted connections from peers that were welcomed
- * @param hellosRefused connections, in either direction, that ended because one side refused the other's introduction
- * @param strangersClosed inbound connections closed because what came was no hello in time, or was malformed, oversize or
- *     from someone else than introduced
+ * @param framesSent frames passed to the operating system
+ * @param bytesSent bytes of these frames, without TLS overhead
+ * @param framesReceived frames passed to the receiver
+ * @param bytesReceived bytes of these frames, without TLS overhead
+ * @param framesDropped frames not sent, because no connection was open, the budget was used up, or the peer does not
+ *     accept their size or version
+ * @param connectionsOpened outbound connections that received a welcome
+ * @param connectionsAccepted inbound connections that received a welcome
+ * @param hellosRefused connections in either direction on which one end refused the other's identity
+ * @param strangersClosed inbound connections closed because of a failed TLS handshake, a missing hello, or an invalid
+ *     frame
+ * @param framesSkipped received frames of a kind that this release does not know
  */
 public record NettyTransportCounters(
         long framesSent,

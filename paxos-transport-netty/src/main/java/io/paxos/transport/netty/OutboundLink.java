@@ -36,8 +36,8 @@ final class OutboundLink implements PeerConnector.Listener {
     private static final int BUFFER_BYTES = 256 << 10;
 
     /**
-     * Beside what the operating system has taken, a heartbeat is behind so much of each, or behind one frame of it. Values have to
-     * be there when the operating system can take more, or all that wait for them wait for the event loop, too.
+     * Maximum bytes of values in the channel ahead of a heartbeat. A lower limit would leave the socket idle until the
+     * event loop refills it.
      */
     private static final int VALUES_IN_SOCKET_BYTES_MAX = 1 << 20;
 
@@ -61,13 +61,13 @@ final class OutboundLink implements PeerConnector.Listener {
     private volatile @Nullable Open open;
     private volatile int frameVersion = FrameCodec.VERSION;
 
-    // Whoever turns the core.
+    // Belongs to the thread that runs the core.
     private List<Outgoing> unflushed = new ArrayList<>();
 
-    /** Handed to the event loop and not yet written by it: what comes behind them must not overtake. */
+    /** Number of flushes queued on the event loop. A later flush must not overtake them. */
     private final AtomicInteger tasks = new AtomicInteger();
 
-    // The event loop's.
+    // Both queues belong to the event loop.
 
     private Lane values = new Lane(VALUES_IN_SOCKET_BYTES_MAX);
 
@@ -82,7 +82,7 @@ final class OutboundLink implements PeerConnector.Listener {
 
     // ---- the thread that runs the core ----
 
-    /** Takes the frame for the next flush, or drops and counts it. */
+    /** Queues the frame for the next flush, or drops and counts it. */
     void offer(Frame frame) {
         Open connection = open;
         int bytes = connection == null ? 0 : encodedLength(frame);
@@ -110,12 +110,12 @@ final class OutboundLink implements PeerConnector.Listener {
                                     + ", because the connection's limit is " + connection.frameBytesMax() + "; set the same frameBytesMax on all nodes, large enough for a page");
             return false;
         }
-        // Heartbeats and acknowledgements get through while all else has to wait (hazard V14).
+        // The reserve lets heartbeats and acknowledgements pass when values have used up the budget.
         int reserve = urgency == Urgency.URGENT ? 0 : Limits.URGENT_RESERVE_BYTES;
         return bytesInFlight.get() + bytes <= local.limits().peerBudgetBytesMax() - reserve;
     }
 
-    /** Writes the frames of this unflushed, or hands them to the event loop as one task. */
+    /** Writes the queued frames, or passes them to the event loop as one task. */
     void flush() {
         if (unflushed.isEmpty()) {
             return;
@@ -198,7 +198,7 @@ final class OutboundLink implements PeerConnector.Listener {
         channel.flush();
     }
 
-    /** What may not go at once goes to its lane; mostly there is none, and then nothing is copied. */
+    /** Returns the frames that may be written immediately, and queues the others. Usually copies nothing. */
     private List<Outgoing> withoutThoseThatWait(List<Outgoing> frames) {
         for (int i = 0; i < frames.size(); i++) {
             if (!passes(frames.get(i))) {
@@ -233,11 +233,11 @@ final class OutboundLink implements PeerConnector.Listener {
         }
     }
 
-    /** The operating system has taken so many bytes of that lane, or never will. */
+    /** Releases the bytes of a completed or failed write, and schedules the next frames. */
     private void onWriteDone(Channel channel, Lane lane, int bytes) {
         lane.taken(bytes);
         if (!lane.isEmpty() && channel.isActive()) {
-            // Later: a write that ends at once must not write the next one within itself.
+            // A separate task avoids recursion when writes complete immediately.
             EventLoops.executeUnlessShutDown(loop, () -> {
                 writeNext(channel, lane);
                 channel.flush();
@@ -245,13 +245,13 @@ final class OutboundLink implements PeerConnector.Listener {
         }
     }
 
-    /** @param laneBytes so many of the bytes count as those of that lane in the socket */
+    /** @param laneBytes the part of {@code bytes} that counts against the queue's limit */
     private void write(Channel channel, List<Outgoing> frames, int bytes, Lane lane, int laneBytes) {
         ByteBuf buffer;
         try {
             buffer = encode(frames, bytes);
         } catch (RuntimeException | OutOfMemoryError failed) {
-            // Netty reports spent direct memory as an OutOfMemoryError; to drop is what a full budget would do, too.
+            // Netty reports exhausted direct memory as OutOfMemoryError. Treat it like a full budget.
             LOG.error(
                     "{}: dropped {} frames for {} that could not be encoded",
                     local.name(),

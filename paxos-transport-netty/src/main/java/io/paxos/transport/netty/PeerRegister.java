@@ -11,30 +11,29 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whom to listen to: at most one connection of each peer, and of two the right one. Any thread.
+ * Admits at most one inbound connection per peer, and detects copied directories. Thread-safe.
  *
- * <p>Once cluster, node ids, group and wire version fit, a newcomer meets what is known of its node:
- *
+ * <p>Cluster, node ids, group and frame versions must match. This class then compares the hello with the last admitted
+ * one of that node. An admitted connection closes the previous one.
  * <pre>
- * the node was never heard                       welcome
- * same member, higher boot                       welcome; the older connection is closed
- * same member, same boot, same run               welcome; the process dialled again, so that it gave the older one up
- * same member, same boot, another run            a copy of the directory: refused while the older connection is alive
- * same member, lower boot                        an older copy of the directory: refused, connected or not
- * another incarnation of the node                refused while the older connection is alive
+ * first hello of the node                admitted
+ * same member, higher boot               admitted: a restart
+ * same member, same boot, same run       admitted: the process reconnects
+ * same member, same boot, another run    refused: a node never repeats a boot number, so this is a copy
+ * same member, lower boot                refused: an older copy
+ * another incarnation of the node        refused while the previous connection is alive
  * </pre>
  *
- * <p>"Alive" means open and read from within {@code deadPeerMillis}; without that, a member whose machine lost power would be
- * kept out by the connection of its former life. What is remembered lasts as long as this process: detecting copies is best
- * effort.
+ * <p>A connection is alive if it is open and delivered bytes within {@code deadPeerMillis}. Without this limit, a stale
+ * connection could keep out a member that lost power. The entries exist only in memory, so a restart forgets them.
  */
 final class PeerRegister {
 
-    /** A connection that may have to go when another one comes. */
+    /** An admitted connection, which a newer one can replace. */
     interface Held {
         boolean isAlive();
 
-        /** Where the other end is, for people. */
+        /** Returns the remote address for messages. */
         String remote();
 
         ConnectionSecurity security();
@@ -67,7 +66,7 @@ final class PeerRegister {
         this.peers = peers;
     }
 
-    /** Takes the newcomer in, in place of an older connection if there is one; or says why not. */
+    /** Admits the connection and returns null, or returns the reason for refusing it. */
     @Nullable
     Refusal admit(Greeting hello, Held newcomer) {
         Refusal refusal = identify(hello);
@@ -91,9 +90,9 @@ final class PeerRegister {
     }
 
     /**
-     * Whether the end that answered a dial is whom we wanted, and not a copy of it.
+     * Checks that a welcome comes from the wanted node and not from a copy. Returns null if it does.
      *
-     * @param at where it was dialled, for people
+     * @param at the remote address for messages
      */
     @Nullable
     Refusal recognise(Greeting answer, NodeId wanted, String at) {
@@ -113,7 +112,7 @@ final class PeerRegister {
         }
     }
 
-    /** The connection is closed; who it was is still remembered. */
+    /** Records that the connection closed. The peer's identity stays registered. */
     void leave(NodeId node, Held connection) {
         synchronized (seats) {
             seats.computeIfPresent(

@@ -11,14 +11,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link NettyTransportBuilder} was told.
+ * The values of a {@link NettyTransportBuilder}.
  *
- * @param bind where to listen
- * @param peers where the peers listen; perhaps also this node
- * @param limits the bounds
- * @param allocator of every buffer
- * @param sockets of every connection
- * @param eventLoopGroup the host application's, or null for our own
+ * @param bind the listening address, or null to take it from the peers
+ * @param peers the members' addresses, which may include this node's
+ * @param eventLoopGroup the application's event loops, or null if the transport creates its own
+ * @param tls null in mode {@link TlsMode#OFF}
+ * @param plainByDefault whether the application set neither TLS files nor a mode
  */
 record Settings(
         @Nullable Address bind,

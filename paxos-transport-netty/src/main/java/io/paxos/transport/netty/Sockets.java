@@ -11,27 +11,24 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.Objects;
 
 /**
- * Which of Netty's kinds of TCP sockets a transport, an endpoint or a client uses: the three parts that have to be of one kind.
- * It is {@link #NIO} unless said otherwise, which runs everywhere. A host that has the native part of its Netty on the class path
- * hands in that one:
- *
+ * Selects Netty's socket implementation for a transport, an endpoint or a client. The default, {@link #NIO}, runs
+ * everywhere. With Netty's native library on the class path, an application can use epoll:
  * <pre>{@code
  * new Sockets(EpollIoHandler.newFactory(), EpollSocketChannel::new, EpollServerSocketChannel::new)
  * }</pre>
  *
- * <p>Immutable, and for any number of transports, endpoints and clients at a time; its parts are called by any thread.
+ * <p>Immutable and shareable. The three factories must be thread-safe and belong to one implementation.
  *
- * @param ioHandlers what event loops are made with; not used where a host hands in its own event loops, which have to be of the
- *     same kind
- * @param dialling makes the channels that connect
- * @param listening makes the channels that accept
+ * @param ioHandlers creates the handlers of event loops; unused if the application supplies event loops
+ * @param dialling creates channels that connect
+ * @param listening creates channels that accept
  */
 public record Sockets(
         IoHandlerFactory ioHandlers,
         ChannelFactory<? extends SocketChannel> dialling,
         ChannelFactory<? extends ServerSocketChannel> listening) {
 
-    /** Of the JDK's selectors. */
+    /** The implementation based on the JDK's selectors. */
     public static final Sockets NIO =
             new Sockets(NioIoHandler.newFactory(), NioSocketChannel::new, NioServerSocketChannel::new);
 

@@ -3,7 +3,7 @@ package io.paxos.transport.netty;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Where the numbers of {@link NettyTransportCounters} are counted; any thread. */
+/** The live counters behind {@link NettyTransportCounters}. Thread-safe. */
 final class Tally {
     final LongAdder framesSent = new LongAdder();
     final LongAdder bytesSent = new LongAdder();

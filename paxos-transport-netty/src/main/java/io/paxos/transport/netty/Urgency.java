@@ -4,21 +4,20 @@ package io.paxos.transport.netty;
 import io.paxos.message.Message;
 
 /**
- * What may overtake what on the way to a peer. The protocol lets frames overtake each other; a link that is slower than what is to be
- * sent would otherwise hold a heartbeat up for as long as all that was sent before it takes, and its leader would be thought dead.
+ * The priority of an outgoing frame. Without priorities, a slow link could delay heartbeats until followers start an
+ * election. The protocol tolerates the reordering.
  */
 enum Urgency {
-    /** Small frames that others wait for: heartbeats, votes, questions and their answers. They overtake all others. */
+    /** Small frames such as heartbeats, votes, requests and replies. They overtake all others. */
     URGENT,
 
     /**
-     * Values on their way to be chosen, the word that they were, and whatever else is large. In order among themselves: the word of a
-     * value that has not come yet would have it fetched once more, and commands that overtook others of their session would be sent
-     * again with all behind them.
+     * Values, chosen notices, forwarded commands and other large frames. They keep their order. A notice that overtakes
+     * its value would cause a second fetch, and reordered commands would cause retransmissions.
      */
     VALUES,
 
-    /** Pieces of snapshots and pages of old values, which have time. */
+    /** Snapshot pieces and catch-up pages, which tolerate delay. */
     BULK;
 
     /** @param bytes the length of the message's frame */

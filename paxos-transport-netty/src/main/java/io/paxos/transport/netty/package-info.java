@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The socket transport between members, on Netty: framed, bounded, and free to drop what the protocol sends again.
- *
+ * The TCP transport between members, based on Netty. Start at {@link io.paxos.transport.netty.NettyTransport}.
  * <pre>
- * the turn of a core --send, flush--> OutboundLink --one task a turn--> event loop --frames--> peer
- *                                          |  dials, backs off, dials again   &lt;--receipts--
- *
- * peer --hello--> InboundConnection --PeerRegister: whom to listen to--> welcome or refusal
- *      --frames->        |--- decoded, checked against the hello ---> Transport.Receiver
+ * sending:    core --> OutboundLink --> connection of PeerConnector --> peer
+ * receiving:  peer --> TlsDetector --> InboundConnection --> Transport.Receiver
+ * a hello:    InboundConnection --> MemberTls --> PeerRegister --> welcome or refusal
  * </pre>
  *
- * <p>Start at {@link io.paxos.transport.netty.NettyTransport}; {@link io.paxos.transport.netty.Sockets} is for hosts with a
- * native Netty. What must never happen: memory taken because a stranger named a length; a frame delivered as someone else's; a
- * queue without a bound; a buffer of Netty's outside this package.
+ * <p>The transport never allocates memory for an announced length, and never delivers a frame under another sender's
+ * name. Every queue has a bound. If TLS is required, an unauthenticated connection leaves no state.
  */
 @NullMarked
 package io.paxos.transport.netty;

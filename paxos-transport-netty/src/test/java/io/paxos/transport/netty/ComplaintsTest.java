@@ -44,7 +44,7 @@ class ComplaintsTest {
         now.addAndGet(11 * SECOND);
         complaints.warn(Kind.STRANGER, "much later");
         assertEquals(
-                List.of("stranger 0", "refused 0", "later (and 1000 more of this kind before)", "much later"),
+                List.of("stranger 0", "refused 0", "later (1000 similar warnings suppressed)", "much later"),
                 lines(log));
     }
 }

@@ -233,8 +233,8 @@ class InboundConnectionTest {
         banners.put("*1\r\n$4\r\nPING\r\n", "it looks like a Redis client: '*1\\r\\n'");
         banners.put("PING\r\n", "it looks like a Redis client: 'PING'");
         banners.put("PROXY TCP4 1.1.1.1 2.2.2.2 1 2\r\n", "it looks like the PROXY protocol: 'PROX'");
-        banners.put("\u0000\u0000\u0000\u0000\u0000", "it is no member of any cluster: bytes 00 00 00 00");
-        banners.put("hello?", "it is no member of any cluster: 'hell'");
+        banners.put("\u0000\u0000\u0000\u0000\u0000", "it uses an unknown protocol: bytes 00 00 00 00");
+        banners.put("hello?", "it uses an unknown protocol: 'hell'");
         List<String> expected = new ArrayList<>();
         banners.forEach((banner, looksLike) -> {
             Wire wire = new Wire();

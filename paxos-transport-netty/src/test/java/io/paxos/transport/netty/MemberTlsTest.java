@@ -24,6 +24,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -86,6 +87,15 @@ class MemberTlsTest {
     })
     void bothDirectionsApplyTheSameNameRule(String names, String host, boolean valid) throws IOException {
         assertVerdict(valid, issue(names, -1, 30), host);
+    }
+
+    @Test
+    void uriWorksForClusterNamesThatAreNotHostNames() throws Exception {
+        for (String name : List.of("my_cluster", "2024", "v1.2", "-A-", "10.0.0.1")) {
+            ClusterId cluster = new ClusterId(name);
+            Path file = ca.issue(directory, cluster, N2).certificate();
+            assertTrue(CertificateNames.of(PemFile.read(file).certificates().get(0)).matches(cluster, N2, null), name);
+        }
     }
 
     @Test

@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A host, by name or number, and a port. */
+/** A host name or IP address, and a port. */
 public record Address(String host, int port) {
     private static final int PORT_MAX = 65_535;
     private static final Pattern HOST_AND_PORT = Pattern.compile("(?:([\\w.-]+)|\\[([\\w:.%-]+)\\]):([0-9]{1,5})");
 
     /**
-     * Checks what an application gave.
+     * Creates an address from application input, and checks it.
      *
-     * @param field what it is for, to be named in the message
+     * @param field the setting that error messages name
      */
     public static Address checked(String field, String host, int port, int portMin) {
         if (host.isBlank()) {

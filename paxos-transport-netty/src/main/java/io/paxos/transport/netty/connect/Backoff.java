@@ -4,9 +4,8 @@ package io.paxos.transport.netty.connect;
 import java.util.function.LongUnaryOperator;
 
 /**
- * How long to wait before something is tried again: doubling from a least to a most, and each time somewhere between half of
- * that and all of it, so that those who lost each other, or were refused, at once do not come back at once. One thread at a
- * time.
+ * Exponential backoff with jitter. Each delay is between half and all of the current limit, so that callers do not
+ * retry in step. Not thread-safe.
  */
 public final class Backoff {
     private final int millisMin;
@@ -14,9 +13,7 @@ public final class Backoff {
     private final LongUnaryOperator randomBelow;
     private int current;
 
-    /**
-     * @param randomBelow a random number from 0 to its argument, which it does not reach
-     */
+    /** @param randomBelow returns a random number from 0 (inclusive) to its argument (exclusive) */
     public Backoff(int millisMin, int millisMax, LongUnaryOperator randomBelow) {
         this.millisMin = millisMin;
         this.millisMax = millisMax;
@@ -24,7 +21,7 @@ public final class Backoff {
         this.current = millisMin;
     }
 
-    /** Milliseconds to wait now; the next answer is about twice as long. */
+    /** Returns the next delay, and doubles the limit up to its maximum. */
     public long nextMillis() {
         long half = current / 2;
         long millis = half + randomBelow.applyAsLong(current - half + 1);
@@ -32,7 +29,7 @@ public final class Backoff {
         return millis;
     }
 
-    /** The next answer is the shortest again. */
+    /** Returns to the shortest delay. */
     public void reset() {
         current = millisMin;
     }

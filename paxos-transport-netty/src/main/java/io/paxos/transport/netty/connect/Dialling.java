@@ -12,19 +12,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections, and says on their event loop what became of them. Netty says it on a thread of its own when not even a socket
- * could be had, because the process has too many files open, say.
+ * Opens connections and reports failures on their event loop. Netty itself uses another thread if it cannot create a
+ * socket, for example when file descriptors run out.
  */
 public final class Dialling {
 
     private Dialling() {}
 
     /**
-     * Dials; on the event loop.
+     * Starts to connect. The caller must run on the event loop.
      *
-     * @param connection all about it but its event loop and where it goes
-     * @param failed told why, once, on the event loop, after this has returned; never if the event loop is shut down meanwhile
-     * @return the connection to be, or null if no socket could be had
+     * @param connection a bootstrap without event loop and remote address
+     * @param failed called once after this method returns, if the attempt fails and the event loop still runs
+     * @return the connecting channel, or null if no socket could be created
      */
     public static @Nullable Channel dial(
             Bootstrap connection, EventLoop loop, InetSocketAddress address, Consumer<Throwable> failed) {
@@ -35,7 +35,7 @@ public final class Dialling {
                 try {
                     loop.execute(() -> failed.accept(why));
                 } catch (RejectedExecutionException shutDown) {
-                    // Whoever would be told has gone with its event loop.
+                    // The caller ended with its event loop.
                 }
             }
         });

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** I/O threads of a transport, an endpoint or a client: daemons, with a name. */
+/** Creates and stops the named daemon threads of transports, endpoints and clients. */
 public final class EventLoops {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
 
@@ -46,7 +46,7 @@ public final class EventLoops {
         }
     }
 
-    /** Whether the caller runs on one of them, and so must not wait for them. */
+    /** Returns whether the caller runs on one of the loops, and therefore must not wait for them. */
     public static boolean isOnLoopOf(EventLoopGroup group) {
         for (EventExecutor loop : group) {
             if (loop.inEventLoop()) {
@@ -57,12 +57,12 @@ public final class EventLoops {
     }
 
     /**
-     * Waits until the port of a channel that was closed is free, on loops that live on. The operating system lets go of a
-     * registered socket only when its selector looks again, behind the close that its loop has reported. What a loop itself
-     * puts off runs behind that look. What another thread puts off need not: if it is due when the loop first hears of it, it
-     * runs at once.
+     * Waits until the port of a closed channel is free, while its event loop continues to run.
+     *
+     * <p>The JDK releases a registered socket only at the next select. A task that the loop itself schedules runs after
+     * that select. A task that another thread schedules may already be due, and run before it.
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // a future of a future: both are waited for
+    @SuppressWarnings("FutureReturnValueIgnored") // the method waits for both futures
     public static void awaitSelect(Channel closed, long secondsMax) {
         EventLoop loop = closed.eventLoop();
         if (!loop.isShuttingDown() && !loop.inEventLoop()) {
@@ -80,10 +80,10 @@ public final class EventLoops {
     }
 
     /**
-     * Waits for channels that are being closed, so long for all of them together; false if one is open still. It does not wait on
-     * a loop, nor for a channel whose loop has ended: that one closed it, or nobody will.
+     * Waits for closing channels, with one time limit for all. Returns false if any is still open. Skips channels whose
+     * event loop is the calling thread or has ended.
      *
-     * <p>A {@code ChannelGroup}'s future would not do: it is told by listeners, which a loop that has ended calls no more.
+     * <p>The future of a {@code ChannelGroup} is unsuitable, because an ended loop no longer calls its listeners.
      */
     public static boolean awaitClosed(Iterable<Channel> channels, long secondsMax) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);
@@ -100,14 +100,13 @@ public final class EventLoops {
     }
 
     /**
-     * Ends the threads, and waits for them, unless it is called on one of them; says so if they do not end in that time. What is
-     * registered with them is closed, whoever put it there.
+     * Stops the event loops and closes their channels. Waits for the threads, unless the caller is one of them.
      *
-     * <p>In each round a loop of Netty's asks whether it is to end, closes its channels if so, runs its tasks, and asks again
-     * whether to leave. Told to end between the two it would leave, and its channels stay open for ever. It goes another round
-     * if it finds something to do on its way out and is to have any quiet time at all: hence the hook and the nanosecond.
+     * <p>A Netty loop checks for shutdown twice per iteration: first to close its channels, then to exit. A request
+     * between the two checks would leave the channels open. A shutdown hook and a quiet period of one nanosecond force
+     * another iteration.
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // the termination is waited for below
+    @SuppressWarnings("FutureReturnValueIgnored") // the method waits for the termination below
     public static void shutDown(EventLoopGroup group, long secondsMax) {
         for (EventExecutor loop : group) {
             if (loop instanceof SingleThreadEventExecutor executor && !loop.isShuttingDown()) {

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * What every connection needs, of members and of clients: addresses, threads, and waits before it is tried again. No part of
- * what a host application sees.
- */
+/** Internal support for member and client connections: addresses, threads, backoff, keepalive and failure texts. */
 @NullMarked
 package io.paxos.transport.netty.connect;
 

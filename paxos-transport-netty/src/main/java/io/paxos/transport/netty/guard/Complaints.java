@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Warnings that someone outside can provoke, at most one of each kind in {@link #INTERVAL_SECONDS}; the next one says how many
- * were kept back. Any thread.
+ * Logs warnings that other processes can trigger, at most one per kind in {@link #INTERVAL_SECONDS}. The next warning
+ * reports how many were suppressed. Thread-safe.
  */
 public final class Complaints {
     public static final int INTERVAL_SECONDS = 10;
@@ -16,13 +16,13 @@ public final class Complaints {
     private static final long INTERVAL_NANOS = INTERVAL_SECONDS * 1_000_000_000L;
 
     public enum Kind {
-        /** A connection that began with something else than a hello, or never began. */
+        /** A connection sent no valid hello. */
         STRANGER,
-        /** A member that sent what it must not. */
+        /** An identified peer violated the protocol. */
         MISBEHAVING_PEER,
-        /** A hello that was refused, here or there. */
+        /** One end refused the other's hello. */
         REFUSED,
-        /** A frame that the other side does not take. */
+        /** A frame exceeds the connection's size limit. */
         FRAME_TOO_LARGE
     }
 
@@ -59,7 +59,7 @@ public final class Complaints {
         if (suppressed == 0) {
             log.warn("{}", line);
         } else {
-            log.warn("{} (and {} more of this kind before)", line, suppressed);
+            log.warn("{} ({} similar warnings suppressed)", line, suppressed);
         }
     }
 }

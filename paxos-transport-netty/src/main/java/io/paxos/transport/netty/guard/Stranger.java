@@ -5,10 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/** Says what the first bytes of a connection look like that are no hello, so that the log line names the mistake. */
+/** Guesses the protocol of an unexpected connection from its first bytes, for the log. */
 public final class Stranger {
 
-    /** Bytes of the stranger that the log line shows at most. */
+    /** Maximum number of received bytes in a log line. */
     public static final int SHOWN_BYTES_MAX = 16;
 
     private static final List<Map.Entry<String, String>> BEGINNINGS = List.of(
@@ -35,11 +35,7 @@ public final class Stranger {
 
     private Stranger() {}
 
-    /**
-     * What it looks like.
-     *
-     * @param first the first bytes, as far as they have come
-     */
+    /** Names the likely protocol and shows the first received bytes. */
     public static String describe(byte[] first) {
         String text = new String(first, StandardCharsets.ISO_8859_1);
         for (Map.Entry<String, String> beginning : BEGINNINGS) {
@@ -53,10 +49,10 @@ public final class Stranger {
         if (first.length >= 2 && first[0] == '*' && first[1] >= '0' && first[1] <= '9') {
             return "it looks like a Redis client: " + shown(first);
         }
-        return "it is no member of any cluster: " + shown(first);
+        return "it uses an unknown protocol: " + shown(first);
     }
 
-    /** Printable text as text, anything else in hexadecimal. */
+    /** Formats printable bytes as text, and others in hexadecimal. */
     private static String shown(byte[] first) {
         StringBuilder text = new StringBuilder("'");
         StringBuilder digits = new StringBuilder("bytes");

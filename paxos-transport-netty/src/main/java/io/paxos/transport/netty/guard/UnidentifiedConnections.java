@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inbound connections that have not been identified yet, at most so many. When one too many comes, the one that has been
- * silent longest goes: a member says hello at once, so that ten thousand idle connections do not keep it out. Any thread.
+ * Limits the inbound connections that have sent no hello. At the limit, a new connection evicts the oldest. Members
+ * send their hello promptly, so idle connections cannot keep them out. Thread-safe.
  */
 public final class UnidentifiedConnections {
     private final int max;
@@ -19,7 +19,7 @@ public final class UnidentifiedConnections {
         this.max = max;
     }
 
-    /** Takes the channel in; returns the one to close for it, if any. */
+    /** Adds the channel. Returns the evicted channel, which the caller must close, or null. */
     public @Nullable Channel add(Channel channel) {
         synchronized (channels) {
             channels.add(channel);

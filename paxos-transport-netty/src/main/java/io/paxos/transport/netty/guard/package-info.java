@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What both ports, the members' and the clients', do about those who should not be there: say what they look like, complain at
- * a bounded rate, and keep those who never say hello from keeping others out. No part of what a host application sees.
+ * Internal protection of the member and client ports against unexpected connections. It limits their number, names
+ * their protocol and rate-limits the warnings.
  */
 @NullMarked
 package io.paxos.transport.netty.guard;
