@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
         sortOptions = false,
-        description = "Starts a cluster of real processes on this machine and suggests commands to try. Ctrl-C stops it.")
+        description =
+                "Starts a cluster of real processes on this machine and suggests commands to try. Ctrl-C stops it.")
 final class DemoCommand implements Callable<Integer> {
 
     private static final int PEER_PORT_OFFSET = 100;
@@ -72,7 +73,10 @@ final class DemoCommand implements Callable<Integer> {
                     + " (default: ${DEFAULT-VALUE}).")
     private int basePort;
 
-    @Option(names = "--tls", description = "Connect the nodes with mutual TLS. Each start creates new certificates in DIR/" + CERTIFICATES + ".")
+    @Option(
+            names = "--tls",
+            description = "Connect the nodes with mutual TLS. Each start creates new certificates in DIR/"
+                    + CERTIFICATES + ".")
     private boolean tls;
 
     @Spec
@@ -167,16 +171,17 @@ final class DemoCommand implements Callable<Integer> {
     }
 
     /** Waits until every node answers a read. Returns the leader, or null if the demo stops first. */
-private @Nullable String awaitLeader(List<DemoNode> members)
-            throws InterruptedException, OperatorException {
+    private @Nullable String awaitLeader(List<DemoNode> members) throws InterruptedException, OperatorException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
         String leader = "";
         for (DemoNode member : members) {
             while (!RespProbe.ask(member.clientPort(), "DBSIZE").startsWith(":")) {
                 DemoNode dead = exited.poll(50, TimeUnit.MILLISECONDS);
                 if (dead != null) {
-                    if (stopsWithDemo(dead)) {return null;}
-throw new OperatorException(dead.describeStartFailure());
+                    if (stopsWithDemo(dead)) {
+                        return null;
+                    }
+                    throw new OperatorException(dead.describeStartFailure());
                 }
                 if (System.nanoTime() > deadline) {
                     throw new OperatorException(
@@ -189,7 +194,9 @@ throw new OperatorException(dead.describeStartFailure());
     }
 
     private void welcome(Path home, List<DemoNode> members, String leader) {
-        print("%s running. Data and logs are in %s and stay there.%n", nodes == 1 ? "1 node is" : nodes + " nodes are", home);
+        print(
+                "%s running. Data and logs are in %s and stay there.%n",
+                nodes == 1 ? "1 node is" : nodes + " nodes are", home);
         if (tls) {
             print("The nodes use mutual TLS, with the certificates in %s. Clients use plain TCP.%n", CERTIFICATES);
         }

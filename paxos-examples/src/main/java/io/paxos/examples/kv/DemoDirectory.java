@@ -29,11 +29,13 @@ final class DemoDirectory {
     static DemoDirectory open(@Nullable Path chosen) throws OperatorException {
         try {
             if (chosen == null) {
-                DemoDirectory temporary = new DemoDirectory(Files.createTempDirectory("paxos-kv-demo-").toAbsolutePath());
+                DemoDirectory temporary = new DemoDirectory(
+                        Files.createTempDirectory("paxos-kv-demo-").toAbsolutePath());
                 temporary.created.add(temporary.path);
                 return temporary;
             }
-            DemoDirectory directory = new DemoDirectory(WorkingDirectory.resolve(chosen).normalize());
+            DemoDirectory directory =
+                    new DemoDirectory(WorkingDirectory.resolve(chosen).normalize());
             directory.create();
             return directory;
         } catch (IOException failed) {
@@ -44,7 +46,9 @@ final class DemoDirectory {
     }
 
     private void create() throws IOException {
-        for (Path missing = path; missing != null && Files.notExists(missing, LinkOption.NOFOLLOW_LINKS); missing = missing.getParent()) {
+        for (Path missing = path;
+                missing != null && Files.notExists(missing, LinkOption.NOFOLLOW_LINKS);
+                missing = missing.getParent()) {
             created.add(missing);
         }
         try {

@@ -20,7 +20,7 @@ final class DemoNode {
 
     static final ClusterId CLUSTER_NAME = new ClusterId("demo");
 
-private static final long STOP_SECONDS = 5;
+    private static final long STOP_SECONDS = 5;
     private static final int KILLED = 128 + 9;
 
     private final String id;
@@ -37,18 +37,22 @@ private static final long STOP_SECONDS = 5;
     }
 
     /** Prepares a node with its data in {@code home/id}. Without TLS files, it uses plain TCP. */
-    static DemoNode of(String id, ClusterOption cluster, Path home, int clientPort, @Nullable TlsFiles tls) throws IOException {
+    static DemoNode of(String id, ClusterOption cluster, Path home, int clientPort, @Nullable TlsFiles tls)
+            throws IOException {
         List<String> command = ThisProgram.command(List.of());
         command.addAll(List.of("server", "--id", id, "--cluster", cluster.toString()));
-        command.addAll(
-                List.of("--cluster-name", CLUSTER_NAME.name(), "--data", home.resolve(id).toString()));
+        command.addAll(List.of(
+                "--cluster-name",
+                CLUSTER_NAME.name(),
+                "--data",
+                home.resolve(id).toString()));
         command.addAll(List.of("--port", Integer.toString(clientPort)));
         if (tls != null) {
-command.addAll(List.of("--tls-certificate", tls.certificate().toString()));
-command.addAll(List.of("--tls-key", tls.privateKey().toString()));
-command.addAll(List.of("--tls-ca", tls.trustedCas().toString()));
-}
-return new DemoNode(id, clientPort, home.resolve(id + ".log"), command);
+            command.addAll(List.of("--tls-certificate", tls.certificate().toString()));
+            command.addAll(List.of("--tls-key", tls.privateKey().toString()));
+            command.addAll(List.of("--tls-ca", tls.trustedCas().toString()));
+        }
+        return new DemoNode(id, clientPort, home.resolve(id + ".log"), command);
     }
 
     /**
@@ -119,9 +123,11 @@ return new DemoNode(id, clientPort, home.resolve(id + ".log"), command);
         return current;
     }
 
-    boolean wasKilled() {return started().exitValue() == KILLED;}
+    boolean wasKilled() {
+        return started().exitValue() == KILLED;
+    }
 
-String describeExit() {
+    String describeExit() {
         int code = started().exitValue();
         String how = wasKilled() ? "was killed" : "exited with code " + code + ", see " + log;
         return id + " (pid " + pid() + ") " + how + ".";

@@ -51,18 +51,16 @@ final class ServerCommand implements Callable<Integer> {
             required = true,
             paramLabel = "MEMBERS",
             converter = Clusters.class,
-            description =
-                    "The voters and their member addresses: n1=host:port,n2=host:port,... Use the same list on"
-+ " every node.")
+            description = "The voters and their member addresses: n1=host:port,n2=host:port,... Use the same list on"
+                    + " every node.")
     private ClusterOption cluster = ClusterOption.parse("n1=localhost:1");
 
     @Option(
             names = "--learners",
             paramLabel = "NODES",
             converter = Clusters.class,
-            description =
-                    "Nodes without a vote, in the format of --cluster. They apply the log and accept commands,"
-+ " but are part of no quorum. Use the same list on every node.")
+            description = "Nodes without a vote, in the format of --cluster. They apply the log and accept commands,"
+                    + " but are part of no quorum. Use the same list on every node.")
     private @Nullable ClusterOption learners;
 
     @Option(
@@ -70,21 +68,19 @@ final class ServerCommand implements Callable<Integer> {
             required = true,
             paramLabel = "DIR",
             description = "The data directory. The node formats it if it is empty or absent. To replace a lost"
-+ " directory, add --rejoin.")
+                    + " directory, add --rejoin.")
     private Path data = Path.of("");
 
     @Option(
             names = "--buffered-writes",
-            description =
-                    "Write the log through the page cache, even where direct I/O is available (ext4, xfs). This"
-+ " is equally durable, but slower.")
+            description = "Write the log through the page cache, even where direct I/O is available (ext4, xfs). This"
+                    + " is equally durable, but slower.")
     private boolean bufferedWrites;
 
     @Option(
             names = "--rejoin",
-            description =
-                    "Replace a lost data directory. The node formats the empty or absent directory and follows"
-+ " without a vote. Later starts do not need this option.")
+            description = "Replace a lost data directory. The node formats the empty or absent directory and follows"
+                    + " without a vote. Later starts do not need this option.")
     private boolean rejoin;
 
     @Option(names = "--port", required = true, paramLabel = "PORT", description = "Port for Redis clients.")
@@ -94,9 +90,8 @@ final class ServerCommand implements Callable<Integer> {
             names = "--client-port",
             paramLabel = "PORT",
             defaultValue = "0",
-            description =
-                    "Port for PaxosClient, on the same host (default: ${DEFAULT-VALUE}, disabled). Commands and"
-+ " queries must use this server's encoding.")
+            description = "Port for PaxosClient, on the same host (default: ${DEFAULT-VALUE}, disabled). Commands and"
+                    + " queries must use this server's encoding.")
     private int clientPort;
 
     @Option(
@@ -126,9 +121,8 @@ final class ServerCommand implements Callable<Integer> {
             names = "--once-timeout-millis",
             paramLabel = "N",
             defaultValue = "86400000",
-            description =
-                    "Idle time after which the server forgets a ONCE client. A command repeated later may take"
-+ " effect again (default: ${DEFAULT-VALUE}, one day).")
+            description = "Idle time after which the server forgets a ONCE client. A command repeated later may take"
+                    + " effect again (default: ${DEFAULT-VALUE}, one day).")
     private long onceTimeoutMillis;
 
     @Option(
@@ -142,16 +136,15 @@ final class ServerCommand implements Callable<Integer> {
             names = "--store-bytes-max",
             paramLabel = "N",
             description = "Maximum size of all keys and values, in bytes. Above it, the server refuses commands that"
-+ " may add data (default: half of the heap). Use the same value on every node.")
+                    + " may add data (default: half of the heap). Use the same value on every node.")
     private @Nullable Long storeBytesMax;
 
     @Option(
             names = "--snapshot-every",
             paramLabel = "BYTES",
             defaultValue = "67108864",
-            description =
-                    "Bytes of log between snapshots, varied by up to 25%%. The node keeps two snapshots and the"
-+ " log after the older one (default: ${DEFAULT-VALUE}; 0: only on BGSAVE).")
+            description = "Bytes of log between snapshots, varied by up to 25%%. The node keeps two snapshots and the"
+                    + " log after the older one (default: ${DEFAULT-VALUE}; 0: only on BGSAVE).")
     private long snapshotEvery;
 
     @Option(
@@ -159,7 +152,7 @@ final class ServerCommand implements Callable<Integer> {
             paramLabel = "BYTES",
             defaultValue = "0",
             description = "Maximum rate for fetching a snapshot, in bytes per second"
-+ " (default: ${DEFAULT-VALUE}, unlimited).")
+                    + " (default: ${DEFAULT-VALUE}, unlimited).")
     private long snapshotRate;
 
     @Option(
@@ -167,7 +160,7 @@ final class ServerCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "25",
             description = "Maximum share of time spent writing a snapshot, in percent"
-+ " (default: ${DEFAULT-VALUE}; 100: no pauses).")
+                    + " (default: ${DEFAULT-VALUE}; 100: no pauses).")
     private int snapshotWritePercent;
 
     @Option(

@@ -26,7 +26,8 @@ class DemoIT {
         int port = basePort();
         Path data = home.resolve("the data");
         Path out = home.resolve("demo.out");
-        List<String> command = new ArrayList<>(KvCluster.java(List.of("demo", "--tls", "--base-port", "" + port, "--dir", data.toString())));
+        List<String> command = new ArrayList<>(
+                KvCluster.java(List.of("demo", "--tls", "--base-port", "" + port, "--dir", data.toString())));
         // This locale has digits that a shell cannot read.
         command.addAll(1, List.of("-Duser.language=ar", "-Duser.country=EG"));
         Process demo = new ProcessBuilder(command)
@@ -54,7 +55,7 @@ class DemoIT {
             nodes.add(restart(text(out)));
             KvCluster.await("n3", () -> RespProbe.ask(port + 2, "GET greeting").equals("$5\r\nhello\r\n"));
             nodes.get(3).destroyForcibly();
-nodes.forEach(ProcessHandle::destroy); // like Ctrl-C, which signals the nodes too
+            nodes.forEach(ProcessHandle::destroy); // like Ctrl-C, which signals the nodes too
         } finally {
             demo.destroy();
         }

@@ -27,19 +27,29 @@ class StartErrorsTest {
         assertFails(2, "--tls-certificate: missing", server("--member-tls", "required"));
         assertFails(2, "--tls-ca: missing", server("--tls-certificate", absent, "--tls-key", absent));
         assertFails(2, "'on' is not off, optional or required", server("--member-tls", "on"));
-        assertFails(1, "tls: " + absent + ": no such file", server("--tls-certificate", absent, "--tls-key", absent, "--tls-ca", absent));
+        assertFails(
+                1,
+                "tls: " + absent + ": no such file",
+                server("--tls-certificate", absent, "--tls-key", absent, "--tls-ca", absent));
     }
 
     @Test
     void demoDeletesItsNewDirectoriesIfAPortIsInUse() throws IOException {
         int port = KvCluster.freePorts(1)[0];
         try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            assertFails(1, "port " + taken.getLocalPort(), "demo", "--tls", "--base-port=" + port, "--dir=" + home.resolve("a/b"));
+            assertFails(
+                    1,
+                    "port " + taken.getLocalPort(),
+                    "demo",
+                    "--tls",
+                    "--base-port=" + port,
+                    "--dir=" + home.resolve("a/b"));
         }
     }
 
     private String[] server(String... options) {
-        Stream<String> required = Stream.of("server", "--id=n1", "--cluster=n1=127.0.0.1:2", "--port=1", "--data=" + home.resolve("n1"));
+        Stream<String> required =
+                Stream.of("server", "--id=n1", "--cluster=n1=127.0.0.1:2", "--port=1", "--data=" + home.resolve("n1"));
         return Stream.concat(required, Stream.of(options)).toArray(String[]::new);
     }
 

@@ -106,8 +106,11 @@ final class OutboundLink implements PeerConnector.Listener {
 
     private boolean fits(int bytes, Urgency urgency, Open connection) {
         if (bytes > connection.frameBytesMax()) {
-            local.warn(Complaints.Kind.FRAME_TOO_LARGE, "dropped a frame of " + bytes + " bytes for " + peer
-                                    + ", because the connection's limit is " + connection.frameBytesMax() + "; set the same frameBytesMax on all nodes, large enough for a page");
+            local.warn(
+                    Complaints.Kind.FRAME_TOO_LARGE,
+                    "dropped a frame of " + bytes + " bytes for " + peer + ", because the connection's limit is "
+                            + connection.frameBytesMax()
+                            + "; set the same frameBytesMax on all nodes, large enough for a page");
             return false;
         }
         // The reserve lets heartbeats and acknowledgements pass when values have used up the budget.

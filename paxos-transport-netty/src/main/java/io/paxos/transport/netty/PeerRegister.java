@@ -188,7 +188,8 @@ final class PeerRegister {
                 ? new Refusal(
                         Reason.SAME_BOOT_TWICE,
                         theirs.self() + " is at " + from + " with boot " + theirs.boot()
-                                + ", with which another process " + (known.isAlive() ? "is" : "was") + " connected from "
+                                + ", with which another process " + (known.isAlive() ? "is" : "was")
+                                + " connected from "
                                 + known.remote())
                 : null;
     }

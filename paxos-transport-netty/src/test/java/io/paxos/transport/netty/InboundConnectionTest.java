@@ -347,7 +347,7 @@ class InboundConnectionTest {
         assertEquals(2, wire.local.unidentified().size());
         assertEquals(
                 List.of("n1: closed a connection from embedded: more than 2 connections have sent no hello, and this"
-+ " was the oldest"),
+                        + " was the oldest"),
                 lines(warnings));
         second.finishAndReleaseAll();
         third.finishAndReleaseAll();

@@ -94,7 +94,10 @@ class MemberTlsTest {
         for (String name : List.of("my_cluster", "2024", "v1.2", "-A-", "10.0.0.1")) {
             ClusterId cluster = new ClusterId(name);
             Path file = ca.issue(directory, cluster, N2).certificate();
-            assertTrue(CertificateNames.of(PemFile.read(file).certificates().get(0)).matches(cluster, N2, null), name);
+            assertTrue(
+                    CertificateNames.of(PemFile.read(file).certificates().get(0))
+                            .matches(cluster, N2, null),
+                    name);
         }
     }
 
