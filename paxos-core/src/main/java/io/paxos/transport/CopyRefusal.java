@@ -25,9 +25,9 @@ public record CopyRefusal(NodeId by, Why why, String detail) {
     public String reason() {
         String what = why == Why.NEWER_BOOT
                 ? "this process runs on an older copy of its directory"
-                : "two processes run on copies of one directory, and the other one was there first";
+                : "this process runs on a copy of its directory: another process has used the same boot number";
         return what + ". " + by + " refuses this one: " + detail
-                + ". Keep the other process; delete this directory, or format it anew and start it with rejoin, so that it"
-                + " follows without a vote";
+                + ". Do not start this directory again. If the other process or its directory exists, use that one."
+                + " Otherwise start with an empty directory and rejoin, so that the node follows without a vote";
     }
 }

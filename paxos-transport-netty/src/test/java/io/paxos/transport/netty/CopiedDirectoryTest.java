@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,9 +70,9 @@ class CopiedDirectoryTest {
         until("the copy has stopped", () -> !failures.isEmpty());
         String reason = failures.get(0);
         assertTrue(
-                reason.matches("two processes run on copies of one directory, and the other one was there first\\."
+                reason.matches("this process runs on a copy of its directory: .*\\."
                         + " n[12] refuses this one: n3/\\w+ is at /127\\.0\\.0\\.1:\\d+ with boot 2, with which another"
-                        + " process is connected from /127\\.0\\.0\\.1:\\d+\\. Keep the other process; .*"),
+                        + " process is connected from /127\\.0\\.0\\.1:\\d+\\. Do not start this directory again.*"),
                 reason);
         assertFalse(second.health().isLive());
         assertTrue(first.health().isLive());
@@ -90,10 +91,24 @@ class CopiedDirectoryTest {
                 reason.matches(
                         "this process runs on an older copy of its directory\\. n[12] refuses this one: n3/\\w+ is"
                                 + " at /127\\.0\\.0\\.1:\\d+ with boot 1, but was heard from /127\\.0\\.0\\.1:\\d+ with boot 2\\."
-                                + " Keep the other process; .*"),
+                                + " Do not start this directory again.*"),
                 reason);
         assertFalse(older.health().isLive());
         assertTrue(copy.health().isLive());
+    }
+
+    @Test
+    void restoredCopyStopsAlthoughTheOtherProcessHasEnded() throws IOException {
+        started.get(2).close();
+        copy("n3", "backup");
+        try (PaxosNode original = start(3, ports.get(2), "n3")) {
+            original.submitAndWait(new byte[1], PATIENCE);
+        }
+        CompletableFuture<byte[]> write = start(3, ports.get(2), "backup").submit(new byte[2]);
+
+        until("the restored node has stopped", () -> !failures.isEmpty() && write.isDone());
+        assertTrue(failures.get(0).contains("copy"), failures::toString);
+        assertTrue(write.isCompletedExceptionally());
     }
 
     @Test
