@@ -62,12 +62,18 @@ final class OutboundConnection extends ByteToMessageDecoder {
     /** Whether TLS is the likely cause if the connection closes at this point. */
     private boolean tlsPending;
 
+    private long createdNanos;
     private @Nullable Future<?> timeout;
 
     OutboundConnection(LocalNode local, NodeId wanted, Owner owner) {
         this.local = local;
         this.wanted = wanted;
         this.owner = owner;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        createdNanos = ctx.executor().ticker().nanoTime();
     }
 
     @Override
@@ -84,7 +90,6 @@ final class OutboundConnection extends ByteToMessageDecoder {
     }
 
     private void onTimeout(ChannelHandlerContext ctx, int millis) {
-        tlsPending = false; // a slow peer is no reason to give up TLS
         String request = state == State.AUTHENTICATING ? "TLS handshake" : "hello";
         close(ctx, "no answer to the " + request + " in " + millis + " ms");
     }
@@ -191,6 +196,8 @@ final class OutboundConnection extends ByteToMessageDecoder {
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
         cancelTimeout();
-        owner.onClosed(closeReason, tlsPending);
+        // A timeout is no reason to give up TLS. The other end's timeout may come first, and looks like a rejection.
+        long ageMillis = TimeUnit.NANOSECONDS.toMillis(ctx.executor().ticker().nanoTime() - createdNanos);
+        owner.onClosed(closeReason, tlsPending && ageMillis < local.limits().helloTimeoutMillis());
     }
 }

@@ -22,10 +22,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.guard.Complaints;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -36,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -45,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Node n1 checks the certificate of n2, on accepted connections and on its own. */
 class MemberTlsTest {
@@ -209,6 +213,34 @@ class MemberTlsTest {
         until("both directions", () -> n1.isReachable(N2) && n2.isReachable(N1));
         assertEquals(ConnectionSecurity.PLAIN, n1.security(N2));
         awaitLine(connectorLog, "n1: n2 did not accept TLS (certificate expired at ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2999, true", "3000, false"})
+    void closeCountsAsARejectionOfTlsOnlyBeforeTheHelloTimeout(int millis, boolean rejected) throws Exception {
+        List<Boolean> rejections = new ArrayList<>();
+        OutboundConnection.Owner owner = new OutboundConnection.Owner() {
+            @Override
+            public void onWelcome(Channel channel, Greeting answer) {}
+
+            @Override
+            public void onReceipt() {}
+
+            @Override
+            public void onClosed(String reason, boolean tlsRejected) {
+                rejections.add(tlsRejected);
+            }
+        };
+        LocalNode local = Fixtures.local(frame -> {}, new Complaints(LoggerFactory.getLogger(getClass()), () -> 0));
+        SslHandler tls = new SslHandler(
+                TlsCredentials.load(issue(N2_URI, -1, 30), () -> now).newEngine(true));
+        EmbeddedChannel channel = new EmbeddedChannel(false, false, tls, new OutboundConnection(local, N2, owner));
+        channel.freezeTime();
+        channel.register();
+        channel.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
+        channel.pipeline().fireChannelInactive();
+        assertEquals(List.of(rejected), rejections);
+        channel.finishAndReleaseAll();
     }
 
     @Test

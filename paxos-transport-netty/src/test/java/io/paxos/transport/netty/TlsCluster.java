@@ -73,7 +73,8 @@ final class TlsCluster implements AutoCloseable {
                 .formatIfEmpty(true)
                 .heartbeat(Duration.ofMillis(150))
                 .retransmit(Duration.ofMillis(300))
-                .electionTimeout(Duration.ofMillis(1_000), Duration.ofMillis(1_500))
+                .electionTimeout(Duration.ofMillis(1_500), Duration.ofMillis(2_000))
+                .diskResignAfter(Duration.ofSeconds(10))
                 .transport(transport)
                 .stateMachine(entry -> {
                     applied.add(ByteBuffer.wrap(entry.command()).getLong());
