@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param membership the membership that this node holds durably, or null
  * @param refusingMembership the membership of a cluster that refuses this node's configuration, or null
- * @param replacedVoters while no leader is known: voters whose node runs on another directory, and therefore has no vote
+ * @param replacedVoters while no leader is known: voters whose node runs on another directory and has no vote
  */
 public record ClusterView(
         @Nullable Membership membership, @Nullable Membership refusingMembership, List<NodeId> replacedVoters) {

@@ -166,8 +166,8 @@ public final class FrameCodec {
      *
      * @param header at least {@link #HEADER_BYTES} bytes
      * @param frameBytesMax longest frame to allow, in bytes
-     * @throws MalformedFrameException if no frame of a known version and of an allowed length starts here; there is no way
-     *     to find the next one, so the connection must be closed
+     * @throws MalformedFrameException if no frame of a known version and an allowed length starts here. The next frame
+     *     cannot be found, so the connection must be closed
      */
     public static int lengthOf(ByteBuffer header, int frameBytesMax) {
         if (header.remaining() < HEADER_BYTES) {
