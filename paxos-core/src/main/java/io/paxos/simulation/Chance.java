@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** When things go wrong, and to whom; after {@link #end} nothing does any more. */
+/** Schedules faults at random times until {@link #end} is called, and supplies their random choices. */
 final class Chance {
 
-    /** Some classes of fault that belong together. */
+    /** A group of related fault classes. */
     interface Fault {
         void begin();
 
-        /** Makes good what can be. */
+        /** Reverts the faults that are reversible. */
         void end();
     }
 
@@ -41,7 +41,7 @@ final class Chance {
         return ended;
     }
 
-    /** Does it again and again, on average every so many milliseconds. */
+    /** Repeats an action at random intervals with the given mean. */
     void often(long meanMillis, World.Action action) {
         world.after(microsUpTo(2 * meanMillis), () -> {
             if (!ended) {
@@ -51,7 +51,7 @@ final class Chance {
         });
     }
 
-    /** Does it once, within so many milliseconds, unless the faults end before. */
+    /** Runs an action once within the given time, unless the faults end first. */
     void within(long millis, World.Action action) {
         world.after(microsUpTo(millis), () -> {
             if (!ended) {
@@ -64,11 +64,7 @@ final class Chance {
         return random.nextLong(1, 1_000 * millis + 1);
     }
 
-    /**
-     * A length of time that is as likely to be short as to be long.
-     *
-     * @param leastMillis from 1
-     */
+    /** Draws a value from a log-uniform distribution. The lower bound must be at least 1. */
     long spread(long leastMillis, long mostMillis) {
         double ratio = (double) mostMillis / leastMillis;
         return Math.round(leastMillis * StrictMath.pow(ratio, random.nextDouble()));

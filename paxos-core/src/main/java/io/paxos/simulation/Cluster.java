@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** One cluster of a run: its nodes, and what they share. */
+/** The nodes of one run, with their shared network and configuration. */
 final class Cluster {
 
     static final ClusterId NAME = new ClusterId("simulation");
@@ -28,7 +28,7 @@ final class Cluster {
     private final SimulatedNetwork network;
     private final SnapshotTally tally = new SnapshotTally();
 
-    /** Makes the nodes, formats their directories, and starts none. */
+    /** Creates the nodes and formats their directories, without starting them. */
     Cluster(World world, Recorder recorder, RunConfig config, Supplier<? extends StateMachine> stateMachines) {
         this.world = world;
         this.recorder = recorder;
@@ -93,14 +93,14 @@ final class Cluster {
         return tally;
     }
 
-    /** Whether one more node can be lost for good: the quorums can spare it, and the founding needs it no more. */
+    /** Returns whether the founding is complete and both quorums would survive the permanent loss of this node. */
     boolean canLose(SimulatedNode node) {
         int lost = 0;
         for (SimulatedNode each : nodes) {
             if (each.isLearner()) {
-                continue; // nothing depends on it
+                continue; // learners belong to no quorum
             }
-            // One that is damaged may be the only one that has what another one loses.
+            // A damaged node counts as lost, because it may lack the same data.
             boolean gone = each.isLostForGood() || each.isDamaged() || each.hasLostItsVote();
             lost += each != node && gone ? 1 : 0;
             if (!each.hasVoted()) {

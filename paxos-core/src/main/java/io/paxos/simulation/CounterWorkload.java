@@ -8,18 +8,21 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
 /**
- * Additions to one sum that answer the sum. Every operation meets every other, so a lost or doubled one shows at once; the
- * check of the history is the dearest of the supplied ones for the same reason.
+ * Adds to one counter and reads it. A command is a big-endian {@code long} to add, 0 for a read. The result is the sum
+ * in the same encoding.
+ *
+ * <p>All operations conflict, so a lost or repeated one shows at once. For the same reason, its histories take the
+ * longest to check.
  */
 public final class CounterWorkload implements Workload<Long, Counter.Input, Long> {
 
     /**
-     * Any sum tells how many of each were added, up to 999. Else whoever checks a history in which many outcomes are unknown
-     * has to find out which of them add up to a gap, and that can take for ever.
+     * A sum reveals how often each amount was added, up to 999 times. With arbitrary amounts, the checker would have to
+     * solve a subset sum over all unknown outcomes.
      */
     private static final long[] AMOUNTS = {1, 1_000, 1_000_000};
 
-    /** A workload; it keeps nothing. */
+    /** Creates the workload. */
     public CounterWorkload() {}
 
     @Override

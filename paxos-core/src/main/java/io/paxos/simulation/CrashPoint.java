@@ -1,23 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-/**
- * One place where one node loses power: the n-th call that changes its disk, in the n-th step of a kind. Chance finds such places
- * too; a test goes through all of them.
- */
+/** Cuts a node's power at one chosen disk write within one chosen step. Tests use it to try every such point. */
 final class CrashPoint {
 
-    /** What a node does to its disk about snapshots, beside voting. */
+    /** The disk operations of snapshots. */
     enum Step {
-        /** One is written, from the first byte to the deletion of the oldest. */
+        /** The node writes a snapshot and deletes the oldest one. */
         WRITE,
         /** A transfer begins. */
         RECEIVE,
         /** A piece is stored. */
         STORE,
-        /** What was received is forced, renamed and read back. */
+        /** The node forces, renames and verifies a received snapshot. */
         FINISH,
-        /** The journal notes that the log may go up to a floor, and lets segments go. */
+        /** The journal records a new floor and deletes segments. */
         TRIM
     }
 
@@ -29,8 +26,8 @@ final class CrashPoint {
     private boolean reached;
 
     /**
-     * @param nth which step of that kind, from 1
-     * @param call which call in it, from 1
+     * @param nth the occurrence of the step, from 1
+     * @param call the disk call within that step, from 1
      */
     CrashPoint(Step step, int nth, int call) {
         this.step = step;
@@ -38,7 +35,7 @@ final class CrashPoint {
         this.call = call;
     }
 
-    /** The step begins: from here on the disk counts, if it is the one. */
+    /** Arms the disk if this is the chosen step. */
     void begins(Step now, SimulatedDisk disk) {
         inside = now == step && --stepsLeft == 0;
         if (inside) {
@@ -47,7 +44,7 @@ final class CrashPoint {
         }
     }
 
-    /** The step ended, or was cut off. Whether the node dies now. */
+    /** Ends a step, and returns whether the node must crash. */
     boolean ends(SimulatedDisk disk) {
         boolean dies = inside;
         reached |= inside && disk.isCurrentLost();
@@ -55,12 +52,12 @@ final class CrashPoint {
         return dies;
     }
 
-    /** Whether there was such a step. */
+    /** Returns whether the chosen step occurred. */
     boolean isMet() {
         return met;
     }
 
-    /** Whether the step came to that call; if not, it has fewer. */
+    /** Returns whether the step made enough calls to reach the chosen one. */
     boolean isReached() {
         return reached;
     }

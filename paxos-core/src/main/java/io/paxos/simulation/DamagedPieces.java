@@ -9,9 +9,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Alters pieces of snapshots as they leave: a bit is flipped, the end is missing, or the bytes are those of another snapshot
- * under this one's name (hazard R5). Frames have checksums of their own; what is imitated here is a member that reads the
- * wrong bytes, and sends them in good order.
+ * Corrupts outgoing snapshot pieces: it flips a bit, truncates them, or substitutes bytes of another snapshot. This
+ * imitates a sender that reads wrong bytes, which frame checksums cannot detect.
  */
 final class DamagedPieces {
 
@@ -26,7 +25,7 @@ final class DamagedPieces {
         this.random = random;
     }
 
-    /** The frame, or one in its place. */
+    /** Returns the frame, or a corrupted copy with the given probability. */
     Frame of(Frame frame, int perMille) {
         if (!(frame.message() instanceof SnapshotPiece piece) || piece.piece().length() == 0) {
             return frame;

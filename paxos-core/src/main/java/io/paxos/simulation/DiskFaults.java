@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to disks. A node with a flipped bit starts and is repaired from the others. One whose directory is beyond recovery is lost for the run, if the quorums can spare it. */
+/**
+ * Injects disk faults. A damaged node restarts and repairs itself from its peers. If recovery refuses its directory,
+ * the node is lost for the run.
+ */
 final class DiskFaults implements Chance.Fault {
 
     private static final int CALLS_AHEAD_MAX = 4;
@@ -97,7 +100,7 @@ final class DiskFaults implements Chance.Fault {
         record(node, Harm.WRITE_FAILS, "write " + calls + " from now");
     }
 
-    /** Half of the time at once at a start, where every record is read; a node that runs reads seldom. */
+    /** Also restarts the node half of the time, because a running node rarely reads. */
     private void failRead() {
         SimulatedNode node = any();
         int calls = chance.random().nextInt(1, CALLS_AHEAD_MAX + 1);
@@ -118,7 +121,7 @@ final class DiskFaults implements Chance.Fault {
                 .after(1_000 * chance.spread(50, 2_000), () -> node.disk().limitCapacity(Long.MAX_VALUE));
     }
 
-    // ---- beyond recovery ------------------------------------------------------------------------------------
+    // ---- loss of data ----
 
     private void flipBit() {
         damage(Harm.BIT_FLIPPED, SimulatedDisk::flipProvenBit);
@@ -128,7 +131,7 @@ final class DiskFaults implements Chance.Fault {
         damage(Harm.SECTOR_LOST, SimulatedDisk::loseProvenSector);
     }
 
-    /** Damage at rest, seen at the next start, which is at once. */
+    /** Stops a node, corrupts its disk and restarts it. */
     private void damage(Harm harm, Function<SimulatedDisk, @Nullable String> done) {
         SimulatedNode node = any();
         if (!cluster.canLose(node)) {

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-/**
- * The kinds of thing that can go wrong. A run has each class fully on or off, so that rare mixes happen as often as
- * common ones.
- */
+/** The kinds of faults. Each class is on or off for a whole run, so that unusual combinations occur often. */
 public enum FaultClass {
     /** Frames are lost. */
     LOSS,
-    /** The network is slow, with stragglers. */
+    /** The network is slow, and a few frames are much slower. */
     DELAY,
     /** Frames overtake each other on one link. */
     REORDERING,
@@ -16,66 +13,63 @@ public enum FaultClass {
     DUPLICATION,
     /** Frames arrive again, long after they first did. */
     LATE_REPLAY,
-    /** Links carry few bytes, and hold few. */
+    /** Links have low bandwidth and short queues. */
     BANDWIDTH,
     /** Single directions of links are cut. */
     ONE_WAY_CUTS,
-    /** The cluster falls into parts, of any shape. */
+    /** The cluster splits into random groups. */
     PARTITIONS,
-    /** The three shapes of partial connectivity that have stopped others: star, constrained election, chain. */
+    /** Connectivity is partial: a star, a constrained election or a chain. */
     TOPOLOGIES,
-    /** Links come and go quickly. */
+    /** Links fail and recover in rapid succession. */
     FLAPPING,
     /** All links of some nodes are cut one by one, and restored in another order. */
     SWIZZLE,
-    /** Processes are killed, or close; nothing of what they wrote is lost. */
+    /** Processes are killed or closed. All their writes survive. */
     KILLS,
-    /** Machines lose power, in the middle of what they write, and in the middle of starts. */
+    /** Machines lose power, also during a write or a start. */
     POWER_LOSS,
     /** All machines lose power at once. */
     POWER_LOSS_OF_ALL,
-    /** Processes are stopped and go on. */
+    /** Processes are suspended and resumed. */
     PAUSES,
     /** Clocks run at different rates. */
     CLOCK_DRIFT,
     /** Clocks jump forward, with and without a pause. */
     CLOCK_JUMPS,
-    /** A disk takes long. */
+    /** A disk is slow. */
     SLOW_DISK,
     /** A force fails. */
     FORCE_FAILS,
     /** A write fails. */
     WRITE_FAILS,
-    /** A read fails: of a node that runs, or of one that starts. */
+    /** A read fails, during operation or recovery. */
     READ_FAILS,
     /** A disk is full. */
     DISK_FULL,
-    /** Bits of a directory flip; its node must refuse to go on, and is lost for this run. */
+    /** A forced bit flips. The node repairs the damage from its peers, or refuses to start. */
     BIT_FLIPS,
-    /** A sector reads as zeros, or as it was before; its node must refuse to go on, and is lost for this run. */
+    /** A forced sector reads as zeros or as older data. The node repairs the damage, or refuses to start. */
     LOST_SECTORS,
     /**
-     * A directory is lost, and formatted anew. The cluster has one voter less for good; the node comes back without a vote,
-     * at once or after it was formatted by mistake as if it had one.
+     * A directory is lost, and the node rejoins without a vote. Sometimes the operator first formats it as a new voter
+     * by mistake.
      */
     WIPED_DIRECTORY,
-    /**
-     * A directory is put back from an older copy. Off unless asked for: its peers find it out as far as their own memory goes,
-     * and that is not always far enough.
-     */
+    /** A directory is restored from a backup. Off by default, because peers cannot always detect this. */
     ROLLED_BACK_DIRECTORY(false),
     /**
-     * Snapshots are taken every few slots, the log is trimmed behind them, and they travel in small pieces. No harm is done,
-     * but all that they can go wrong with happens within a short run; on in half of the runs that draw it.
+     * Nodes take snapshots every 5 to 60 slots, trim their logs, and transfer snapshots in small pieces. This exercises
+     * snapshots in short runs. If the seed decides, half of the runs have it.
      */
     SNAPSHOTS,
-    /** Files of snapshots are damaged, cut short or gone; the node falls back to the one before, or to another member. */
+    /** Snapshot files are corrupted, truncated or deleted. The node uses an older one, or fetches one. */
     DAMAGED_SNAPSHOTS(true, true),
-    /** Pieces of snapshots arrive altered, cut short, or with the bytes of another snapshot. */
+    /** Snapshot pieces arrive corrupted, truncated, or with the bytes of another snapshot. */
     DAMAGED_PIECES(true, true),
     /**
-     * Leases are on, and clocks run at rates far beyond the drift that was declared for them. Off unless asked for: leased reads
-     * are old then, sooner or later.
+     * Leases are on, and clocks drift by up to 70 %, far beyond the declared bound. Off by default, because leased
+     * reads then return stale values.
      */
     CLOCKS_OUT_OF_BOUND(false);
 
@@ -95,12 +89,12 @@ public enum FaultClass {
         this.ofSnapshots = ofSnapshots;
     }
 
-    /** Whether it does nothing without {@link #SNAPSHOTS}: it brings them along if it is asked for, and is drawn with them only. */
+    /** Returns whether this class needs {@link #SNAPSHOTS}. Turning it on explicitly turns snapshots on too. */
     boolean isOfSnapshots() {
         return ofSnapshots;
     }
 
-    /** Whether this version of the library survives it; the others are never drawn, only asked for. */
+    /** Returns whether the library's guarantees hold under this class. {@link FaultPlan#drawn} omits the others. */
     public boolean isSurvivable() {
         return survivable;
     }

@@ -11,10 +11,9 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
 /**
- * Which classes of fault a run may, must or must not have. Immutable.
+ * States for each fault class whether it is on, off, or decided by the seed. Immutable.
  *
- * <p>Whatever the plan, the faults know what a cluster must survive: no more nodes than both quorums can spare are ever
- * lost for good, and all others are up again when the faults end.
+ * <p>No plan destroys more nodes than both quorums can spare. All other nodes restart when the faults end.
  */
 public final class FaultPlan {
 
@@ -47,7 +46,7 @@ public final class FaultPlan {
         this.splits = List.copyOf(splits);
     }
 
-    /** Every class that this version survives is drawn, on or off, for each run. */
+    /** Returns a plan in which the seed decides on each survivable class. */
     public static FaultPlan drawn() {
         Map<FaultClass, Choice> choices = new EnumMap<>(FaultClass.class);
         for (FaultClass each : FaultClass.values()) {
@@ -56,12 +55,12 @@ public final class FaultPlan {
         return new FaultPlan(choices, 0, List.of());
     }
 
-    /** Nothing goes wrong. */
+    /** Returns a plan without faults. */
     public static FaultPlan none() {
         return only();
     }
 
-    /** These classes are on in every run, and no other. */
+    /** Returns a plan in which exactly these classes are on. */
     public static FaultPlan only(FaultClass... on) {
         FaultPlan plan = new FaultPlan(new EnumMap<>(FaultClass.class), 0, List.of());
         for (FaultClass each : on) {
@@ -70,17 +69,17 @@ public final class FaultPlan {
         return plan;
     }
 
-    /** The same with this class on in every run. */
+    /** Returns a copy with this class on in every run. */
     public FaultPlan with(FaultClass on) {
         return choosing(on, Choice.ON);
     }
 
-    /** The same with this class off in every run. */
+    /** Returns a copy with this class off in every run. */
     public FaultPlan without(FaultClass off) {
         return choosing(off, Choice.OFF);
     }
 
-    /** The same, leaving this class to the seed. */
+    /** Returns a copy in which the seed decides on this class. */
     public FaultPlan withDrawn(FaultClass drawn) {
         return choosing(drawn, Choice.DRAWN);
     }
@@ -93,10 +92,9 @@ public final class FaultPlan {
     }
 
     /**
-     * The same, but so many of a thousand frames are lost as long as the faults last. {@link FaultClass#LOSS}, which would
-     * draw the figure, is off.
+     * Returns a copy with a fixed loss rate, which replaces the random one of {@link FaultClass#LOSS}.
      *
-     * @param perMille 0 to 1,000
+     * @param perMille lost frames per thousand, 0 to 1,000
      * @throws IllegalArgumentException if it is out of range
      */
     public FaultPlan withLoss(int perMille) {
@@ -106,12 +104,12 @@ public final class FaultPlan {
         return new FaultPlan(without(FaultClass.LOSS).choices, perMille, splits);
     }
 
-    /** The same with these splits of the cluster, and no others of this kind; beside whatever the classes do. */
+    /** Returns a copy with exactly these scheduled partitions. Fault classes can add random ones. */
     public FaultPlan withSplits(List<Split> planned) {
         return new FaultPlan(choices, lossPerMille, planned);
     }
 
-    /** The same, but each class that may be drawn is on in every run. */
+    /** Returns a copy with every possible class on. */
     FaultPlan withEveryPossible() {
         FaultPlan plan = this;
         for (FaultClass each : possible()) {
@@ -120,7 +118,7 @@ public final class FaultPlan {
         return plan;
     }
 
-    /** The classes that a run may have. */
+    /** Returns the classes that a run may have. */
     public Set<FaultClass> possible() {
         Set<FaultClass> possible = EnumSet.noneOf(FaultClass.class);
         choices.forEach((fault, choice) -> {
@@ -131,7 +129,7 @@ public final class FaultPlan {
         return possible;
     }
 
-    /** The classes that every run has. */
+    /** Returns the classes that every run has. */
     public Set<FaultClass> certain() {
         Set<FaultClass> certain = EnumSet.noneOf(FaultClass.class);
         choices.forEach((fault, choice) -> {
@@ -142,21 +140,20 @@ public final class FaultPlan {
         return certain;
     }
 
-    /** How many of a thousand frames are lost for certain. */
+    /** Returns the fixed loss rate, in frames per thousand. */
     public int lossPerMille() {
         return lossPerMille;
     }
 
-    /** The splits that every run has. */
+    /** Returns the scheduled partitions. */
     public List<Split> splits() {
         return splits;
     }
 
     /**
-     * The classes of one run. How likely each is is drawn first: with every class at one half, a run with a single fault
-     * would never come.
+     * Draws the classes of one run. It draws their probability first, so that runs with few faults occur too.
      *
-     * @param apart for the classes that were not there when the first seeds were recorded
+     * @param apart a separate stream for the snapshot faults
      */
     Set<FaultClass> draw(SplittableRandom random, SplittableRandom apart) {
         int percent = random.nextInt(5, 60);
@@ -164,7 +161,7 @@ public final class FaultPlan {
         for (FaultClass each : EARLIER) {
             Choice choice = choices.getOrDefault(each, Choice.OFF);
             if (each == FaultClass.CLOCKS_OUT_OF_BOUND && choice == Choice.OFF) {
-                continue; // it came later, and what is drawn behind it stays what it was
+                continue; // consumes no random number, which keeps recorded seeds valid
             }
             boolean chance = random.nextInt(100) < (each == FaultClass.SNAPSHOTS ? 50 : percent);
             if (choice == Choice.ON || (choice == Choice.DRAWN && chance)) {

@@ -3,10 +3,7 @@ package io.paxos.simulation;
 
 import java.util.List;
 
-/**
- * Everything that goes wrong in a run, and its end: afterwards the network, the disks and the processes are well, but for
- * the nodes that are lost for good, of which there are never more than both quorums can spare.
- */
+/** Starts and ends all random faults of a run. Afterwards, everything works except the permanently lost nodes. */
 final class Faults {
 
     private final Cluster cluster;

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads, writes and compare-and-sets of a few keys, half of it reads. */
+/** Sends 50 % reads, 40 % writes and 10 % compare-and-sets to a map of a few keys. */
 public final class KeyValueWorkload
         implements Workload<Optional<Long>, KeyValue.At<Integer, CasRegister.Input<Long>>, CasRegister.Output<Long>> {
 
@@ -25,13 +25,16 @@ public final class KeyValueWorkload
     private static final byte SWAP = 3;
     private static final int COMMAND_BYTES = 1 + Integer.BYTES + 2 * Long.BYTES;
 
-    /** Stands for "no value"; operations are numbered from 1. */
+    /** Encodes an absent value. Written values are operation numbers, which start at 1. */
     private static final long NOTHING = 0;
 
     private final int keys;
 
     /**
-     * @param keys how many, 1 to 1,000; the fewer, the more the clients meet
+     * Creates the workload.
+     *
+     * @param keys the number of keys, 1 to 1,000; fewer keys cause more conflicts
+     * @throws IllegalArgumentException if it is out of range
      */
     public KeyValueWorkload(int keys) {
         if (keys < 1 || keys > 1_000) {
@@ -45,7 +48,6 @@ public final class KeyValueWorkload
         return new Machine();
     }
 
-    /** The map. */
     private static final class Machine implements StateMachine {
         private final TreeMap<Integer, Long> map = new TreeMap<>();
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
-/** Cuts links, in every shape that has hurt somebody. Cuts overlap: a link is whole when none of them is left. */
+/** Cuts links in various topologies. Cuts can overlap, and a link works again when its last cut ends. */
 final class LinkFaults implements Chance.Fault {
 
     private final Cluster cluster;
@@ -79,7 +79,7 @@ final class LinkFaults implements Chance.Fault {
         }
     }
 
-    /** The links, in both directions, between nodes that must not hear each other; numbered from 0. */
+    /** Returns the directed links that match the predicate. It receives node indexes from 0. */
     private List<Link> linksWhere(BiPredicate<Integer, Integer> isCut) {
         List<Link> links = new ArrayList<>();
         for (int from = 0; from < nodes; from++) {
@@ -98,7 +98,7 @@ final class LinkFaults implements Chance.Fault {
         int from = chance.random().nextInt(nodes);
         int to = chance.random().nextInt(nodes);
         boolean allOfIt = chance.oneIn(3);
-        // Deaf or mute as a whole, or one direction of one link.
+        // Cut all outgoing links of a node, all its incoming links, or one direction of one link.
         String shape = !allOfIt ? "one way" : from < to ? "mute" : "deaf";
         cutFor(
                 chance.spread(20, 3_000),
@@ -112,7 +112,7 @@ final class LinkFaults implements Chance.Fault {
         for (int i = 0; i < nodes; i++) {
             group[i] = chance.random().nextInt(groups);
         }
-        // A bridge hears everybody: two majorities with one node in common.
+        // A bridge node reaches all groups, which can create two majorities that share one node.
         int bridge = chance.oneIn(4) ? chance.random().nextInt(nodes) : -1;
         cutFor(
                 chance.spread(50, 4_000),
@@ -121,9 +121,9 @@ final class LinkFaults implements Chance.Fault {
     }
 
     /**
-     * Quorum loss: everybody reaches the centre only, so no leader but the centre has a quorum. Constrained election: the
-     * same, and the centre was alone before, so that its log is behind. Chain: each reaches its neighbours only. (Omni-Paxos,
-     * EuroSys 2023, section 2; they stop Raft, VR and Zab for as long as they last.)
+     * Creates one of the topologies from Omni-Paxos, EuroSys 2023, section 2. In a star, only the centre reaches a
+     * quorum. A constrained election is a star whose centre has an outdated log. In a chain, each node reaches only the
+     * adjacent ones.
      */
     private void topology() {
         int centre = chance.random().nextInt(nodes);
@@ -156,7 +156,7 @@ final class LinkFaults implements Chance.Fault {
                 linksWhere((from, to) -> (from == a && to == b) || (from == b && to == a)));
     }
 
-    /** Cuts some nodes off, one by one, and lets them back in another order (FoundationDB's swizzle-clogging). */
+    /** Isolates nodes one by one, and reconnects them in another order (FoundationDB's swizzle-clogging). */
     private void swizzle() {
         List<SimulatedNode> some =
                 chance.shuffled(cluster.nodes()).subList(0, chance.random().nextInt(1, nodes + 1));

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-/**
- * The monotonic clock of one node: an origin of its own, a rate of its own, jumps forward. It never goes back, as no
- * {@code nanoTime} does.
- */
+/** A node's monotonic clock. It has its own origin and rate, and can jump forward. */
 final class NodeClock {
 
     private static final long PARTS = 1_000_000;
@@ -14,8 +11,8 @@ final class NodeClock {
     private long worldMicros;
 
     /**
-     * @param originMicros what it shows when the world begins
-     * @param driftPartsPerMillion how much faster than the world it runs; negative for slower
+     * @param originMicros its reading at the start of the run
+     * @param driftPartsPerMillion its deviation from virtual time; negative for a slow clock
      */
     NodeClock(long originMicros, long driftPartsPerMillion) {
         this.localMicros = originMicros;
@@ -32,7 +29,7 @@ final class NodeClock {
             advanceTo(nowMicros);
             return localMicros / 1_000;
         }
-        // Rounding at each reading would add up, so a drifting clock moves its base in steps of a second.
+        // Advance the base in whole seconds, so that rounding errors do not accumulate.
         if (nowMicros - worldMicros > PARTS) {
             advanceTo(worldMicros + PARTS);
             return millisAt(nowMicros);

@@ -9,13 +9,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.LongBinaryOperator;
 
-/** A state machine that is one number: a command is a number too, and the result is what came of the two. */
+/** A state machine that holds one number. Each command combines it with another number and returns the result. */
 final class NumberMachine implements StateMachine {
 
     private final LongBinaryOperator next;
     private long number;
 
-    /** @param next from the number and the command to the number */
+    /** @param next computes the new state from the state and the command */
     NumberMachine(LongBinaryOperator next) {
         this.next = next;
     }
@@ -33,7 +33,7 @@ final class NumberMachine implements StateMachine {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
-    /** A command that only reads, as a question: what would come of it. */
+    /** Returns the result that the command would have, without applying it. */
     @Override
     public byte[] query(byte[] query) {
         long seen = next.applyAsLong(number, ByteBuffer.wrap(query).getLong());

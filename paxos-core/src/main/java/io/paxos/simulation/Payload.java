@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** What a simulated client submits: the number of its operation, then the workload's command. */
+/** Encodes a simulated client's command: the operation number, followed by the workload's bytes. */
 final class Payload {
 
     private Payload() {}

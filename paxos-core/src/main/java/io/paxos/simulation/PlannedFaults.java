@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The faults that were asked for by the figure, beside those that chance brings. */
+/** Injects the fixed loss rate and the scheduled partitions of a {@link FaultPlan}. */
 final class PlannedFaults {
 
     private final Cluster cluster;
@@ -24,7 +24,7 @@ final class PlannedFaults {
         if (plan.lossPerMille() > 0) {
             cluster.weather().lossPerMille = plan.lossPerMille();
         }
-        // Below zero: the ids of cuts that chance brings are above.
+        // Negative ids cannot collide with those of random partitions.
         long id = 0;
         for (Split split : plan.splits()) {
             long each = --id;

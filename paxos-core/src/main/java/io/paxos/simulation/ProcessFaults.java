@@ -3,7 +3,7 @@ package io.paxos.simulation;
 
 import io.paxos.simulation.trace.TraceEvent;
 
-/** Kills, power losses, pauses, clocks that jump; and an operator who starts again whatever is down. */
+/** Injects kills, power losses, pauses and clock jumps. It also restarts stopped nodes, as an operator would. */
 final class ProcessFaults implements Chance.Fault {
 
     private static final long OPERATOR_LOOKS_EVERY_MILLIS = 40;

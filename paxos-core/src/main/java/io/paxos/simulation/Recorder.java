@@ -8,7 +8,7 @@ import io.paxos.simulation.property.QuorumObserver;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
 
-/** Where everything that happens goes: to the trace, to the observer of quorums, to the properties. */
+/** Passes each event to the trace, the properties and the quorum observer. */
 final class Recorder {
 
     private final World world;

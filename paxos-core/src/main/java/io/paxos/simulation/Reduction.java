@@ -8,26 +8,26 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 
 /**
- * Makes a failure smaller before a person looks at it: fewer kinds of fault, fewer nodes, fewer operations in less time. A
- * smaller setting is kept if it violates the same property, at the same seed or at one of a few others.
+ * Shrinks a failing run to fewer faults, nodes and operations, and to less time. It keeps smaller options if they
+ * violate the same property, with the same seed or one of a few others.
  *
- * <p>The same failure and the same bound give the same result. It stops when nothing smaller fails, or when its runs are
- * used up; the result then fails all the same.
+ * <p>The reduction is deterministic. It stops when nothing smaller fails, or at its limit of runs. The result is always
+ * a failing run.
  */
 public final class Reduction {
 
-    /** Runs unless said otherwise: some seconds. */
+    /** The default limit of runs, which takes a few seconds. */
     public static final int RUNS_MAX_DEFAULT = 400;
 
-    /** Seeds that are tried where the failing seed itself does not fail with a smaller cluster or load. */
+    /** The number of further seeds to try with a smaller cluster or load. */
     private static final int OTHER_SEEDS = 6;
 
     /**
-     * A failure, made small.
+     * The smallest failure found.
      *
-     * @param options with which it fails
-     * @param result of the run that fails; its seed may be another one
-     * @param runs how many were tried
+     * @param options the options of the failing run
+     * @param result its result; the seed can differ from the original one
+     * @param runs the number of runs that the reduction tried
      */
     public record Reduced(SimulationOptions options, SimulationResult result, int runs) {}
 
@@ -51,10 +51,10 @@ public final class Reduction {
     /**
      * Reduces a failure.
      *
-     * @param simulation that failed; its own options do not matter
-     * @param options with which it failed
-     * @param failure how
-     * @param runsMax at most so many runs, from 0
+     * @param simulation the simulation that failed; its own options are ignored
+     * @param options the options of the failed run
+     * @param failure the result of the failed run
+     * @param runsMax the maximum number of runs, from 0
      * @throws IllegalArgumentException if the run violated nothing
      */
     public static Reduced of(
@@ -79,7 +79,7 @@ public final class Reduction {
             isSmaller |= fewerNodes();
             isSmaller |= lessLoad();
         }
-        // What is left was drawn, or leaving it out would have changed nothing: the same run, said more plainly.
+        // The remaining classes were all drawn. Turning them on explicitly describes the same run more clearly.
         keepIfItFails(options.withFaults(options.faults().withEveryPossible()), 0);
     }
 
@@ -100,8 +100,7 @@ public final class Reduction {
     }
 
     private boolean fewerNodes() {
-        // What was tried once is not tried again with fewer faults: such a run seldom fails, and each must run to its
-        // end.
+        // Try each size only once. With fewer faults it rarely fails, and good runs take the longest.
         while (nodesTried + 1 < options.nodesMax()) {
             int nodes = ++nodesTried;
             if (keepIfItFails(options.withNodes(nodes, nodes), OTHER_SEEDS)) {
@@ -126,7 +125,7 @@ public final class Reduction {
         return isSmaller;
     }
 
-    /** Tries a smaller setting, with the seed that fails and then with others. */
+    /** Tries smaller options, first with the failing seed and then with others. */
     private boolean keepIfItFails(SimulationOptions smaller, int otherSeeds) {
         Simulation<?, ?, ?> candidate = simulation.with(smaller);
         SplittableRandom seeds = new SplittableRandom(smallest.seed());

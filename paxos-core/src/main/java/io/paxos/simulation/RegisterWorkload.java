@@ -9,13 +9,16 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes of one register. Each write writes a value of its own. */
+/**
+ * Reads one register and writes unique values to it. A command is a big-endian {@code long} to write, 0 for a read. The
+ * result of a read is the value in the same encoding, 0 if there is none.
+ */
 public final class RegisterWorkload implements Workload<Optional<Long>, Register.Input<Long>, Optional<Long>> {
 
-    /** A read; operations, and so written values, are numbered from 1. */
+    /** Encodes a read. Written values are operation numbers, which start at 1. */
     private static final long READ = 0;
 
-    /** A workload; it keeps nothing. */
+    /** Creates the workload. */
     public RegisterWorkload() {}
 
     @Override
@@ -40,7 +43,7 @@ public final class RegisterWorkload implements Workload<Optional<Long>, Register
     }
 
     @Override
-    @SuppressWarnings("NullableOptional") // null: it was done; empty: it read that nothing was written
+    @SuppressWarnings("NullableOptional") // null acknowledges a write; empty is a read of an empty register
     public @Nullable Optional<Long> decode(Register.Input<Long> input, byte[] result) {
         if (input instanceof Register.Write<Long>) {
             return null;

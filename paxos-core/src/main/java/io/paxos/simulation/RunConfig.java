@@ -11,12 +11,12 @@ import io.paxos.simulation.trace.TraceEvent;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** What one seed decided before its run began. Always something that the host application could have configured. */
+/** The configuration that a seed draws for one run. It is always one that an application could choose. */
 final class RunConfig {
 
     private static final long DRIFT_MOST_PARTS_PER_MILLION = 50_000;
     private static final long OUT_OF_BOUND_PARTS_PER_MILLION = 700_000;
-    /** A last start of everybody costs a third of a run. */
+    /** Only some runs end with a restart of all nodes, because it takes a third of the run's time. */
     private static final int STARTS_ALL_AGAIN_ONE_IN = 4;
 
     private static final long STALL_MILLIS = 5_000;
@@ -45,7 +45,7 @@ final class RunConfig {
     private final int readers;
     private final LeaseTerms leases;
 
-    /** @param apart for what was not drawn when the first seeds were recorded */
+    /** @param apart a separate stream for the snapshot faults */
     RunConfig(SimulationOptions options, SplittableRandom random, SplittableRandom apart) {
         this.options = options;
         this.faults = options.faults().draw(random, apart);
@@ -70,7 +70,7 @@ final class RunConfig {
         this.opensLoop = random.nextInt(4) == 0;
         this.startsAllAgain = random.nextInt(STARTS_ALL_AGAIN_ONE_IN) == 0;
         this.hasRemoteClients = random.nextBoolean();
-        // Last, so that a run without learners is what it was before there were any.
+        // The order of the draws is fixed, because recorded seeds depend on it.
         this.learners = random.nextBoolean() ? random.nextInt(1, LEARNERS_MOST + 1) : 0;
         for (int i = nodes; i < nodes + learners; i++) {
             drawClock(i, random);
@@ -78,7 +78,7 @@ final class RunConfig {
         this.readers = random.nextInt(3) == 0 ? 0 : random.nextInt(1, 4);
         boolean leased = random.nextBoolean() && readers > 0;
         boolean outOfBound = faults.contains(FaultClass.CLOCKS_OUT_OF_BOUND);
-        // A clock that jumps runs further off than any bound that one could declare.
+        // Clock jumps exceed any drift bound, so they rule out leases.
         this.leases = outOfBound || (leased && !faults.contains(FaultClass.CLOCK_JUMPS))
                 ? LeaseTerms.of(driverOptions.timing().electionTimeoutMinMillis(), (int) DRIFT_MOST_PARTS_PER_MILLION)
                 : LeaseTerms.OFF;
@@ -127,7 +127,7 @@ final class RunConfig {
         return DriverOptions.of(timing, limits, backlogBytesMax, backlogBytesMax, STALL_MILLIS);
     }
 
-    /** Due after some ten commands, and fetched in more than one piece. */
+    /** Draws options with frequent snapshots and small pieces. */
     private static SnapshotOptions drawSnapshots(SplittableRandom random) {
         long everySlots = random.nextLong(5, 61);
         long everyBytes = pick(random, 0, 0, 4 << 10);
@@ -138,7 +138,7 @@ final class RunConfig {
         return new SnapshotOptions(everyBytes, everySlots, retainedBytesMax, pieceBytes, piecesMax, bytesPerSecond);
     }
 
-    /** Half of, as, or twice as long as the options say, all alike. */
+    /** Scales all timings by the same factor: 0.5, 1 or 2. */
     private static Timing drawTiming(SplittableRandom random, SimulationOptions options) {
         int halves = pick(random, 1, 2, 4);
         long min = options.electionTimeoutMinMillis() * halves / 2;
@@ -149,7 +149,6 @@ final class RunConfig {
                 Math.max(1, options.retransmitMillis() * halves / 2));
     }
 
-    // ---- what was drawn -------------------------------------------------------------------------------------
 
     boolean has(FaultClass fault) {
         return faults.contains(fault);
@@ -159,12 +158,12 @@ final class RunConfig {
         return faults;
     }
 
-    /** Those that vote; the first numbers are theirs. */
+    /** Returns the number of voters. They have the lowest node ids. */
     int voters() {
         return nodes;
     }
 
-    /** Those that learn without a vote; their numbers follow. */
+    /** Returns the number of learners. Their ids follow those of the voters. */
     int learners() {
         return learners;
     }
@@ -173,7 +172,7 @@ final class RunConfig {
         return quorums;
     }
 
-    /** How many nodes can be lost for good while both quorums are left. */
+    /** Returns the number of voters that both quorums can spare. */
     int spareNodes() {
         if (quorums instanceof QuorumSystem.FlexibleSizes sizes) {
             return nodes - Math.max(sizes.phase1(), sizes.phase2());
@@ -189,7 +188,7 @@ final class RunConfig {
         return driverOptions.with(leases);
     }
 
-    /** How many clients do nothing but read, without the log; 0 for none. */
+    /** Returns the number of clients that only query. */
     int readers() {
         return readers;
     }
@@ -226,12 +225,12 @@ final class RunConfig {
         return inboxBytesMax;
     }
 
-    /** How long after something arrived a node looks at it. */
+    /** Returns the delay between an input and the iteration that processes it. */
     long turnMicros() {
         return turnMicros;
     }
 
-    /** How often an idle node looks at its clock; the runtime does it as often. */
+    /** Returns the interval between the iterations of an idle node, as in the runtime. */
     long tickMicros() {
         return Math.max(1, driverOptions.timing().heartbeatMillis() / 5) * 1_000;
     }
@@ -248,12 +247,12 @@ final class RunConfig {
         return opensLoop;
     }
 
-    /** Whether every other client is a remote one, with a session of its own. */
+    /** Returns whether every second client is remote and has its own session. */
     boolean hasRemoteClients() {
         return hasRemoteClients;
     }
 
-    /** Whether the power of all is lost at the end, once more than the faults do it. */
+    /** Returns whether the run ends with a power loss and restart of all nodes. */
     boolean startsAllAgain() {
         return startsAllAgain;
     }

@@ -12,10 +12,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries frames between the nodes: each direction of each pair is a link with a delay, a bandwidth, a bounded queue and
- * a number of cuts. What it may do to a frame is in {@link Weather}, which the faults change.
- *
- * <p>A frame that was on its way when a link is cut still arrives: it had left.
+ * Carries frames between nodes. Each directed link has a delay, a bandwidth and a bounded queue, as set in
+ * {@link Weather}. A frame that is already in flight arrives even if its link is cut.
  */
 final class SimulatedNetwork {
 
@@ -39,7 +37,7 @@ final class SimulatedNetwork {
     private ByteBuffer buffer = ByteBuffer.allocate(FRAME_BUFFER_BYTES);
     private long frames;
 
-    /** @param encodes whether frames travel as the bytes of their binary form, and not as objects */
+    /** @param encodes whether frames pass through the codec */
     SimulatedNetwork(World world, Recorder recorder, List<SimulatedNode> nodes, Weather weather, boolean encodes) {
         this.world = world;
         this.recorder = recorder;
@@ -55,7 +53,7 @@ final class SimulatedNetwork {
 
     // ---- cuts -----------------------------------------------------------------------------------------------
 
-    /** Cuts one direction; it is whole again when it was restored as often as it was cut. */
+    /** Cuts one direction. Each cut needs its own {@link #restore}. */
     void cut(TraceEvent.Link link) {
         cuts[link.from().number() - 1][link.to().number() - 1]++;
     }
@@ -96,7 +94,7 @@ final class SimulatedNetwork {
         }
     }
 
-    /** Writes the frame and reads it back, as two processes would. */
+    /** Encodes and decodes a frame, as two processes would. */
     private Frame throughBytes(Frame frame) {
         int length = FrameCodec.encodedLength(frame);
         if (length > buffer.capacity()) {
@@ -117,7 +115,7 @@ final class SimulatedNetwork {
                 deliverAt(world.nowMicros() + 1, old);
             }
         }
-        // Most are kept for long: a message of an earlier ballot is the one that may do harm.
+        // Replace frames rarely, because messages of earlier ballots are the dangerous ones.
         if (remembered[place] == null || random.nextInt(8) == 0) {
             remembered[place] = whole;
         }

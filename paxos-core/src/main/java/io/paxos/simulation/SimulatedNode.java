@@ -16,11 +16,10 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One machine: a directory and a clock that outlive the processes which run on it, one at a time.
- *
+ * One machine. Its directory and clock outlive its processes, which run one at a time.
  * <pre>
- *   down ── start, and its directory opens ──▶ up ── kill, power loss, close, or stops by itself ──▶ down
- *     └──── it does not open: stays down         └── paused for a while: up, but takes no turn
+ *   down ── start, recovery succeeds ──▶ up ── kill, power loss, close or failure ──▶ down
+ *     └──── recovery fails: stays down    └── pause: stays up, but runs no iteration
  * </pre>
  */
 final class SimulatedNode {
@@ -69,7 +68,6 @@ final class SimulatedNode {
         return new MemberId(id, incarnation);
     }
 
-    /** Whether it has no vote by the founding. */
     boolean isLearner() {
         return cluster.plan().isLearner(id);
     }
@@ -86,7 +84,7 @@ final class SimulatedNode {
         return random;
     }
 
-    /** It loses power there, once, and starts again. */
+    /** Schedules one power loss at the given point, followed by a restart. */
     void diesAt(CrashPoint point) {
         crashPoint = point;
     }
@@ -97,7 +95,7 @@ final class SimulatedNode {
         }
     }
 
-    /** Whether it died in it. */
+    /** Ends a step. If the crash point was in it, restarts the node and returns true. */
     boolean diedInStep() {
         boolean dies = crashPoint != null && crashPoint.ends(disk);
         if (dies) {
@@ -107,7 +105,7 @@ final class SimulatedNode {
         return dies;
     }
 
-    /** Where in its work a process dies. */
+    /** Returns the stream that decides how far an interrupted task gets. */
     SplittableRandom crashRandom() {
         return crashRandom;
     }
@@ -137,7 +135,7 @@ final class SimulatedNode {
         diskIsSlow = slow;
     }
 
-    /** Bits of its directory were flipped: what it reads may not be what it wrote. */
+    /** Marks the node's directory as corrupted. */
     void damage() {
         damaged = true;
     }
@@ -146,19 +144,19 @@ final class SimulatedNode {
         return damaged;
     }
 
-    /** Whether something that was done to this node explains that it stops by itself. */
+    /** Returns whether an injected fault would explain a stop of this node. */
     boolean hasCauseToStop() {
         return disk.hasFailed() || diskIsSlow || damaged || formattedByMistake;
     }
 
-    /** How long the next force takes. */
+    /** Draws the duration of the next force. */
     long forceMicros() {
         Weather weather = cluster.weather();
         long micros = random.nextLong(weather.forceLeastMicros, weather.forceMostMicros + 1);
         return diskIsSlow ? micros + random.nextLong(cluster.config().slowForceMostMicros()) : micros;
     }
 
-    // ---- life -----------------------------------------------------------------------------------------------
+    // ---- lifecycle ----
 
     /** Formats the directory, as an operator does once. */
     void format() {
@@ -169,7 +167,7 @@ final class SimulatedNode {
         }
     }
 
-    /** Starts the process a little later, unless it runs or is lost. */
+    /** Starts the process after a short delay, unless it is running or the node is lost. */
     void start() {
         starts++;
         long wanted = starts;
@@ -180,7 +178,7 @@ final class SimulatedNode {
         });
     }
 
-    /** Starts now, whatever the state of its directory. */
+    /** Attempts a start at once, even for a lost node. */
     void tryToStart() {
         if (process == null) {
             startNow();
@@ -188,10 +186,9 @@ final class SimulatedNode {
     }
 
     /**
-     * An operator puts an empty disk in: another incarnation, which never votes again. A learner never did, and is formatted
-     * as if it were new.
+     * Replaces the disk with an empty one. The new incarnation has no vote.
      *
-     * @param byMistake whether he formats a voter's as if the node were new; the others refuse it until it rejoins
+     * @param byMistake whether a voter is formatted like a new node; its peers then refuse it until it rejoins
      */
     void wipe(boolean byMistake) {
         voteLost = !isLearner();
@@ -211,7 +208,7 @@ final class SimulatedNode {
         }
     }
 
-    /** The operator sees what he did, and starts the node to follow without a vote. */
+    /** Corrects a mistaken format, and restarts the node without a vote. */
     void rejoin() {
         if (!formattedByMistake || lostForGood) {
             return;
@@ -221,18 +218,18 @@ final class SimulatedNode {
         try {
             SegmentedJournal.renounceVote(disk, Cluster.NAME, id);
         } catch (IOException refused) {
-            // It failed under his hands; or it was the founder, and old greetings made it found a second time.
+            // Either the disk failed, or old greetings made this node found a second cluster.
             wipe(false);
         }
         tryToStart();
     }
 
-    /** Whether its directory was lost, so that no vote of it counts any more. */
+    /** Returns whether this voter lost its directory. */
     boolean hasLostItsVote() {
         return voteLost;
     }
 
-    /** Whether it has made anything durable beyond its founding. */
+    /** Returns whether the node has forced any record after its founding. */
     boolean hasVoted() {
         return voted;
     }
@@ -241,7 +238,7 @@ final class SimulatedNode {
         voted = true;
     }
 
-    /** The highest slot up to which it remembers, whatever happens to the process, that everything is chosen. */
+    /** Returns the end of the chosen prefix that would survive a crash. */
     long knownChosenDurably() {
         return knownChosenDurably;
     }
@@ -265,20 +262,20 @@ final class SimulatedNode {
         }
     }
 
-    /** Dies in the middle of a start: the power is lost at the n-th change of the directory. */
+    /** Begins a start, and cuts the power at the given change of the directory. */
     void dieStarting(int calls) {
         disk.loseCurrentIn(calls);
         try {
             SegmentedJournal.open(disk, Cluster.NAME, id, cluster.journalOptions())
                     .close();
         } catch (IOException died) {
-            // As intended. If it did not come to that call, it died a moment after.
+            // Expected. If recovery needs fewer calls, the power fails right after it.
         }
         disk.powerLoss();
         cluster.recorder().record(new TraceEvent.Crashed(cluster.nowMicros(), id, true));
     }
 
-    /** Kills the process, in the middle of an append if it is in one. */
+    /** Kills the process, and interrupts an append in progress. */
     void crash(boolean powerLost) {
         SimulatedProcess dying = process;
         if (dying == null) {
@@ -294,7 +291,7 @@ final class SimulatedNode {
         cluster.recorder().record(new TraceEvent.Crashed(cluster.nowMicros(), id, powerLost));
     }
 
-    /** The process ends in order. */
+    /** Shuts the process down gracefully. */
     void close() {
         SimulatedProcess closing = process;
         if (closing != null) {
@@ -305,7 +302,7 @@ final class SimulatedNode {
         }
     }
 
-    /** The process found that it must not go on. */
+    /** Records that the process stopped itself. */
     void stopped(SimulatedProcess stopping, String reason, boolean hasCause) {
         if (process == stopping) {
             process = null;
@@ -327,22 +324,22 @@ final class SimulatedNode {
         }
     }
 
-    /** It never comes back in this run. */
+    /** Removes the node from the run permanently. */
     void loseForGood() {
         lostForGood = true;
         cluster.recorder().record(new TraceEvent.LostForGood(cluster.nowMicros(), id));
     }
 
-    // ---- what others do -------------------------------------------------------------------------------------
+    // ---- input from peers and clients ----
 
-    /** A frame arrives; returns why it is dropped, or null. */
+    /** Delivers a frame. Returns the reason if it is dropped, or null. */
     @Nullable
     Loss receive(Frame frame, int bytes) {
         SimulatedProcess running = process;
         return running == null ? Loss.RECEIVER_DOWN : running.receive(frame, bytes);
     }
 
-    /** Asks for a read; the process is up. */
+    /** Starts a read. The node must be up. */
     void read(Read.Kind kind, long slot, long timeoutMillis, SimulatedReads.Caller caller) {
         SimulatedProcess running = process;
         if (running != null) {
@@ -350,7 +347,7 @@ final class SimulatedNode {
         }
     }
 
-    /** Submits a command; returns false if no process is there to take it. */
+    /** Submits a command. Returns false if the node is down. */
     boolean submit(byte[] payload, long timeoutMillis, Submission.Completion completion) {
         SimulatedProcess running = process;
         if (running == null) {

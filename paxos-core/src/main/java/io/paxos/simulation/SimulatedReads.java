@@ -14,12 +14,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that do nothing but read, of all levels, without the log, while the others write.
+ * Clients that send queries at all read levels, while other clients write.
  *
- * <p>Linearizable and leased reads go into the history with everything else. Moreover each answer says the slot of the state that
- * it saw, and that is judged at once, which finds an old read even where no value gives it away: a linearizable read that began
- * after something in slot 40 was answered to anybody sees slot 40. One at a slot sees that slot. And whatever its level: two
- * that ask the same of the state at one slot get the same answer, whichever nodes they ask.
+ * <p>Linearizable and leased reads enter the history. Each answer also names the slot that it read, which allows two
+ * immediate checks. The slot must be recent enough for the read level. Equal queries at the same slot must have equal
+ * answers on all nodes.
  */
 final class SimulatedReads<I, O> {
 
@@ -36,7 +35,7 @@ final class SimulatedReads<I, O> {
     private final Map<Question, Integer> answers = new HashMap<>();
     private final long[] seen;
 
-    /** Everything up to here was answered to somebody. */
+    /** The highest slot that any client has seen in a linearizable answer. */
     private long answeredSlot;
 
     private int open;
@@ -45,7 +44,7 @@ final class SimulatedReads<I, O> {
 
     private record Question(long slot, int query) {}
 
-    /** One read under way: what the driver is handed. Told once. */
+    /** One read in progress. It completes once. */
     static final class Caller implements Read.Reader {
         private final byte[] query;
         private final Ending ending;
@@ -53,13 +52,13 @@ final class SimulatedReads<I, O> {
         private byte @Nullable [] saw;
         private boolean told;
 
-        /** Hears how it ended. */
+        /** Receives the outcome of a read. */
         interface Ending {
             /**
-             * It ended.
+             * Completes the read.
              *
-             * @param result null if there is none
-             * @param slot the state that was read
+             * @param result null if the read failed
+             * @param slot the last slot applied before the read
              */
             void ended(byte @Nullable [] result, long slot);
         }
@@ -69,7 +68,7 @@ final class SimulatedReads<I, O> {
             this.ending = ending;
         }
 
-        /** It goes to a process, whose state machine answers so. */
+        /** Binds the read to the query method of a process. */
         void askedOf(UnaryOperator<byte[]> of) {
             machine = of;
         }
@@ -106,7 +105,7 @@ final class SimulatedReads<I, O> {
         }
     }
 
-    /** @param random of its own, so that runs without readers are what they were before there were any */
+    /** @param random a separate stream, so that readers do not affect other random choices */
     SimulatedReads(
             Cluster cluster, Workload<?, I, O> workload, History.Builder<I, O> history, SplittableRandom random) {
         this.cluster = cluster;
@@ -123,7 +122,7 @@ final class SimulatedReads<I, O> {
         }
     }
 
-    /** No more is asked. */
+    /** Stops sending reads. */
     void stop() {
         stopped = true;
     }
@@ -132,12 +131,11 @@ final class SimulatedReads<I, O> {
         return open == 0;
     }
 
-    /** How many were answered. */
     long answered() {
         return answered;
     }
 
-    /** A write in that slot was answered to its client. */
+    /** Records that a client received the answer to a write in this slot. */
     void acknowledged(long slot) {
         answeredSlot = Math.max(answeredSlot, slot);
     }
@@ -187,7 +185,7 @@ final class SimulatedReads<I, O> {
         });
         long timeoutMillis = random.nextLong(50, 8 * cluster.config().electionTimeoutMaxMillis());
         node.read(kind, wanted, timeoutMillis, caller);
-        think(reader); // without waiting for the answer: nodes that cannot answer for long are to be asked too
+        think(reader); // an open loop, so that a stalled node does not block the reader
     }
 
     private @Nullable I nextRead() {

@@ -15,20 +15,19 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 
 /**
- * What the threads for snapshots do for one process, over the production store on the simulated disk: one task after
- * another, each after a while. A crash may come between any two, and, by the disk, in the middle of any.
+ * Simulates the snapshot threads of one process, with the production store on a simulated disk. Tasks run in order,
+ * each after a delay. A crash can occur between tasks or within one.
  */
 final class SimulatedSnapshots implements SnapshotPorts {
 
     private static final int CALLS_OF_A_TASK_MAX = 8;
 
-    /** What is done to the files. */
+    /** A file operation. */
     @FunctionalInterface
     private interface Work {
         void run() throws IOException;
     }
 
-    /** One thing to be done. */
     private record Task(CrashPoint.Step step, Work work) {}
 
     private final SimulatedProcess process;
@@ -81,7 +80,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
         }
     }
 
-    /** The process is killed: what it was doing is done in part. */
+    /** Performs a random part of the current task, as a killed process would. */
     void die() {
         Task interrupted = busy ? tasks.peekFirst() : null;
         if (interrupted == null) {
@@ -91,11 +90,11 @@ final class SimulatedSnapshots implements SnapshotPorts {
         try {
             interrupted.work().run();
         } catch (IOException died) {
-            // As intended. If it did not come to that call, the task is done, and nobody was told.
+            // Expected. If the task needs fewer calls, it completes without notifying the driver.
         }
     }
 
-    /** Bytes of pieces that wait to be stored. */
+    /** Returns the bytes of the pieces that wait to be stored. */
     long queuedBytes() {
         return queuedBytes;
     }
@@ -139,7 +138,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
         try {
             piece = files.read(read);
         } catch (IOException failed) {
-            // It is not there, as far as the other member is concerned.
+            // The peer is answered as if the snapshot did not exist.
         }
         SnapshotFiles.Piece found = piece;
         process.give(driver -> driver.snapshots().read(read, found.id(), found.bytes()));
@@ -147,7 +146,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
 
     @Override
     public void hold(SnapshotId id) {
-        files.hold(id); // at once: what is deleted by it is of no use to anybody, before a crash or after it
+        files.hold(id); // needs no task, because it deletes only unused files
     }
 
     // ---- receiving ------------------------------------------------------------------------------------------
@@ -177,7 +176,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
 
     @Override
     public void stopReceiving() {
-        files.stopReceiving(); // nothing on the disk changes by it, so it does not matter when
+        files.stopReceiving(); // needs no task, because it does not change the disk
     }
 
     @Override

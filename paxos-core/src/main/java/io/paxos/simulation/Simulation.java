@@ -20,21 +20,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs whole clusters in virtual time, each from one seed: the production driver, protocol, journal and apply over a
- * simulated network, simulated disks and clocks, under the host application's own state machine.
- *
+ * Runs clusters in virtual time, each from one seed. The production driver, protocol and journal run on a simulated
+ * network, disks and clocks. To test your own state machine, use {@link StateMachineCheck}, which also calls
+ * {@code validate}.
  * <pre>{@code
  * SimulationResult result = Simulation.of(new KeyValueWorkload(4)).run(42);
  * result.assertGood();
  * }</pre>
  *
- * <p>A run has a safety phase, in which things go wrong, then a liveness phase, in which nothing does and in which the
- * cluster must answer within ten election timeouts and become equal everywhere. At its end every acknowledged operation is
- * looked for; then, if the seed says so, all lose power and start again from their disks, and it is looked for once more. The
- * history of the clients is checked to be linearizable.
+ * <p>A run has a safety phase with faults, and a liveness phase without them. In the second phase, the cluster must
+ * answer within ten election timeouts, and all replicas must converge. They must contain every acknowledged operation.
+ * A quarter of the runs check this again after a power loss of all nodes. Finally, the clients' history must be
+ * linearizable.
  *
- * <p>Same seed, options and workload: the same run, event by event, in any JVM of one version. Immutable; any thread may
- * run seeds, each run on the caller's thread alone.
+ * <p>The same seed, options and workload give the same events in any JVM of one version. Instances are immutable and
+ * thread-safe. Each run uses only the caller's thread.
  *
  * @param <S> states of the workload's model
  * @param <I> inputs of the workload's model
@@ -52,7 +52,7 @@ public final class Simulation<S, I, O> {
         this.properties = properties;
     }
 
-    /** Runs of that workload, with {@link SimulationOptions#DEFAULT} and all supplied properties. */
+    /** Creates a simulation with {@link SimulationOptions#DEFAULT} and the supplied properties. */
     public static <S, I, O> Simulation<S, I, O> of(Workload<S, I, O> workload) {
         return new Simulation<>(workload, SimulationOptions.DEFAULT, () -> propertiesFor(workload));
     }
@@ -65,15 +65,15 @@ public final class Simulation<S, I, O> {
                 .toList();
     }
 
-    /** The same with other options. */
+    /** Returns a copy with other options. */
     public Simulation<S, I, O> with(SimulationOptions other) {
         return new Simulation<>(workload, other, properties);
     }
 
     /**
-     * The same with properties of the caller's own beside the supplied ones.
+     * Returns a copy that checks additional properties.
      *
-     * @param more makes fresh ones for each run
+     * @param more creates new instances for each run
      */
     public Simulation<S, I, O> alsoJudging(Supplier<List<Property>> more) {
         return new Simulation<>(workload, options, () -> {
@@ -88,7 +88,6 @@ public final class Simulation<S, I, O> {
         return new Run(seed).result();
     }
 
-    /** One run. */
     private final class Run {
 
         private static final long SLICE_MICROS = 10_000;
@@ -171,9 +170,7 @@ public final class Simulation<S, I, O> {
             reads.stop();
             runUntilSettled();
             if (!clients.isDone()) {
-                // One client that is answered forty times a second has not asked for a thousand things by now, and
-                // nodes
-                // that apply are never equal. What is judged is whether they become so when nothing more is asked.
+                // A large load can outlast the deadline. Replicas can only converge once the clients stop.
                 clients.stop();
                 runUntilSettled();
             }
@@ -190,7 +187,7 @@ public final class Simulation<S, I, O> {
             }
         }
 
-        /** A node without a vote learns late of what was chosen last, and its clients wait for that. */
+        /** Allows more time if a node lost its vote, because such a node learns chosen values late. */
         private long deadline() {
             boolean voteLost = cluster.nodes().stream().anyMatch(SimulatedNode::hasLostItsVote);
             long timeouts = voteLost ? 3 * SETTLE_TIMEOUTS : SETTLE_TIMEOUTS;
@@ -198,8 +195,8 @@ public final class Simulation<S, I, O> {
         }
 
         /**
-         * The power of all is lost at once, and they start from what they forced, with nobody asking for anything: whatever
-         * was acknowledged must be found in that, and nothing else to help.
+         * Cuts the power of all nodes and restarts them. They must recover every acknowledged operation without new
+         * commands.
          */
         private void startAllAgain() {
             clients.stop();
@@ -249,12 +246,12 @@ public final class Simulation<S, I, O> {
             return live;
         }
 
-        /** Whether every answer is there and every node has applied as much as the others. */
+        /** Returns whether the clients have finished and the replicas have converged. */
         private boolean isSettled() {
             return clients.isDone() && reads.isDone() && clients.hasProgressed() && isEqual(0);
         }
 
-        /** Whether every node has applied as much as the others, and no less than that. */
+        /** Returns whether all live nodes have applied the same number of slots, and at least the given number. */
         private boolean isEqual(long atLeast) {
             long applied = -1;
             for (NodeId id : live()) {

@@ -2,21 +2,21 @@
 package io.paxos.simulation;
 
 /**
- * Figures of one run, all in virtual time.
+ * The counters and times of one run, in virtual time.
  *
- * @param virtualMillis how long it lasted
- * @param operations asked for
- * @param answered of them, with a result
- * @param refused of them, for certain without effect
- * @param unknown of them, with an outcome that nobody could tell
- * @param latencyMicrosP50 of the answered ones
- * @param latencyMicrosP99 of the answered ones
- * @param slots applied at the end
- * @param elections how often a node began to lead
- * @param recoveryMillis from the end of the faults to the first answer of something asked for after it; -1 for none
- * @param snapshotsInstalled that came from another member and took the place of a state
- * @param transfersGoneOnWith that an earlier process of the node had begun
- * @param transfersTooLate of snapshots that were refused because the node had as much already (hazard R3)
+ * @param virtualMillis the duration of the run
+ * @param operations submitted operations
+ * @param answered operations with a result
+ * @param refused operations that certainly had no effect
+ * @param unknown operations with an unknown outcome
+ * @param latencyMicrosP50 the median latency of answered operations
+ * @param latencyMicrosP99 the 99th percentile of that latency
+ * @param slots slots applied at the end
+ * @param elections changes of a node's view of the leader, summed over all nodes
+ * @param recoveryMillis the time from the end of the faults until a new operation was answered; -1 if none was
+ * @param snapshotsInstalled snapshots installed from other members
+ * @param transfersGoneOnWith snapshot transfers that resumed after a restart
+ * @param transfersTooLate snapshots refused because the receiver had already caught up
  */
 public record SimulationMetrics(
         long virtualMillis,

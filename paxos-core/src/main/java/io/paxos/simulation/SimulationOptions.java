@@ -2,24 +2,22 @@
 package io.paxos.simulation;
 
 /**
- * From what runs are drawn. Everything else, the number of nodes within the range, the quorums, the limits, the faults, is
- * decided by the seed.
+ * The ranges from which a seed draws a run. The seed decides the cluster size, quorums, limits and faults. A value
+ * outside its range causes an {@link IllegalArgumentException}.
  *
- * @param nodesMin smallest cluster, 1 to 7
- * @param nodesMax largest cluster, {@code nodesMin} to 7
- * @param flexibleQuorums whether quorum systems other than the majority are drawn too
- * @param operations how many operations the clients ask for in all, 1 to 1,000,000
- * @param safetyMillis how long the phase with faults lasts, in virtual time, 0 to a day
- * @param heartbeatMillis a leader's heartbeat interval; a seed may halve or double all of the timings, all alike
+ * @param nodesMin the minimum number of voters, 1 to 7; half of the runs add one or two learners
+ * @param nodesMax the maximum number of voters, {@code nodesMin} to 7
+ * @param flexibleQuorums whether runs may use quorums other than majorities
+ * @param operations the total number of operations, 1 to 1,000,000
+ * @param safetyMillis the virtual duration of the phase with faults, 0 to one day
+ * @param heartbeatMillis the leader's heartbeat interval; a seed may halve or double all timings together
  * @param electionTimeoutMinMillis at least three heartbeats
  * @param electionTimeoutMaxMillis above the minimum
- * @param retransmitMillis an unanswered message is repeated after so long
- * @param faults what may go wrong
- * @param encodedFramesPercent how many of the runs send frames as bytes, through the codec, 0 to 100. The others send the
- *     objects, which is faster
- * @param checkStepsMax steps of the model that the check of the history may take for one key, 1 to 10^12; a search that would
- *     take more leaves the run undecided
- * @param traceEventsMax events that are kept for people, from 0; the fingerprint and the properties see all
+ * @param retransmitMillis the delay before an unanswered message is sent again
+ * @param faults the permitted faults
+ * @param encodedFramesPercent the share of runs that pass frames through the codec, 0 to 100; the others are faster
+ * @param checkStepsMax the limit of model steps per key, 1 to 10^12; beyond it, the run is undecided
+ * @param traceEventsMax the number of events that the trace keeps, from 0; properties always see all events
  */
 public record SimulationOptions(
         int nodesMin,
@@ -36,7 +34,7 @@ public record SimulationOptions(
         long checkStepsMax,
         int traceEventsMax) {
 
-    /** Most nodes of a simulated cluster. */
+    /** The maximum number of voters in a simulated cluster. */
     public static final int NODES_MOST = 7;
 
     private static final int OPERATIONS_MOST = 1_000_000;
@@ -44,7 +42,7 @@ public record SimulationOptions(
     private static final long CHECK_STEPS_MOST = 1_000_000_000_000L;
     private static final long DAY_MILLIS = 86_400_000;
 
-    /** Clusters of 1 to 7 nodes, 200 operations, three seconds of all survivable faults, no event kept. */
+    /** 1 to 7 voters, 200 operations, three seconds of random survivable faults, and no kept events. */
     public static final SimulationOptions DEFAULT = new SimulationOptions(
             1, NODES_MOST, true, 200, 3_000, 50, 300, 450, 100, FaultPlan.drawn(), 10, CHECK_STEPS_DEFAULT, 0);
 
@@ -69,7 +67,7 @@ public record SimulationOptions(
         }
     }
 
-    /** The same with clusters of that size. */
+    /** Returns a copy with another range for the number of voters. */
     public SimulationOptions withNodes(int min, int max) {
         return new SimulationOptions(
                 min,
@@ -87,7 +85,7 @@ public record SimulationOptions(
                 traceEventsMax);
     }
 
-    /** The same with so many operations over a safety phase of that length. */
+    /** Returns a copy with {@code count} operations and {@code millis} of virtual time with faults. */
     public SimulationOptions withLoad(int count, long millis) {
         return new SimulationOptions(
                 nodesMin,
@@ -105,7 +103,7 @@ public record SimulationOptions(
                 traceEventsMax);
     }
 
-    /** The same with other faults. */
+    /** Returns a copy with other faults. */
     public SimulationOptions withFaults(FaultPlan plan) {
         return new SimulationOptions(
                 nodesMin,
@@ -123,7 +121,7 @@ public record SimulationOptions(
                 traceEventsMax);
     }
 
-    /** The same with so many runs through the codec, and so many events kept. */
+    /** Returns a copy with other values for {@link #encodedFramesPercent()} and {@link #traceEventsMax()}. */
     public SimulationOptions withTrace(int encodedPercent, int eventsMax) {
         return new SimulationOptions(
                 nodesMin,
@@ -141,7 +139,7 @@ public record SimulationOptions(
                 eventsMax);
     }
 
-    /** The same with another bound for the check of the history. */
+    /** Returns a copy with another limit for the linearizability check. */
     public SimulationOptions withCheckStepsMax(long steps) {
         return new SimulationOptions(
                 nodesMin,

@@ -6,15 +6,15 @@ import io.paxos.simulation.trace.Trace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a run ended: good, with a violation, or undecided. Undecided is a run in which every property held as far as it was
- * looked at, but the search for an order of what the clients saw was given up at its bound. That is no pass.
+ * The outcome of a run: good, violated or undecided. A run is undecided if no property failed, but the linearizability
+ * check reached its limit. That is not a pass.
  *
- * @param seed that decided it
- * @param cluster what the seed drew, in a line
- * @param violation the first property that did not hold, or null if none was found
- * @param undecided why the check of the history was given up, or null if it was not
- * @param metrics figures
- * @param trace what happened
+ * @param seed the seed of the run
+ * @param cluster a one-line description of the drawn configuration
+ * @param violation the first violation, or null
+ * @param undecided the reason why the linearizability check stopped, or null
+ * @param metrics the counters and times
+ * @param trace the events
  */
 public record SimulationResult(
         long seed,
@@ -24,17 +24,17 @@ public record SimulationResult(
         SimulationMetrics metrics,
         Trace trace) {
 
-    /** Whether every property held, and the history of the clients was shown to be linearizable. */
+    /** Returns whether every property held and the history is linearizable. */
     public boolean isGood() {
         return violation == null && undecided == null;
     }
 
-    /** Whether nothing was found to be wrong, but not everything could be judged either. */
+    /** Returns whether the run has no violation, but its linearizability is unknown. */
     public boolean isUndecided() {
         return violation == null && undecided != null;
     }
 
-    /** One line: what was violated, or why that is not known, and how to see it again. */
+    /** Returns the verdict, and for a failure the call that replays it. */
     public String summary() {
         if (isGood()) {
             return "seed " + seed + ": good, " + metrics;
@@ -53,9 +53,9 @@ public record SimulationResult(
     }
 
     /**
-     * For a test: returns only if the run was good.
+     * Asserts that the run was good.
      *
-     * @throws AssertionError if it was not, or was undecided; the message is the summary
+     * @throws AssertionError with the summary, if the run has a violation or is undecided
      */
     public void assertGood() {
         if (!isGood()) {

@@ -4,10 +4,7 @@ package io.paxos.simulation;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Harm;
 
-/**
- * What happens to snapshots at rest and on their way. Chance comes from a stream of its own, so that the other faults of a
- * seed are what they were before there were these.
- */
+/** Corrupts stored and transferred snapshots. It has its own random stream, so it does not affect other faults. */
 final class SnapshotFaults implements Chance.Fault {
 
     private final Cluster cluster;
@@ -38,7 +35,7 @@ final class SnapshotFaults implements Chance.Fault {
         cluster.weather().damagedPiecesPerMille = (int) chance.spread(1, 100);
     }
 
-    /** Damage at rest: seen at a start, which is at once; or, now and then, by whoever is sent it. */
+    /** Corrupts a node's snapshots. Usually the node restarts and notices; otherwise a peer that fetches one does. */
     private void damage() {
         SimulatedNode node = chance.oneOf(cluster.nodes());
         if (!cluster.canLose(node) || !othersKnow(node, node.disk().newestSnapshotSlot())) {
@@ -59,8 +56,8 @@ final class SnapshotFaults implements Chance.Fault {
     }
 
     /**
-     * Whether everybody who is sound remembers as much. Then the state is not lost with these files, whoever is down next: what
-     * only this node knows to be chosen is in its log, above them.
+     * Returns whether all healthy peers durably know the slot as chosen. Only then can the cluster survive the loss of
+     * this node's snapshots.
      */
     private boolean othersKnow(SimulatedNode node, long slot) {
         for (SimulatedNode other : cluster.nodes()) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-/** What became of the snapshots of a run, counted. */
+/** Counts the outcomes of the snapshots in a run. */
 final class SnapshotTally {
     long installed;
     long tooLate;

@@ -7,12 +7,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * For a while the cluster is in parts: nodes of different parts do not hear each other. A node in no part hears, and is heard
- * by, all of them. Nodes that a run's cluster does not have are passed over.
+ * A scheduled partition. Nodes in different parts cannot reach each other. Unlisted nodes reach all parts. Listed nodes
+ * that the cluster lacks are ignored.
  *
- * @param fromMillis when it begins, in virtual time since the run began
- * @param untilMillis when it ends, after {@code fromMillis}; the end of the faults ends it too
- * @param parts two or more, no node in two of them
+ * @param fromMillis its start, in virtual time since the start of the run
+ * @param untilMillis its end, after {@code fromMillis}; it also ends with the faults
+ * @param parts two or more disjoint groups of nodes
  */
 public record Split(long fromMillis, long untilMillis, List<List<NodeId>> parts) {
 
@@ -36,7 +36,6 @@ public record Split(long fromMillis, long untilMillis, List<List<NodeId>> parts)
         }
     }
 
-    /** Whether it keeps these two apart. */
     boolean separates(NodeId a, NodeId b) {
         int partOfA = partOf(a);
         int partOfB = partOf(b);
@@ -62,7 +61,7 @@ public record Split(long fromMillis, long untilMillis, List<List<NodeId>> parts)
         return "new Split(" + fromMillis + "L, " + untilMillis + "L, List.of(" + lists + "))";
     }
 
-    /** As in {@code 2000ms-4000ms:n1,n2/n3}. */
+    /** Returns a text such as {@code 2000ms-4000ms:n1,n2/n3}. */
     @Override
     public String toString() {
         return fromMillis + "ms-" + untilMillis + "ms:"

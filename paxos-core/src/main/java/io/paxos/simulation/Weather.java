@@ -3,7 +3,7 @@ package io.paxos.simulation;
 
 import java.util.SplittableRandom;
 
-/** What network and disks do to everybody at the moment. The faults change it; {@link #clear} ends them. */
+/** The current behavior of the network and of all disks. Faults change it, and {@link #clear} resets it. */
 final class Weather {
 
     int lossPerMille;
@@ -16,7 +16,7 @@ final class Weather {
     long delayLeastMicros = 100;
     long delayMostMicros = 1_000;
 
-    /** One delivery in so many takes many times as long. */
+    /** Frames per thousand that get an extra delay of up to {@link #stragglerMicros}. */
     int stragglersPerMille;
 
     long stragglerMicros;
@@ -33,7 +33,7 @@ final class Weather {
         return delay;
     }
 
-    /** The network and the disks are well from now on. */
+    /** Makes the network and the disks healthy. */
     void clear() {
         lossPerMille = 0;
         duplicatePerMille = 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-/** What the network does to every frame: it changes a few times a run, for sometimes the worst is a change. */
+/** Draws new network and disk conditions a few times per run, because changes expose bugs too. */
 final class WeatherFaults implements Chance.Fault {
 
     private static final long CHANGES_EVERY_MILLIS = 1_500;

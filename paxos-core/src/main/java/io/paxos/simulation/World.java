@@ -7,14 +7,13 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time: one queue of things to do, ordered by (time, sequence). Time is what the next thing says; nothing ever
- * waits. Two things due at the same microsecond run in the order in which they were scheduled.
+ * Runs actions in virtual time. The clock jumps to the next action, so nothing ever waits. Actions with equal times run
+ * in the order in which they were scheduled.
  *
- * <p>The queue is a binary heap of its own making: a run is little else than putting things in and taking them out.
+ * <p>The queue is a binary heap over plain arrays, because queue operations dominate the cost of a run.
  */
 final class World {
 
-    /** Something to do. */
     @FunctionalInterface
     interface Action {
         void run();
@@ -38,16 +37,16 @@ final class World {
     }
 
     /**
-     * A stream of chance for one part of the world. The parts ask in a fixed order at the start of a run, so that what one
-     * part draws later does not move the others.
+     * Returns a random stream for one component. Components request theirs in a fixed order, so their later draws are
+     * independent.
      */
     SplittableRandom newRandom() {
         return seeds.split();
     }
 
     /**
-     * A stream for a part of the world that came later, told apart by its name: it moves none of the others, whenever it is
-     * asked for, so that a seed stays what it was.
+     * Returns a random stream that depends only on the seed and the name. Use it for new components, to keep recorded
+     * seeds valid.
      */
     SplittableRandom randomApart(String part) {
         return new SplittableRandom(seed + 0x9E3779B97F4A7C15L * part.hashCode());
@@ -57,7 +56,7 @@ final class World {
         return nowMicros;
     }
 
-    /** Does it at that time, or now if that is past. */
+    /** Schedules an action. A time in the past means the current time. */
     void at(long atMicros, Action action) {
         if (waiting == actions.length) {
             dueMicros = Arrays.copyOf(dueMicros, 2 * waiting);
@@ -71,7 +70,7 @@ final class World {
         at(nowMicros + delayMicros, action);
     }
 
-    /** Does the next thing if it is due by then; else time moves there and nothing is done. */
+    /** Runs the next action if it is due by the given time. Otherwise advances the clock and returns false. */
     boolean runNext(long untilMicros) {
         if (waiting == 0 || dueMicros[0] > untilMicros) {
             nowMicros = Math.max(nowMicros, untilMicros);

@@ -9,25 +9,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model of a list that only grows: append adds one element at the end, read gives all of them in order. Nothing
- * shows a lost, doubled or reordered effect as plainly, since every read tells the whole past. An append is acknowledged
- * without output, or answered with the new length.
+ * Models an append-only list. Every read returns the whole list, so lost, repeated and reordered commands are easy to
+ * see. An append returns the new length, or no output.
  *
  * @param <E> elements, compared by {@code equals}
  */
 public final class AppendList<E> implements Model<AppendList.Contents<E>, AppendList.Input<E>, AppendList.Output<E>> {
 
-    /** A list without elements. */
+    /** Creates the model of an initially empty list. */
     public AppendList() {}
 
-    /** What a list can be asked. */
+    /** An operation on the list. */
     public sealed interface Input<E> {}
 
-    /**
-     * Adds one element at the end. Its output is a {@link Length}.
-     *
-     * @param element the element
-     */
+    /** Adds one element at the end. Its output is a {@link Length}. */
     public record Append<E>(E element) implements Input<E> {
         public Append {
             Objects.requireNonNull(element, "appended element");
@@ -39,7 +34,7 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
         }
     }
 
-    /** Gives all elements. Its output is an {@link Elements}. */
+    /** Reads all elements. Its output is an {@link Elements}. */
     public record Read<E>() implements Input<E> {
         @Override
         public String toString() {
@@ -47,14 +42,10 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
         }
     }
 
-    /** What a list answers. */
+    /** The output of an operation. */
     public sealed interface Output<E> {}
 
-    /**
-     * Of a read.
-     *
-     * @param elements all of them, oldest first
-     */
+    /** The output of a read: all elements, oldest first. */
     public record Elements<E>(List<E> elements) implements Output<E> {
         public Elements {
             elements = List.copyOf(elements);
@@ -66,11 +57,7 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
         }
     }
 
-    /**
-     * Of an append.
-     *
-     * @param length elements after it
-     */
+    /** The output of an append: the new length. */
     public record Length<E>(int length) implements Output<E> {
         @Override
         public String toString() {
@@ -79,8 +66,7 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
     }
 
     /**
-     * The state: a list that shares all but its last element with the one it grew from, so that a step costs the same for
-     * a long list as for a short one, and knows its hash.
+     * An immutable list that shares its prefix with its predecessor and caches its hash. An append takes constant time.
      *
      * @param <E> elements
      */
@@ -97,7 +83,7 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
             this.hash = hash;
         }
 
-        /** Stands for all lists of that length: no list that began empty has it for its hash and no front. */
+        /** Returns whether this is the placeholder for any list of its length. The empty list has the hash 1. */
         private boolean isLengthOnly() {
             return front == null && hash == 0;
         }
@@ -106,7 +92,6 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
             return new Contents<>(this, element, length + 1, 31 * hash + element.hashCode());
         }
 
-        /** Whether these elements are its elements, in this order. */
         private boolean holds(List<E> elements) {
             if (elements.size() != length) {
                 return false;
@@ -128,7 +113,7 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
             }
             Contents<?> mine = this;
             Contents<?> its = that;
-            // Two lists that grew from one are the same from there on.
+            // A shared prefix needs no comparison.
             while (mine != its) {
                 if (mine == null || its == null || !Objects.equals(mine.last, its.last)) {
                     return false;
@@ -159,9 +144,7 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
         return new Contents<>(null, null, 0, 1);
     }
 
-    /**
-     * @throws IllegalArgumentException if the output is not of the kind that the input gives
-     */
+    /** @throws IllegalArgumentException if the type of the output does not match the input */
     @Override
     public @Nullable Contents<E> step(Contents<E> state, Input<E> input, @Nullable Output<E> output) {
         if (input instanceof Append<E> append) {
@@ -209,7 +192,7 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
         while (here.length > state.length && here.front != null) {
             here = here.front;
         }
-        // Of a list that an append was answered about only the length is known.
+        // The output of an append reveals only the length.
         return here.isLengthOnly() || here.equals(state);
     }
 

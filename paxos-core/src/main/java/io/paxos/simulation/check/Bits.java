@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.check;
 
-/** Sets of small numbers as arrays of words, never changed once made. Two sets that meet have the same width. */
+/** Operations on immutable bit sets. Both operands of an operation must have the same width. */
 final class Bits {
     private Bits() {}
 
-    /** The empty set of numbers below the width. */
+    /** Returns an empty set for numbers below {@code width}. */
     static long[] none(int width) {
         return new long[(width + Long.SIZE - 1) / Long.SIZE];
     }
@@ -26,7 +26,7 @@ final class Bits {
         return result;
     }
 
-    /** Whether every number of the first is in the second. */
+    /** Returns whether the second set contains the first. */
     static boolean isSubset(long[] first, long[] second) {
         for (int i = 0; i < first.length; i++) {
             if ((first[i] & ~second[i]) != 0) {

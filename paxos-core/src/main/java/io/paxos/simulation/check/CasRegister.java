@@ -6,33 +6,28 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model of a register with compare-and-set: beside {@link Register}'s two operations one that replaces the value if it
- * is the expected one, and tells whether it was. A write is acknowledged without output.
+ * Models a register with read, write and compare-and-set. A write has no output.
  *
  * @param <V> values, compared by {@code equals}
  */
-@SuppressWarnings("NullableOptional") // Empty is a register without a value; null is Model's word for "impossible".
+@SuppressWarnings("NullableOptional") // Empty means no value; null means an impossible step.
 public final class CasRegister<V> implements Model<Optional<V>, CasRegister.Input<V>, CasRegister.Output<V>> {
     private final Optional<V> initial;
 
-    /** A register in which nothing was written yet. */
+    /** Creates the model of an initially empty register. */
     public CasRegister() {
         this(Optional.empty());
     }
 
-    /** A register that starts with this, or with nothing. */
+    /** Creates the model with the given initial value. */
     public CasRegister(Optional<V> initial) {
         this.initial = Objects.requireNonNull(initial, "initial");
     }
 
-    /** What a register can be asked. */
+    /** An operation on the register. */
     public sealed interface Input<V> {}
 
-    /**
-     * Replaces the value.
-     *
-     * @param value the new one
-     */
+    /** Replaces the value. */
     public record Write<V>(V value) implements Input<V> {
         public Write {
             Objects.requireNonNull(value, "written value");
@@ -44,7 +39,7 @@ public final class CasRegister<V> implements Model<Optional<V>, CasRegister.Inpu
         }
     }
 
-    /** Gives the value. Its output is a {@link Value}. */
+    /** Reads the value. Its output is a {@link Value}. */
     public record Read<V>() implements Input<V> {
         @Override
         public String toString() {
@@ -55,8 +50,8 @@ public final class CasRegister<V> implements Model<Optional<V>, CasRegister.Inpu
     /**
      * Replaces the value if it is the expected one. Its output is a {@link Swapped}.
      *
-     * @param expected the value it must be, or empty: that there is none
-     * @param update the new one
+     * @param expected the required value; empty requires an empty register
+     * @param update the new value
      */
     public record CompareAndSet<V>(Optional<V> expected, V update) implements Input<V> {
         public CompareAndSet {
@@ -70,14 +65,10 @@ public final class CasRegister<V> implements Model<Optional<V>, CasRegister.Inpu
         }
     }
 
-    /** What a register answers. */
+    /** The output of an operation. */
     public sealed interface Output<V> {}
 
-    /**
-     * Of a read.
-     *
-     * @param value the value, if there was one
-     */
+    /** The output of a read; empty for an empty register. */
     public record Value<V>(Optional<V> value) implements Output<V> {
         public Value {
             Objects.requireNonNull(value, "read value");
@@ -89,11 +80,7 @@ public final class CasRegister<V> implements Model<Optional<V>, CasRegister.Inpu
         }
     }
 
-    /**
-     * Of a compare-and-set.
-     *
-     * @param done whether the value was the expected one, and so was replaced
-     */
+    /** The output of a compare-and-set: whether it replaced the value. */
     public record Swapped<V>(boolean done) implements Output<V> {
         @Override
         public String toString() {
@@ -106,9 +93,7 @@ public final class CasRegister<V> implements Model<Optional<V>, CasRegister.Inpu
         return initial;
     }
 
-    /**
-     * @throws IllegalArgumentException if the output is not of the kind that the input gives
-     */
+    /** @throws IllegalArgumentException if the type of the output does not match the input */
     @Override
     public @Nullable Optional<V> step(Optional<V> state, Input<V> input, @Nullable Output<V> output) {
         if (input instanceof Write<V> write) {

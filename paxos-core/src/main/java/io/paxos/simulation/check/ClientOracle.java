@@ -9,12 +9,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Judges what clients see without a search, each observation as it comes, and so keeps up with runs of any length. It
- * never accuses a history that the {@link LinearizabilityChecker} finds linearizable, but sees less: one may please every rule
- * here and still have no order (two unanswered writes, seen in one order by one client and in another by the next). It needs a store that tells versions; see {@link Observation}.
+ * Checks the observations of clients as they arrive. It needs no search, so it suits runs of any length. The store must
+ * report versions; see {@link Observation}.
  *
- * <p>Not safe for use by several threads. Time and memory for an observation are constant; a write costs some hundred
- * bytes that stay, a read costs nothing once it is answered or abandoned.
+ * <p>The oracle accepts every linearizable history, but finds fewer violations than {@link LinearizabilityChecker}. For
+ * example, it can miss two unanswered writes that two clients see in different orders.
+ *
+ * <p>Not thread-safe. Each observation takes constant time. A write occupies a few hundred bytes permanently, and a
+ * read occupies memory until it ends.
  */
 public final class ClientOracle {
     private final List<ClientRule> rules;
@@ -23,7 +25,7 @@ public final class ClientOracle {
     private final Set<Observation.Identity> refused = new HashSet<>();
     private final Map<Question, Object> reads = new HashMap<>();
 
-    /** An oracle with all five rules. */
+    /** Creates an oracle with all five rules. */
     public ClientOracle() {
         this(List.of(
                 new NoPhantomValues(),
@@ -33,17 +35,17 @@ public final class ClientOracle {
                 new RealTimeOrder()));
     }
 
-    /** An oracle with these rules, asked in this order; each belongs to this oracle from now on. */
+    /** Creates an oracle that checks the rules in the given order. Do not share a rule between oracles. */
     public ClientOracle(List<ClientRule> rules) {
         this.rules = List.copyOf(rules);
     }
 
     /**
-     * What happened next. All rules hear of it, also after a violation.
+     * Passes the next observation to all rules, even after a violation.
      *
-     * @return the violation of the first rule that it breaks, or empty
-     * @throws IllegalArgumentException if no client can observe this: a write or read invoked twice or answered without
-     *     having been invoked, a write both answered and refused. That is a mistake of the caller, not of the store.
+     * @return the violation of the first broken rule, or empty
+     * @throws IllegalArgumentException if the caller invokes an operation twice, ends one that it never invoked, or
+     *     reports a write as both answered and refused
      */
     public Optional<Violation> observe(Observation observation) {
         Object key = keyOf(observation);
@@ -79,7 +81,7 @@ public final class ClientOracle {
             refuseUnless(reads.putIfAbsent(question, invoked.key()) == null, observation, "is on its way");
             return invoked.key();
         }
-        // Left are the two ways in which a read ends.
+        // The two remaining kinds both end a read.
         long number = observation instanceof Observation.ReadAnswered answer
                 ? answer.number()
                 : ((Observation.ReadAbandoned) observation).number();

@@ -4,20 +4,18 @@ package io.paxos.simulation.check;
 import java.util.Optional;
 
 /**
- * One rule of the {@link ClientOracle}. It is handed each observation with the key it is about, in the order in which they
- * happened, by one thread, and keeps what it needs to judge the next. The oracle has already refused observations that no
- * client could make (an answer to a question that was not asked).
+ * One rule of the {@link ClientOracle}. A single thread passes it the observations in order. The oracle has already
+ * refused impossible ones, such as an answer without a request.
  */
 public interface ClientRule {
-    /** Its name, as a violation shows it. */
+    /** Returns the name that appears in a violation. */
     String name();
 
     /**
-     * What happened next.
+     * Checks the next observation.
      *
-     * @param observation what a client did or was told
-     * @param key the key it is about
-     * @return what is wrong with it, or empty
+     * @param key the key that the operation reads or writes
+     * @return a description of the violation, or empty
      */
     Optional<String> observe(Observation observation, Object key);
 }

@@ -5,23 +5,16 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The model of a counter that starts at 0: add tells the sum, get tells it without changing it. Sums wrap as {@code long}
- * does. An add whose sum nobody told is acknowledged without output.
- */
+/** Models a counter that starts at 0 and overflows like a {@code long}. An addition may have no output. */
 public final class Counter implements Model<Long, Counter.Input, Long> {
 
-    /** A counter at 0. */
+    /** Creates the model. */
     public Counter() {}
 
-    /** What a counter can be asked; the output is the sum after it. */
+    /** An operation on the counter. Its output is the sum after the operation. */
     public sealed interface Input {}
 
-    /**
-     * Adds to the sum.
-     *
-     * @param amount may be negative
-     */
+    /** Adds an amount, which may be negative. */
     public record Add(long amount) implements Input {
         @Override
         public String toString() {
@@ -29,7 +22,7 @@ public final class Counter implements Model<Long, Counter.Input, Long> {
         }
     }
 
-    /** Gives the sum. */
+    /** Reads the sum. */
     public record Get() implements Input {
         @Override
         public String toString() {
@@ -37,7 +30,7 @@ public final class Counter implements Model<Long, Counter.Input, Long> {
         }
     }
 
-    /** Adds one. */
+    /** Returns the input that adds one. */
     public static Input increment() {
         return new Add(1);
     }

@@ -14,17 +14,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the answers that are still to come say about the search before them, so that it turns back early. It needs a model
- * that tells ({@link Model#needs}, {@link Model#makes}, {@link Model#asksFor}, {@link Model#rises}); of one that does not it
- * foresees nothing, and the search is what it was.
- *
- * <p>Two things follow from all operations of a key together:
+ * Prunes the search with knowledge of later answers. It relies on {@link Model#needs}, {@link Model#makes},
+ * {@link Model#asksFor} and {@link Model#rises}. Without these hints, it prunes nothing.
  * <ul>
- *   <li>A state that an answer needs, and that never comes again once it is left, is not left before that answer has its
- *       place. A state never comes again if one operation alone makes it, or if states only rise. (Zones of one value that
- *       must not overlap: Gibbons and Korach, <i>Testing shared memories</i>, 1997, section 4.)
- *   <li>States that no operation can tell from each other are one state, and open operations that can only lead there are
- *       alike.
+ *   <li>If an answer needs a state that cannot recur, the search must place that answer before it leaves the state. A
+ *       state cannot recur if only one operation produces it, or if states only rise. See the zones in Gibbons and
+ *       Korach, <i>Testing shared memories</i>, 1997, section 4.
+ *   <li>States that no operation can distinguish count as one. Open operations that lead only to them are equivalent.
  * </ul>
  */
 final class Foresight<S, I, O> {
@@ -40,7 +36,7 @@ final class Foresight<S, I, O> {
     private final boolean knowsMakers;
     private final @Nullable S nameless;
 
-    /** A state that is needed, and the numbers of the answered operations that need it. */
+    /** A state, and the numbers of the answered operations that need it. */
     private static final class Need<S> {
         private final S state;
         private final int[] numbers;
@@ -62,12 +58,12 @@ final class Foresight<S, I, O> {
         this.rising = foresees ? rising(model.rises(inputs())) : null;
     }
 
-    /** All that the model tells. */
+    /** Uses all hints of the model. */
     static <S, I, O> Foresight<S, I, O> of(Model<S, I, O> model, Timetable<I, O> table) {
         return new Foresight<>(model, table, true);
     }
 
-    /** Nothing but which open operations ask for the same. */
+    /** Uses no hints, and only recognizes open operations with equal inputs. */
     static <S, I, O> Foresight<S, I, O> none(Model<S, I, O> model, Timetable<I, O> table) {
         return new Foresight<>(model, table, false);
     }
@@ -98,7 +94,7 @@ final class Foresight<S, I, O> {
         return result;
     }
 
-    /** Counts by how many operations each state is made; returns false if one does not tell what it makes. */
+    /** Counts the operations that produce each state. Returns false if the model gives no hint for one of them. */
     private boolean countMakers() {
         makers.put(model.initial(), 1);
         for (int j = 0; j < table.answeredCount(); j++) {
@@ -152,14 +148,13 @@ final class Foresight<S, I, O> {
         return sorted;
     }
 
-    // ---- what the search asks -------------------------------------------------------------------------------
 
-    /** The state that stands for this one and for all that no operation can tell from it. */
+    /** Returns the representative of all states that no operation can distinguish from this one. */
     S plain(S state) {
         return nameless != null && isNameless(state) ? nameless : state;
     }
 
-    /** For each open operation the last one before it that can only do the same, or -1. */
+    /** Returns, for each open operation, the closest earlier one with the same effect, or -1. */
     int[] twins() {
         int[] twins = new int[table.openCount()];
         Map<Object, Integer> last = new HashMap<>();
@@ -171,8 +166,8 @@ final class Foresight<S, I, O> {
     }
 
     /**
-     * In which order the open operations are tried: where states rise, those that lead furthest first. A gap between two answers is
-     * then filled by one operation, if one fits, and not by many that may be needed elsewhere.
+     * Returns the order in which to try open operations. If states rise, the largest steps come first. One operation
+     * then fills a gap between answers, instead of several that may be needed elsewhere.
      */
     int[] openOrder() {
         List<Integer> order = new ArrayList<>();
@@ -198,10 +193,10 @@ final class Foresight<S, I, O> {
     }
 
     /**
-     * Whether no order is left once the object goes from one state to another while some answers have no place yet.
+     * Returns whether a transition makes it impossible to place the remaining answers.
      *
-     * @param explained how many responses are explained
-     * @param placed by seat, the operations in flight that have their place; with the one that leads there
+     * @param explained the number of explained responses
+     * @param placed the operations in flight that are placed, including the one that causes the transition
      */
     boolean isDeadEnd(S from, S to, int explained, long[] placed) {
         if (from.equals(to)) {
@@ -223,7 +218,7 @@ final class Foresight<S, I, O> {
                 }
             }
         }
-        // Of those ahead the nearest is enough: from there the next is asked for.
+        // Checking the nearest needed state is enough. The search checks the next one from there.
         for (List<Need<S>> ahead : needs.tailMap(to, true).values()) {
             boolean isNearest = false;
             for (Need<S> need : ahead) {
@@ -242,7 +237,7 @@ final class Foresight<S, I, O> {
     }
 
     private boolean oneWaits(int[] numbers, int explained, long[] placed) {
-        // The last first: it is the likeliest to wait.
+        // The last operation is the most likely to be unplaced.
         for (int i = numbers.length - 1; i >= 0; i--) {
             int j = numbers[i];
             if (j >= explained && !(table.isInFlight(j, explained) && Bits.has(placed, table.seat(j)))) {

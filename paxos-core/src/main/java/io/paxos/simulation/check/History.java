@@ -10,17 +10,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a set of clients asked and was answered, with the one thing that linearizability needs to know beside it: which
- * operations had ended before which others began.
+ * The operations of a set of clients, with their real-time order. Immutable.
  *
- * <p>Immutable. Either recorded while it happens ({@link #builder()}), where the order of the calls is the order of the
- * events and times are for the reader; or made of operations gathered elsewhere ({@link #ofTimes}), where times decide.
+ * <p>With {@link #builder()}, the order of the calls defines the order of events. With {@link #ofTimes}, timestamps
+ * define it.
  *
  * @param <I> inputs of the model
  * @param <O> outputs of the model
  */
 public final class History<I, O> {
-    /** Where the response of an open operation stands: after all else. */
+    /** The event index of an open operation's response: after all other events. */
     static final int NEVER = Integer.MAX_VALUE;
 
     private final List<Operation<I, O>> operations;
@@ -33,26 +32,26 @@ public final class History<I, O> {
         this.responses = responses;
     }
 
-    /** Records a history of clients that each wait for an answer, or give up on it, before they ask again. */
+    /** Returns a builder for clients that have at most one operation in flight. */
     public static <I, O> Builder<I, O> builder() {
         return new Builder<>(1);
     }
 
     /**
-     * Records a history of clients that may have several operations in flight at once.
+     * Returns a builder for clients that can have several operations in flight.
      *
-     * @param inFlightPerClientMax operations, at least 1
-     * @throws IllegalArgumentException if it is less than 1
+     * @throws IllegalArgumentException if the limit is below 1
      */
     public static <I, O> Builder<I, O> builder(int inFlightPerClientMax) {
         return new Builder<>(inFlightPerClientMax);
     }
 
     /**
-     * A history of operations in any order, by their times alone: one precedes another if it responded at an earlier time
-     * than the other was invoked. Equal times count as overlapping, which never accuses the innocent but may let the guilty
-     * go: finer times make a stronger judge. A simulator, where many events share a millisecond, should number its events and give
-     * the numbers as times, or record with {@link #builder()}.
+     * Creates a history from operations in any order. An operation precedes another if its response is earlier than the
+     * other's invocation.
+     *
+     * <p>Equal times count as overlapping. A coarse clock can therefore hide a violation, but cannot cause a false one.
+     * A simulator should pass event numbers as times, or use {@link #builder()}.
      */
     public static <I, O> History<I, O> ofTimes(List<Operation<I, O>> operations) {
         int count = operations.size();
@@ -90,22 +89,22 @@ public final class History<I, O> {
         return new History<>(sorted, sortedInvocations, sortedResponses);
     }
 
-    /** All operations, in the order of their invocations; not modifiable. */
+    /** Returns an unmodifiable list of all operations, ordered by invocation. */
     public List<Operation<I, O>> operations() {
         return operations;
     }
 
-    /** Where among all events the operation with this number was invoked. */
+    /** Returns the event index of an operation's invocation. */
     int invocation(int operation) {
         return invocations[operation];
     }
 
-    /** Where among all events it was answered, or {@link #NEVER}. */
+    /** Returns the event index of an operation's response, or {@link #NEVER}. */
     int response(int operation) {
         return responses[operation];
     }
 
-    /** Whether the first had ended before the second began; both are numbers of {@link #operations()}. */
+    /** Returns whether the first ended before the second began. Both are indexes into {@link #operations()}. */
     boolean precedes(int first, int second) {
         return responses[first] < invocations[second];
     }
@@ -119,7 +118,7 @@ public final class History<I, O> {
         return text.toString();
     }
 
-    /** At one time all invocations come before all responses: what happened at the same time overlapped. */
+    /** At equal times, invocations sort before responses, so that the operations overlap. */
     private record Event(long at, boolean isResponse, int operation) implements Comparable<Event> {
         @Override
         public int compareTo(Event other) {
@@ -133,11 +132,10 @@ public final class History<I, O> {
     }
 
     /**
-     * Records operations while they happen. The order in which these methods are called is the order of the events: call
-     * {@link #invoke} before the request can leave, and {@link #respond} after the response is there. Times are shown to the
-     * reader and decide nothing.
+     * Records operations as they happen. Thread-safe.
      *
-     * <p>Any thread may call; a lock orders them.
+     * <p>The order of the calls is the order of events. Call {@link #invoke} before sending a request, and
+     * {@link #respond} after receiving the response. Times appear only in messages.
      *
      * @param <I> inputs of the model
      * @param <O> outputs of the model
@@ -156,10 +154,10 @@ public final class History<I, O> {
         }
 
         /**
-         * A client asks.
+         * Records the start of an operation.
          *
-         * @return the number of the operation, for what is told of it later
-         * @throws IllegalStateException if the client has as many operations in flight as this history allows
+         * @return the number that identifies the operation in later calls
+         * @throws IllegalStateException if the client already has its maximum of operations in flight
          */
         public synchronized int invoke(long client, I input, long at) {
             Objects.requireNonNull(input, "operation input");
@@ -176,10 +174,10 @@ public final class History<I, O> {
         }
 
         /**
-         * It was answered with an output.
+         * Records a response with an output.
          *
-         * @throws IllegalStateException if something was told of its end before
-         * @throws IllegalArgumentException if there is no such operation, or the response is before the invocation
+         * @throws IllegalStateException if the operation has already ended
+         * @throws IllegalArgumentException if the operation does not exist, or the response precedes the invocation
          */
         public synchronized void respond(int operation, O output, long at) {
             Objects.requireNonNull(output, "operation output");
@@ -187,38 +185,37 @@ public final class History<I, O> {
         }
 
         /**
-         * It was answered, and so took effect, but told no output.
+         * Records that an operation took effect and returned no output.
          *
-         * @throws IllegalStateException if something was told of its end before
-         * @throws IllegalArgumentException if there is no such operation, or the response is before the invocation
+         * @throws IllegalStateException if the operation has already ended
+         * @throws IllegalArgumentException if the operation does not exist, or the response precedes the invocation
          */
         public synchronized void acknowledge(int operation, long at) {
             end(operation, at, "is acknowledged");
         }
 
         /**
-         * Its client gives up on it, its outcome unknown, and may ask for something else. An operation of which nothing is
-         * told is left open too; this only lets the client go on.
+         * Records that the client stopped waiting, so that it can invoke another operation. The outcome stays unknown.
          *
-         * @throws IllegalStateException if something was told of its end before
-         * @throws IllegalArgumentException if there is no such operation
+         * @throws IllegalStateException if the operation has already ended
+         * @throws IllegalArgumentException if the operation does not exist
          */
         public synchronized void leaveOpen(int operation) {
             finish(operation, "is left open");
         }
 
         /**
-         * It is certain that it had no effect and never will: it was refused before it was sent. It leaves the history. A
-         * timeout or a lost connection is no such certainty; see {@link #leaveOpen}.
+         * Removes an operation that certainly has no effect. After a timeout or a lost connection, use
+         * {@link #leaveOpen} instead.
          *
-         * @throws IllegalStateException if something was told of its end before
-         * @throws IllegalArgumentException if there is no such operation
+         * @throws IllegalStateException if the operation has already ended
+         * @throws IllegalArgumentException if the operation does not exist
          */
         public synchronized void neverTookEffect(int operation) {
             finish(operation, "never took effect").dropped = true;
         }
 
-        /** The history so far. Operations still in flight are open in it. Recording may go on. */
+        /** Returns the history so far, in which operations in flight are open. Recording can continue. */
         public synchronized History<I, O> build() {
             List<Operation<I, O>> operations = new ArrayList<>(entries.size());
             int[] invocations = new int[entries.size()];

@@ -12,31 +12,32 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for an order of the operations of one key.
+ * Searches for a linearization of one key's operations.
  *
- * <p>Wing and Gong's search (<i>Testing and verifying concurrent objects</i>, 1993) with what Lowe added (<i>Testing for
- * linearizability</i>, 2017): it goes from response to response and places an operation only when a response needs it
- * (just in time), and it remembers configurations, so that none is searched twice. A configuration is: how many
- * responses are explained, which operations in flight are placed already, which open ones are used up, and the state.
+ * <p>The algorithm is from Wing and Gong, <i>Testing and verifying concurrent objects</i>, 1993. It has two additions
+ * from Lowe, <i>Testing for linearizability</i>, 2017. It places an operation only when a response needs it, and it
+ * visits each configuration once. A configuration consists of the explained responses, the placed operations in flight,
+ * the used open operations, and the state.
  *
- * <p>Four rules keep it small; none loses an order:
+ * <p>Four rules prune the search without losing a linearization:
  * <ol>
- *   <li>An operation in flight that fits the state and can change none ({@link Model#changesNothing}: a read that saw it) is
- *       placed at once. If an order places it later, moving it here changes nothing for the others. (Not so a write that
- *       happens to write what is there: placed later it may undo another write.)
- *   <li>A configuration is not searched if one was that differs only in having used up fewer open operations: whatever
- *       follows here could follow there, since an open operation need never be placed.
- *   <li>Of open operations that ask for the same, the one invoked first is used first.
- *   <li>An open operation that would not change the state is not placed.
+ *   <li>Place a read-only operation ({@link Model#changesNothing}) as soon as it fits the state. Moving it earlier
+ *       affects no other operation.
+ *   <li>Skip a configuration if a visited one differs only by using a subset of its open operations. Open operations
+ *       are optional, so the visited one allows every continuation too.
+ *   <li>Use equivalent open operations in the order of their invocation.
+ *   <li>Skip an open operation that would not change the state.
  * </ol>
- * That rule 2 may point to a configuration still being searched is no harm: were an order missed, take, among the
- * configurations visited from which one exists, that with the fewest operations still to place. Its next configuration was not
- * visited (it would have fewer), so another stood for it, visited, with as few: a contradiction.
  *
- * <p>The path is kept in frames, not on the Java stack: histories are long.
+ * <p>Rule 2 is sound even while the visited configuration is still being searched. Assume that the search missed a
+ * linearization. Among the visited configurations that lead to one, take the one with the fewest remaining steps. Its
+ * successor was either visited or covered by a visited configuration. Both have fewer remaining steps, which is a
+ * contradiction.
+ *
+ * <p>The path is on the heap, because long histories would overflow the stack.
  */
 final class KeySearch<S, I, O> {
-    /** How often the cancellation is asked for. */
+    /** The number of steps between two checks for cancellation. */
     static final int STEPS_PER_POLL = 1024;
 
     private static final int[] NONE = {};
@@ -47,7 +48,7 @@ final class KeySearch<S, I, O> {
     private final long stepsMax;
     private final int configurationsMax;
     private final BooleanSupplier cancelled;
-    /** By number of the answered operation. */
+    /** Whether each answered operation is read-only. */
     private final boolean[] idle;
 
     private final Foresight<S, I, O> foresight;
@@ -84,7 +85,7 @@ final class KeySearch<S, I, O> {
         this.openOrder = foresight.openOrder();
     }
 
-    /** Runs the search to its end or to a bound; once. */
+    /** Searches until it has a verdict or reaches a limit. Call it only once. */
     Verdict<I, O> run() {
         if (cancelled.getAsBoolean()) {
             return new Verdict.Undecided<>(key, "cancelled before the search began");
@@ -122,7 +123,7 @@ final class KeySearch<S, I, O> {
                         + " steps");
     }
 
-    /** The next configuration that one more operation leads to and that was not searched yet, or null if there is none. */
+    /** Returns the next unvisited successor of a configuration, or null. */
     private @Nullable Frame<S> nextChild(Frame<S> frame) {
         int[] inFlight = table.inFlight(frame.explained);
         int openBefore = table.openBefore(frame.explained);
@@ -141,7 +142,7 @@ final class KeySearch<S, I, O> {
 
     private @Nullable Frame<S> placeAnswered(Frame<S> frame, int j) {
         int seat = table.seat(j);
-        // What is idle and in flight was placed when the configuration was settled, if it fits.
+        // settle() has already placed the read-only operations that fit.
         if (idle[j] || Bits.has(frame.placed, seat)) {
             return null;
         }
@@ -172,10 +173,7 @@ final class KeySearch<S, I, O> {
                         frame, new int[] {~k}, frame.explained, frame.placed, Bits.with(frame.used, k), plain));
     }
 
-    /**
-     * Places all that fits and changes nothing, and goes past the responses that are explained by what is placed, as
-     * far as that leads.
-     */
+    /** Places all read-only operations that fit, and advances past the responses of placed operations. */
     private Frame<S> settle(Frame<S> frame) {
         long[] placed = frame.placed;
         int explained = frame.explained;
@@ -217,7 +215,7 @@ final class KeySearch<S, I, O> {
         return next != null;
     }
 
-    /** Null also once the search is stopped: nothing is concluded any more. */
+    /** Returns null if the step is impossible or the search has stopped. */
     private @Nullable S step(S state, Operation<I, O> operation) {
         if (stopped == null && steps == stepsMax) {
             stopped = "would take more than " + stepsMax + " steps of the model, the most allowed (stepsMax)";
@@ -231,7 +229,7 @@ final class KeySearch<S, I, O> {
         return model.step(state, operation.input(), operation.output());
     }
 
-    /** Whether it is worth searching from here; remembers it if so. */
+    /** Records a configuration. Returns false if a visited one already covers it. */
     private boolean visit(Frame<S> frame) {
         Configuration<S> configuration = new Configuration<>(frame.explained, frame.placed, frame.state);
         List<long[]> sets = visited.computeIfAbsent(configuration, none -> new ArrayList<>(1));
@@ -287,7 +285,7 @@ final class KeySearch<S, I, O> {
                 configurations);
     }
 
-    /** The state itself, and not the one that stands for all that are like it. */
+    /** Returns the actual state, which can differ from its representative in the search. */
     private S stateAfter(List<Operation<I, O>> order) {
         S state = model.initial();
         for (Operation<I, O> operation : order) {
@@ -298,8 +296,8 @@ final class KeySearch<S, I, O> {
     }
 
     /**
-     * A configuration on the path, and what was placed to come to it from the one before: answered operations by their
-     * number, open ones by its complement.
+     * A configuration on the path. {@code order} lists the operations placed since the parent: answered ones by number,
+     * open ones by its complement.
      */
     private static final class Frame<S> {
         private final @Nullable Frame<S> parent;
@@ -320,7 +318,7 @@ final class KeySearch<S, I, O> {
         }
     }
 
-    /** A configuration but for the open operations used up, as a key to look up. */
+    /** The lookup key of a configuration. It omits the used open operations. */
     private static final class Configuration<S> {
         private final int explained;
         private final long[] placed;

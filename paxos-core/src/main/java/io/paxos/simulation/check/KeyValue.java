@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model of a map whose values are objects of another model, one for each key: a key-value store is a
- * {@code KeyValue} of {@link Register} or {@link CasRegister}. Each operation touches one key, so each key is searched alone.
+ * Models a map with one object of another model per key, such as a {@link Register}. Each operation touches one key, so
+ * the checker searches each key separately.
  *
  * @param <K> keys, with {@code equals} and {@code hashCode} by content
  * @param <S> states of the values' model
@@ -19,17 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class KeyValue<K, S, I, O> implements Model<S, KeyValue.At<K, I>, O> {
     private final Model<S, I, O> values;
 
-    /** A map of objects of this model. */
+    /** Creates a map whose values follow the given model. */
     public KeyValue(Model<S, I, O> values) {
         this.values = Objects.requireNonNull(values, "values");
     }
 
-    /**
-     * An operation on the object at one key.
-     *
-     * @param key which object
-     * @param input what it is asked
-     */
+    /** An operation on the object at one key. */
     public record At<K, I>(K key, I input) {
         public At {
             Objects.requireNonNull(key, "key");

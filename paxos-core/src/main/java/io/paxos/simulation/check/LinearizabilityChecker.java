@@ -9,10 +9,9 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides whether a history is linearizable: whether each operation can be given one moment between its invocation and
- * its response at which it took effect, such that the model, fed in the order of these moments, gives the same outputs
- * (Herlihy and Wing, <i>Linearizability: a correctness condition for concurrent objects</i>, 1990).
- *
+ * Decides whether a history is linearizable. Each operation must appear to take effect at one instant between its
+ * invocation and its response. In that order, the model must produce the recorded outputs. See Herlihy and Wing,
+ * <i>Linearizability: a correctness condition for concurrent objects</i>, 1990.
  * <pre>{@code
  * History.Builder<Register.Input<String>, Optional<String>> record = History.builder();
  * int write = record.invoke(1, new Register.Write<>("a"), now());
@@ -22,22 +21,21 @@ import java.util.function.BooleanSupplier;
  * LinearizabilityChecker.of(new Register<String>()).assertLinearizable(record.build());
  * }</pre>
  *
- * <p>The problem is NP-complete, so the search has bounds, and a search that meets one ends in
- * {@link Verdict.Undecided}. Nothing else can stop it: there is no clock in here. For a deadline give
- * {@link #cancelledWhen} a supplier that reads one.
+ * <p>The problem is NP-complete, so the search has limits. If it reaches one, the verdict is {@link Verdict.Undecided}.
+ * The checker reads no clock; use {@link #cancelledWhen} for a deadline.
  *
- * <p>Immutable, and usable by any number of threads at once if the model is. Without a cancellation the verdict depends on
- * history, model and bounds alone, in every run and JVM.
+ * <p>Immutable, and thread-safe if the model is. Without cancellation, the verdict depends only on history, model and
+ * limits.
  *
  * @param <S> states of the model
  * @param <I> inputs of the model
  * @param <O> outputs of the model
  */
 public final class LinearizabilityChecker<S, I, O> {
-    /** Unless said otherwise; about ten seconds of a simple model. */
+    /** The default limit of steps per key: about ten seconds with a simple model. */
     public static final long STEPS_MAX_DEFAULT = 50_000_000;
 
-    /** Unless said otherwise; about a hundred megabytes with small states. */
+    /** The default limit of stored configurations: about 100 MB with small states. */
     public static final int CONFIGURATIONS_MAX_DEFAULT = 500_000;
 
     private final Model<S, I, O> model;
@@ -53,17 +51,16 @@ public final class LinearizabilityChecker<S, I, O> {
         this.cancelled = cancelled;
     }
 
-    /** A checker against this model, with the default bounds and no cancellation. */
+    /** Creates a checker with the default limits and no cancellation. */
     public static <S, I, O> LinearizabilityChecker<S, I, O> of(Model<S, I, O> model) {
         return new LinearizabilityChecker<>(
                 Objects.requireNonNull(model, "model"), STEPS_MAX_DEFAULT, CONFIGURATIONS_MAX_DEFAULT, () -> false);
     }
 
     /**
-     * The same with another bound of the work.
+     * Returns a copy with another limit on the calls of {@link Model#step} per key.
      *
-     * @param stepsMaxPerKey calls of {@link Model#step} for the operations of one key, at least 1
-     * @throws IllegalArgumentException if it is less than 1
+     * @throws IllegalArgumentException if the limit is below 1
      */
     public LinearizabilityChecker<S, I, O> stepsMax(long stepsMaxPerKey) {
         if (stepsMaxPerKey < 1) {
@@ -73,10 +70,9 @@ public final class LinearizabilityChecker<S, I, O> {
     }
 
     /**
-     * The same with another bound of the memory.
+     * Returns a copy with another limit on stored configurations. Each takes about 200 bytes plus its state.
      *
-     * @param configurationsMaxAtOnce configurations remembered at once, at least 1; each costs about 200 bytes and its state
-     * @throws IllegalArgumentException if it is less than 1
+     * @throws IllegalArgumentException if the limit is below 1
      */
     public LinearizabilityChecker<S, I, O> configurationsMax(int configurationsMaxAtOnce) {
         if (configurationsMaxAtOnce < 1) {
@@ -86,10 +82,9 @@ public final class LinearizabilityChecker<S, I, O> {
     }
 
     /**
-     * The same with a way to stop it.
+     * Returns a copy whose search ends undecided when the supplier returns true.
      *
-     * @param supplier asked at the start of each key and then once in {@value KeySearch#STEPS_PER_POLL} steps of the model, by
-     *     the thread that checks; once it is true, the search ends undecided
+     * @param supplier called on the checking thread, before each key and every {@value KeySearch#STEPS_PER_POLL} steps
      */
     public LinearizabilityChecker<S, I, O> cancelledWhen(BooleanSupplier supplier) {
         return new LinearizabilityChecker<>(
@@ -97,8 +92,8 @@ public final class LinearizabilityChecker<S, I, O> {
     }
 
     /**
-     * Searches one key after the other. The first that has no order ends it. A key that stays undecided does not: a later
-     * one may still be shown to be wrong.
+     * Checks the keys in order, until one is not linearizable. It continues after an undecided key, because a later key
+     * may show a violation.
      */
     public Verdict<I, O> check(History<I, O> history) {
         Map<Object, List<Integer>> byKey = new LinkedHashMap<>();
@@ -113,7 +108,7 @@ public final class LinearizabilityChecker<S, I, O> {
             Timetable<I, O> table = new Timetable<>(history, part.getValue());
             Verdict<I, O> verdict = search(part.getKey(), table, true);
             if (verdict instanceof Verdict.NotLinearizable<I, O>) {
-                // Seen in advance. Where it goes wrong is plainer to one who does not see so far.
+                // A search without pruning gets closer to the offending operation, and so explains it better.
                 Verdict<I, O> plain = search(part.getKey(), table, false);
                 return plain instanceof Verdict.NotLinearizable<I, O> ? plain : verdict;
             }
@@ -131,9 +126,9 @@ public final class LinearizabilityChecker<S, I, O> {
     }
 
     /**
-     * For a test: returns only if the history is linearizable.
+     * Asserts that the history is linearizable.
      *
-     * @throws AssertionError if it is not, or if that stayed undecided; the message is the verdict's explanation
+     * @throws AssertionError with the verdict's explanation, if it is not linearizable or undecided
      */
     public void assertLinearizable(History<I, O> history) {
         Verdict<I, O> verdict = check(history);

@@ -6,114 +6,108 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an object does when operations come one after another: its sequential specification. The checker asks whether a
- * concurrent history could have come from it.
+ * The sequential specification of an object. The checker decides whether it can explain a concurrent history.
  *
- * <p>Implementations are pure: the same arguments give the same result, nothing is changed, no clock or chance is asked.
- * States are immutable and equal exactly if no operation can tell them apart ({@code equals} and {@code hashCode} by
- * content): the search is as fast as it is because it meets equal states again. Inputs need {@code equals} too.
+ * <p>All methods must be pure functions. States must be immutable, with {@code equals} and {@code hashCode} by content,
+ * because the search skips states that it has seen. Inputs need {@code equals} too.
  *
- * <p>The object is deterministic: a state and an input leave one state. (An object that may choose is modelled by a state
- * that is the set of what it may be.)
+ * <p>A state and an input must determine the next state. To model a nondeterministic object, use the set of its
+ * possible states as the state.
+ *
+ * <p>{@link #needs}, {@link #makes}, {@link #asksFor}, {@link #rises} and {@link #mayLead} are optional hints that
+ * speed up the search. A wrong hint can cause a wrong verdict.
  *
  * @param <S> states
  * @param <I> inputs
  * @param <O> outputs
  */
 public interface Model<S, I, O> {
-    /** The key of every input of a model that has none of its own. */
+    /** The default key of all inputs. */
     String WHOLE = "(all)";
 
-    /** The state before the first operation, of each key. */
+    /** Returns the state of each key before its first operation. */
     S initial();
 
     /**
-     * One operation in one state.
+     * Applies one operation to a state.
      *
-     * @param state before it
-     * @param input what is asked
-     * @param output what was answered; null if that is not known, and then every answer is possible
-     * @return the state after it, the same or an equal one if it changes nothing; null if the answer is impossible here
+     * @param output the recorded output; null if it is unknown, in which case every output is possible
+     * @return the next state, or null if the output is impossible in this state
      */
     @Nullable
     S step(S state, I input, @Nullable O output);
 
     /**
-     * Whether this input, when it is answered so, leaves every state as it is in which that answer is possible: a read, or
-     * a compare-and-set that did not swap. A write of a value is none, though it may meet the same value: it would undo
-     * another write in between. Saying false where true is right makes the search slower, not wrong.
+     * Returns whether the operation is read-only in every state that allows its output. Examples are a read and a
+     * failed compare-and-set. A write is never read-only, even if it writes the current value. The default, false, is
+     * always safe but slows the search.
      *
-     * @param input what is asked
-     * @param output what was answered; null if that is not known
-     * @return false unless overridden
+     * @param output the recorded output, or null if it is unknown
      */
     default boolean changesNothing(I input, @Nullable O output) {
         return false;
     }
 
     /**
-     * The one state in which this answer is possible: what a read saw, what a compare-and-set that swapped expected. Where
-     * states rise ({@link #rises}), any state that is equal to it in that order will do.
+     * Returns the only state that allows this output, such as the value that a read returned. If states rise
+     * ({@link #rises}), any state of equal rank suffices.
      *
-     * <p>This and the next four tell the search what it can foresee. They may all be left as they are: then the search takes
-     * longer and finds the same. What they do tell must be true.
-     *
-     * @param input what is asked
-     * @param output what was answered; null if that is not known
-     * @return null unless overridden, and whenever there are several such states
+     * @param output the recorded output, or null if it is unknown
+     * @return null by default, and if several states allow the output
      */
     default @Nullable S needs(I input, @Nullable O output) {
         return null;
     }
 
     /**
-     * The one state that this input leaves behind whenever it changes the state: the value that is written.
+     * Returns the state that this input produces whenever it changes the state, such as the written value.
      *
-     * @return null unless overridden, and whenever that depends on the state before
+     * @return null by default, and if the result depends on the previous state
      */
     default @Nullable S makes(I input) {
         return null;
     }
 
     /**
-     * The one state in which this input does something else, or is answered otherwise, than in all others, apart from what
-     * {@link #needs} tells: what a compare-and-set expects. Null for an input that treats all states alike.
+     * Returns the only state that this input treats specially, such as the value that a compare-and-set expects. States
+     * from {@link #needs} need not be repeated. The search uses this hint only if {@link #makes} covers all writes.
      *
-     * <p>Asked only of a model that tells by {@link #makes} what each of its inputs leaves behind.
+     * @return null by default, and if the input treats all states alike
      */
     default @Nullable S asksFor(I input) {
         return null;
     }
 
     /**
-     * An order of states in which none of these inputs ever leads down, nor up from one state to another that is equal in the
-     * order: of a counter to which nothing negative is added, the sum.
+     * Returns an order in which each input either keeps the state or strictly raises it. An example is the sum of a
+     * counter without negative additions.
      *
-     * @param inputs of all operations of one key
-     * @return null unless overridden, and whenever there is none
+     * @param inputs all inputs of one key
+     * @return null by default, and if no such order exists
      */
     default @Nullable Comparator<? super S> rises(List<I> inputs) {
         return null;
     }
 
     /**
-     * Where states rise: whether operations may lead from one state to another that is not lower. Of a list, whether it
-     * begins with what is there.
+     * Returns whether operations can lead from a state to one of equal or higher rank. For a list, the state must be a
+     * prefix. The search uses this hint only if states rise.
      *
-     * @param needed of {@link #needs}
-     * @return true unless overridden, and whenever that is not known
+     * @param needed a result of {@link #needs}
+     * @return true by default, and if the answer is unknown
      */
     default boolean mayLead(S state, S needed) {
         return true;
     }
 
     /**
-     * The part of the object that an input touches. Parts with different keys have nothing to do with each other: each starts
-     * from {@link #initial()} and only sees inputs with its key. A history is linearizable exactly if that of each key is
-     * (Herlihy and Wing 1990, theorem 1, locality; Horn and Kroening 2015 for its use in a checker), and many small searches are much
-     * faster than one large. Keys need {@code equals} and {@code hashCode} by content.
+     * Returns the independent part of the object that an input touches. Each part starts from {@link #initial()}. Keys
+     * need {@code equals} and {@code hashCode} by content.
      *
-     * @return {@link #WHOLE} unless overridden: one object, one search
+     * <p>A history is linearizable exactly if each key's history is (Herlihy and Wing 1990, theorem 1). Many small
+     * searches are much faster than one large search (Horn and Kroening 2015).
+     *
+     * @return {@link #WHOLE} by default
      */
     default Object key(I input) {
         return WHOLE;

@@ -4,15 +4,14 @@ package io.paxos.simulation.check;
 import java.util.Optional;
 
 /**
- * What a client has read of a key it never sees undone: a read that begins after another ended sees the same version or
- * a later one.
+ * Requires that a client's successive reads of a key never return an older version.
  *
  * <p>Source: Terry and others, <i>Session guarantees for weakly consistent replicated data</i>, 1994, section 3.2.
  */
 public final class MonotoneReads implements ClientRule {
     private final VersionFloors floors = new VersionFloors();
 
-    /** The rule before the first observation. */
+    /** Creates the rule for one oracle. */
     public MonotoneReads() {}
 
     @Override

@@ -8,18 +8,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A read sees only what somebody wrote to that key: not a value never sent, not one sent to another key, not one of a
- * write that was refused for certain.
+ * Requires that a read returns only values that a client sent to that key, and that were not refused.
  *
- * <p>Source: validity, "only a value that has been proposed may be chosen" (Lamport, <i>Paxos Made Simple</i>, section 2.1); for
- * refused writes, aborted read, G1a (Adya, <i>Weak consistency</i>, 1999, section 4.2.2).
+ * <p>Sources: validity (Lamport, <i>Paxos Made Simple</i>, section 2.1) and aborted reads, G1a (Adya, <i>Weak
+ * consistency</i>, 1999, section 4.2.2).
  */
 public final class NoPhantomValues implements ClientRule {
     private final Map<Observation.Identity, Object> written = new HashMap<>();
     private final Set<Observation.Identity> refused = new HashSet<>();
     private final Set<Observation.Identity> seen = new HashSet<>();
 
-    /** The rule before the first observation. */
+    /** Creates the rule for one oracle. */
     public NoPhantomValues() {}
 
     @Override

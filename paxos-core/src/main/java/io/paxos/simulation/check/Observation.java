@@ -5,22 +5,22 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a client did or was told, as the {@link ClientOracle} hears of it. The oracle needs a store that helps it: every
- * write carries an identity that is used once, and every answer tells the version of its key, a number that grows with each
- * write to it. The slot that a write was chosen in serves, or a count kept by the state machine.
+ * A client's request or response, as the {@link ClientOracle} receives it. Every write has a unique identity. Every
+ * answer contains the version of its key, which rises with each write. A log position or a counter in the state machine
+ * can serve as the version.
  */
 public sealed interface Observation {
     /** The version of a key that was never written. */
     long NO_VERSION = 0;
 
-    /** Whom it happened to. */
+    /** Returns the client that made the observation. */
     long client();
 
     /**
-     * Which write: retries of one write have its identity, no other write does.
+     * Identifies a write and all its retries.
      *
-     * @param client who writes
-     * @param sequence a number of its own, in any order
+     * @param client the writing client
+     * @param sequence unique for that client, in any order
      */
     record Identity(long client, long sequence) {
         @Override
@@ -29,12 +29,7 @@ public sealed interface Observation {
         }
     }
 
-    /**
-     * A write is about to be sent for the first time.
-     *
-     * @param write its identity
-     * @param key what it writes to
-     */
+    /** A client is about to send a write for the first time. */
     record WriteInvoked(Identity write, Object key) implements Observation {
         public WriteInvoked {
             Objects.requireNonNull(write, "write");
@@ -48,10 +43,10 @@ public sealed interface Observation {
     }
 
     /**
-     * A write was answered. Also when it is answered again.
+     * A write or one of its retries was answered.
      *
      * @param write its identity
-     * @param version the version of its key that it made, above {@link #NO_VERSION}
+     * @param version the version that it created, above {@link #NO_VERSION}
      */
     record WriteAnswered(Identity write, long version) implements Observation {
         public WriteAnswered {
@@ -65,12 +60,7 @@ public sealed interface Observation {
         }
     }
 
-    /**
-     * A write was refused for certain: it had no effect and never will. (A write that merely timed out gets no second
-     * observation.)
-     *
-     * @param write its identity
-     */
+    /** A write was refused and can never take effect. Do not report a timeout this way. */
     record WriteRefused(Identity write) implements Observation {
         public WriteRefused {
             Objects.requireNonNull(write, "write");
@@ -82,13 +72,7 @@ public sealed interface Observation {
         }
     }
 
-    /**
-     * A read is about to be sent.
-     *
-     * @param client who reads
-     * @param number a number of the client's own that none of its reads had before
-     * @param key what it reads
-     */
+    /** A client is about to send a read. The number is unique among that client's reads. */
     record ReadInvoked(long client, long number, Object key) implements Observation {
         public ReadInvoked {
             Objects.requireNonNull(key, "key");
@@ -98,10 +82,10 @@ public sealed interface Observation {
     /**
      * A read was answered.
      *
-     * @param client who reads
+     * @param client the reading client
      * @param number as in its {@link ReadInvoked}
-     * @param version the version of the key it saw; {@link #NO_VERSION} if the key was never written
-     * @param write the write that made this version; empty exactly if the key was never written
+     * @param version the version that it saw; {@link #NO_VERSION} if the key was never written
+     * @param write the write that created this version; empty exactly if the key was never written
      */
     record ReadAnswered(long client, long number, long version, Optional<Identity> write) implements Observation {
         public ReadAnswered {
@@ -113,12 +97,7 @@ public sealed interface Observation {
         }
     }
 
-    /**
-     * A read got no answer, and whatever still comes is not listened to.
-     *
-     * @param client who read
-     * @param number as in its {@link ReadInvoked}
-     */
+    /** A client stopped waiting for the read with this number, and ignores a late answer. */
     record ReadAbandoned(long client, long number) implements Observation {}
 
     private static void requireVersion(long version, long min) {

@@ -6,18 +6,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A write takes effect once, however often it is sent: everybody who hears of it hears the same version. And a version
- * is made by one write: everybody who hears of it hears the same write.
+ * Requires that each write creates one version, however often it is sent, and that each version has one write.
  *
- * <p>Source: exactly-once semantics (Ongaro, <i>Consensus: bridging theory and practice</i>, 2014, section 6.3); the bug is an old
- * acquaintance, a retry that outlives the table of duplicates (RATIS-1873). The second half is agreement, as a client
- * can see it.
+ * <p>Source: exactly-once semantics (Ongaro, <i>Consensus: bridging theory and practice</i>, 2014, section 6.3). A
+ * typical violation is a retry that outlives its entry in the table of duplicates (RATIS-1873).
  */
 public final class OneEffectPerIdentity implements ClientRule {
     private final Map<Observation.Identity, Long> versions = new HashMap<>();
     private final Map<Place, Observation.Identity> writes = new HashMap<>();
 
-    /** The rule before the first observation. */
+    /** Creates the rule for one oracle. */
     public OneEffectPerIdentity() {}
 
     @Override

@@ -5,22 +5,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation as its client saw it: what was asked, when, and what came back, if anything did.
- *
- * <p>Three kinds, by how it ended:
+ * One operation as its client saw it. There are three kinds:
  * <ul>
- *   <li><em>answered</em>: it took effect once, between invocation and response, and gave this output;
- *   <li><em>acknowledged</em>: it took effect once, between invocation and response; what it gave was not told (a plain
- *       write, or a duplicate whose first result is no longer kept);
- *   <li><em>open</em>: nobody answered. It takes effect at any time after its invocation, however late, or never.
+ *   <li><em>answered</em>: it took effect once between invocation and response, and has an output.
+ *   <li><em>acknowledged</em>: the same without an output, as for a plain write or a result that is no longer stored.
+ *   <li><em>open</em>: it has no response. It can take effect at any time after its invocation, or never.
  * </ul>
- * An operation that is known to have had no effect is in no history: see {@link History.Builder#neverTookEffect}.
  *
- * @param client who asked
- * @param input what was asked
- * @param output what came back; null if nothing did or nothing was told
+ * <p>Histories omit operations that certainly had no effect; see {@link History.Builder#neverTookEffect}.
+ *
+ * @param client the invoking client
+ * @param input the request
+ * @param output null unless the operation is answered
  * @param invokedAt in any unit that is the same for the whole history
- * @param respondedAt not before {@code invokedAt}; {@link #OPEN} if there was no response
+ * @param respondedAt at least {@code invokedAt}; {@link #OPEN} without a response
  * @param <I> inputs of the model
  * @param <O> outputs of the model
  */
@@ -48,12 +46,12 @@ public record Operation<I, O>(
         }
     }
 
-    /** An operation that gave an output. */
+    /** Creates an operation with an output. */
     public static <I, O> Operation<I, O> answered(long client, I input, O output, long invokedAt, long respondedAt) {
         return new Operation<>(client, input, Objects.requireNonNull(output, "output"), invokedAt, respondedAt);
     }
 
-    /** An operation that took effect for certain and told no output. */
+    /** Creates an operation that took effect and has no output. */
     public static <I, O> Operation<I, O> acknowledged(long client, I input, long invokedAt, long respondedAt) {
         if (respondedAt == OPEN) {
             throw new IllegalArgumentException("operation respondedAt: " + OPEN + " is the mark of an open operation");
@@ -61,12 +59,12 @@ public record Operation<I, O>(
         return new Operation<>(client, input, null, invokedAt, respondedAt);
     }
 
-    /** An operation whose outcome nobody knows. */
+    /** Creates an operation with an unknown outcome. */
     public static <I, O> Operation<I, O> open(long client, I input, long invokedAt) {
         return new Operation<>(client, input, null, invokedAt, OPEN);
     }
 
-    /** Whether it got no response, so that it may take effect at any later time or never. */
+    /** Returns whether the operation has no response. */
     public boolean isOpen() {
         return respondedAt == OPEN;
     }

@@ -4,15 +4,15 @@ package io.paxos.simulation.check;
 import java.util.Optional;
 
 /**
- * A client sees its own writes: a read that begins after a write of the same client to the key was answered sees the
- * version that the write made or a later one.
+ * Requires that a client sees its own writes. After a write is answered, the client's reads return that version or a
+ * later one.
  *
  * <p>Source: Terry and others, <i>Session guarantees for weakly consistent replicated data</i>, 1994, section 3.1.
  */
 public final class ReadYourWrites implements ClientRule {
     private final VersionFloors floors = new VersionFloors();
 
-    /** The rule before the first observation. */
+    /** Creates the rule for one oracle. */
     public ReadYourWrites() {}
 
     @Override

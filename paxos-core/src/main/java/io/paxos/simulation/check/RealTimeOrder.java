@@ -6,13 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What anybody was told holds for everybody who asks later: a read that begins after a write of its key was answered, or after
- * another client's read of it was, sees that version or a later one; a write that begins then makes a later one. What
- * overlaps may come in any order, and a write of unknown outcome binds nobody before it is seen.
+ * Requires that operations respect every answer that any client received before they began. A read returns at least the
+ * answered version, and a write creates a higher one. Overlapping operations can have any order. A write with an
+ * unknown outcome counts only once a read has returned it.
  *
- * <p>Source: Herlihy and Wing, <i>Linearizability</i>, 1990, section 2.3, the order of operations that do not overlap. With versions
- * to go by no search is needed; a register without them has the same rule in zones (Gibbons and Korach, <i>Testing shared
- * memories</i>, 1997).
+ * <p>Source: Herlihy and Wing, <i>Linearizability</i>, 1990, section 2.3. For registers without versions, see Gibbons
+ * and Korach, <i>Testing shared memories</i>, 1997.
  */
 public final class RealTimeOrder implements ClientRule {
     private record Question(long client, long number) {}
@@ -21,7 +20,7 @@ public final class RealTimeOrder implements ClientRule {
     private final Map<Question, Long> readFloors = new HashMap<>();
     private final Map<Observation.Identity, Long> writeFloors = new HashMap<>();
 
-    /** The rule before the first observation. */
+    /** Creates the rule for one oracle. */
     public RealTimeOrder() {}
 
     @Override
@@ -61,7 +60,7 @@ public final class RealTimeOrder implements ClientRule {
     }
 
     private Optional<String> judge(Observation.WriteAnswered write, Object key) {
-        // Told again, it is an old story: its floor is gone, and the version is judged as one effect.
+        // A repeated answer has no minimum version. OneEffectPerIdentity checks it.
         Long floor = writeFloors.remove(write.write());
         told.merge(key, write.version(), Math::max);
         return floor == null || write.version() > floor

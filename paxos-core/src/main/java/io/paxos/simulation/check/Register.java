@@ -6,34 +6,29 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model of a register: read gives what was written last, or nothing. The output is that of a read; a write is
- * acknowledged without output.
+ * Models a register. A read returns the last written value, if any. A write has no output.
  *
  * @param <V> values, compared by {@code equals}
  */
 @SuppressWarnings(
-        "NullableOptional") // Empty is a register without a value; null is Model's word for "impossible" or "not told".
+        "NullableOptional") // Empty means no value; null means impossible or unknown.
 public final class Register<V> implements Model<Optional<V>, Register.Input<V>, Optional<V>> {
     private final Optional<V> initial;
 
-    /** A register in which nothing was written yet. */
+    /** Creates the model of an initially empty register. */
     public Register() {
         this(Optional.empty());
     }
 
-    /** A register that starts with this, or with nothing. */
+    /** Creates the model with the given initial value. */
     public Register(Optional<V> initial) {
         this.initial = Objects.requireNonNull(initial, "initial");
     }
 
-    /** What a register can be asked. */
+    /** An operation on the register. */
     public sealed interface Input<V> {}
 
-    /**
-     * Replaces the value.
-     *
-     * @param value the new one
-     */
+    /** Replaces the value. */
     public record Write<V>(V value) implements Input<V> {
         public Write {
             Objects.requireNonNull(value, "written value");
@@ -45,7 +40,7 @@ public final class Register<V> implements Model<Optional<V>, Register.Input<V>, 
         }
     }
 
-    /** Gives the value. */
+    /** Reads the value. */
     public record Read<V>() implements Input<V> {
         @Override
         public String toString() {

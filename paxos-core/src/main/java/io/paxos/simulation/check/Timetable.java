@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * The operations of one key, laid out for the search. Answered ones are numbered by their responses: number j is the one
- * that responded as the j-th. Open ones are numbered by their invocations. For each response it is known which operations
- * may come before it.
+ * Indexes the operations of one key for the search. Answered operations are numbered in the order of their responses,
+ * and open ones in the order of their invocations.
  *
- * <p>Each answered operation has a <em>seat</em> while it is in flight, the lowest that is free, so that a set of operations in
- * flight is a bit set as wide as the most that were in flight at once, not as the history.
+ * <p>While an answered operation is in flight, it occupies the lowest free bit. The width of a bit set is thus the
+ * maximum concurrency, not the length of the history.
  */
 final class Timetable<I, O> {
     private final List<Operation<I, O>> answered = new ArrayList<>();
@@ -23,9 +22,7 @@ final class Timetable<I, O> {
     private final int[] inFlightFrom;
     private int seatCount;
 
-    /**
-     * @param numbers of the operations of the key in the history, ascending
-     */
+    /** @param numbers the indexes of the key's operations in the history, ascending */
     Timetable(History<I, O> history, List<Integer> numbers) {
         List<Integer> byResponse = new ArrayList<>();
         List<Integer> openNumbers = new ArrayList<>();
@@ -46,7 +43,7 @@ final class Timetable<I, O> {
             byInvocation.add(j);
         }
         byInvocation.sort(Comparator.comparingInt(j -> history.invocation(byResponse.get(j))));
-        // Ascending by response, as the search wants them: who must be placed first is tried first.
+        // Sorted by response, so that the search tries the most urgent operation first.
         List<Integer> now = new ArrayList<>();
         PriorityQueue<Integer> freeSeats = new PriorityQueue<>();
         int invoked = 0;
@@ -78,12 +75,10 @@ final class Timetable<I, O> {
         ascending.add(at, number);
     }
 
-    /** How many operations were answered. */
     int answeredCount() {
         return answered.size();
     }
 
-    /** How many were not. */
     int openCount() {
         return open.size();
     }
@@ -96,7 +91,7 @@ final class Timetable<I, O> {
         return open.get(k);
     }
 
-    /** The most operations in flight at once, those that stay open not counted. */
+    /** Returns the maximum number of answered operations that were in flight at once. */
     int seatCount() {
         return seatCount;
     }
@@ -105,17 +100,17 @@ final class Timetable<I, O> {
         return seats[j];
     }
 
-    /** The answered operations that were in flight just before the j-th response; j first, the others by their responses. Not to be changed. */
+    /** Returns the answered operations in flight just before response j, ascending from j. Do not modify the array. */
     int[] inFlight(int j) {
         return inFlight[j];
     }
 
-    /** The open operations invoked before the j-th response are those below this number. */
+    /** Returns the number of open operations that were invoked before response j. */
     int openBefore(int j) {
         return openBefore[j];
     }
 
-    /** Whether an answered operation was invoked before the response with the second number. */
+    /** Returns whether answered operation j was invoked before the given response. */
     boolean isInFlight(int j, int response) {
         return inFlightFrom[j] <= response;
     }

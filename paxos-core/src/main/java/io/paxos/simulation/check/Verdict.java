@@ -4,28 +4,27 @@ package io.paxos.simulation.check;
 import java.util.List;
 
 /**
- * What the checker found. Only {@link Linearizable} means that all is well; a search that did not end is
- * {@link Undecided} and never that.
+ * The result of a linearizability check. Only {@link Linearizable} is a pass.
  *
  * @param <I> inputs of the model
  * @param <O> outputs of the model
  */
 public sealed interface Verdict<I, O> {
-    /** Operations shown of a long order. */
+    /** The maximum number of operations in each list of an explanation. */
     int SHOWN_MAX = 20;
 
-    /** Whether the whole history was shown to be linearizable. */
+    /** Returns whether the whole history is proven linearizable. */
     default boolean isLinearizable() {
         return this instanceof Linearizable<I, O>;
     }
 
-    /** The finding as a text of one or more lines, for a person. */
+    /** Returns a human-readable explanation of one or more lines. */
     String explanation();
 
     /**
-     * There is an order; here it is, for each key.
+     * The history is linearizable.
      *
-     * @param orders one for each key, in the order in which the history first names the keys
+     * @param orders one linearization per key, in the order in which the keys first appear
      */
     record Linearizable<I, O>(List<Order<I, O>> orders) implements Verdict<I, O> {
         public Linearizable {
@@ -39,15 +38,13 @@ public sealed interface Verdict<I, O> {
     }
 
     /**
-     * There is no order. The operations of one key, up to the response of {@code stuck}, cannot be put into any order that
-     * keeps real time and the model; up to the response before it they can.
+     * One key's history has no linearization. It has one up to the response before that of {@code stuck}.
      *
-     * @param order the key, and an order of operations that explains every earlier response
-     * @param state what the model's state is after it, as text
+     * @param order the key, and an order that explains every earlier response
+     * @param state the model's state after that order, as text
      * @param stuck the operation whose response cannot be explained
-     * @param overlapping the other operations that were answered later than {@code stuck} or never, were invoked before its
-     *     response, and have no place in {@code order}: they could have come before {@code stuck}, and no choice of them helps
-     * @param configurations how many ways to go on were tried
+     * @param overlapping the unplaced operations that could precede {@code stuck}; no selection of them explains it
+     * @param configurations the number of configurations that the search visited
      */
     record NotLinearizable<I, O>(
             Order<I, O> order,
@@ -60,7 +57,7 @@ public sealed interface Verdict<I, O> {
             overlapping = List.copyOf(overlapping);
         }
 
-        /** The key whose operations have no order. */
+        /** Returns the key that is not linearizable. */
         public Object key() {
             return order.key();
         }
@@ -99,10 +96,10 @@ public sealed interface Verdict<I, O> {
     }
 
     /**
-     * The search was stopped before it knew, and no other key was found to be wrong. This is no pass.
+     * The search stopped without a result, and no other key shows a violation.
      *
-     * @param key where it was stopped first
-     * @param reason which bound was reached, and how far the search had come
+     * @param key the first undecided key
+     * @param reason the limit that the search reached, and its progress
      */
     record Undecided<I, O>(Object key, String reason) implements Verdict<I, O> {
         @Override
@@ -112,11 +109,11 @@ public sealed interface Verdict<I, O> {
     }
 
     /**
-     * Operations of one key, one after the other.
+     * A linearization of one key's operations.
      *
-     * @param key the model's key of all of them
-     * @param operations an order that the model allows and that keeps real time. Open operations are in it only where they
-     *     are taken to have had an effect.
+     * @param key their key in the model
+     * @param operations an order that respects the model and real time; it includes the open operations that are
+     *     assumed to have taken effect
      */
     record Order<I, O>(Object key, List<Operation<I, O>> operations) {
         public Order {

@@ -4,20 +4,16 @@ package io.paxos.simulation.check;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * The lowest version that a read may see: the highest its client knew of when the read began. What the client learns while
- * the read is on its way is no floor for it, since the two overlap.
- */
+/** Tracks the lowest version that each read may return: the highest that its client knew when the read began. */
 final class VersionFloors {
     private final Map<Holder, Long> known = new HashMap<>();
     private final Map<Question, Long> floors = new HashMap<>();
 
-    /** The client knows now that the key has at least this version. */
+    /** Records that the client has seen this version. */
     void learn(long client, Object key, long version) {
         known.merge(new Holder(client, key), version, Math::max);
     }
 
-    /** A read begins. */
     void begin(Observation.ReadInvoked read) {
         long floor = known.getOrDefault(new Holder(read.client(), read.key()), Observation.NO_VERSION);
         if (floor > Observation.NO_VERSION) {
@@ -25,7 +21,7 @@ final class VersionFloors {
         }
     }
 
-    /** A read is over; the floor it had. */
+    /** Ends a read and returns its minimum version. */
     long end(long client, long number) {
         Long floor = floors.remove(new Question(client, number));
         return floor == null ? Observation.NO_VERSION : floor;

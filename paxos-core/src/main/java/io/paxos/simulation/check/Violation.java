@@ -2,10 +2,10 @@
 package io.paxos.simulation.check;
 
 /**
- * A rule that clients saw broken.
+ * A broken {@link ClientRule}.
  *
  * @param rule its name
- * @param explanation what was seen, and what it contradicts
+ * @param explanation the observations that contradict each other
  */
 public record Violation(String rule, String explanation) {
     @Override

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Judges of what clients saw. They know nothing of Paxos, of threads or of clocks: a history goes in, a verdict comes out.
- *
+ * Checks the histories of clients, independently of Paxos. A history goes in, and a verdict comes out.
  * <pre>
  *   simulated clients, or threads of a test
  *        │ invoke, respond, acknowledge, leave open                      │ writes and reads, as they happen
@@ -16,9 +15,10 @@
  *            Undecided (why)                                                         Violation
  * </pre>
  *
- * <p>The checker searches, and may give up; the oracle needs no search, and so keeps up with runs of any length, but sees
- * less. What must never happen here: "linearizable" said of a history that was not searched to the end; a verdict that
- * differs between two runs; a thread, a clock, or memory without a bound in the search.
+ * <p>The checker searches and can end undecided. The oracle needs no search, but finds fewer violations.
+ *
+ * <p>An incomplete search must never report "linearizable". Verdicts must be reproducible. The search uses no threads,
+ * no clock and only bounded memory.
  */
 @NullMarked
 package io.paxos.simulation.check;

@@ -8,15 +8,12 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * No slot is applied with two values, by any node, in any of its lives: "only a single value is chosen" (Paxos Made
- * Simple, section 2.1), seen where it matters to the host application.
- */
+/** Checks that all nodes apply the same value in each slot, across restarts (Paxos Made Simple, section 2.1). */
 public final class Agreement implements Property {
 
     private final ByNumber<Value> values = new ByNumber<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public Agreement() {}
 
     @Override

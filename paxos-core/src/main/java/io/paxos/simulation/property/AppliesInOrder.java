@@ -8,17 +8,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * In each life of a node its state machine sees slot 1, 2, 3, … without a gap (state machine approach: Schneider 1990,
- * section 2; hazard S23).
- */
+/** Checks that each process applies consecutive slots, from slot 1 or from its snapshot (Schneider 1990, section 2). */
 public final class AppliesInOrder implements Property {
 
     private record Place(long boot, long slot) {}
 
     private final TreeMap<NodeId, Place> places = new TreeMap<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public AppliesInOrder() {}
 
     @Override
@@ -44,7 +41,7 @@ public final class AppliesInOrder implements Property {
                         + " by a snapshot of slot " + restored.slot();
             }
         } else if (event instanceof TraceEvent.Started started) {
-            places.remove(started.member().node()); // the boots of a directory that was lost begin at 1 again
+            places.remove(started.member().node()); // a replaced directory starts at boot 1 again
         }
         return null;
     }

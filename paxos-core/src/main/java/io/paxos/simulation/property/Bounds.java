@@ -6,14 +6,12 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * No queue, window or message grows beyond what was configured (hazards V1 and V2).
- */
+/** Checks that no queue, window or message exceeds its configured limit. */
 public final class Bounds implements Property {
 
     private TraceEvent.@Nullable Bounds bounds;
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public Bounds() {}
 
     @Override

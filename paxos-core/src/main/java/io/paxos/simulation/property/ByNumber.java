@@ -5,13 +5,13 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Values by a number from 1 that a run counts up: slots, operations. Little more than an array. */
+/** An array-backed map for small consecutive keys, such as slots and operation numbers. */
 final class ByNumber<V> {
 
     private @Nullable Object[] values = new @Nullable Object[256];
 
-    /** The value at that number, or null. */
-    @SuppressWarnings("unchecked") // only values of type V are put in
+    /** Returns the value, or null if there is none. */
+    @SuppressWarnings("unchecked") // the array holds only values of type V
     @Nullable
     V get(long number) {
         return number < values.length ? (V) values[Math.toIntExact(number)] : null;
@@ -25,7 +25,7 @@ final class ByNumber<V> {
         values[place] = value;
     }
 
-    /** The value at that number; a new one if none was there. */
+    /** Returns the value, and creates it first if it is absent. */
     V getOrMake(long number, Supplier<V> made) {
         V value = get(number);
         if (value == null) {
@@ -35,7 +35,7 @@ final class ByNumber<V> {
         return value;
     }
 
-    /** Puts the value unless one is there; returns the one that was there before, or null. */
+    /** Stores the value if the key has none. Returns the previous value, or null. */
     @Nullable
     V putIfAbsent(long number, V value) {
         V before = get(number);

@@ -9,15 +9,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Once a value is chosen in a slot, every vote at a higher ballot there is for that value (Paxos Made Simple, section 2.2,
- * P2), and so no other can ever be chosen.
+ * Checks that once a value is chosen in a slot, all votes at higher ballots are for that value (Paxos Made Simple,
+ * section 2.2, P2).
  */
 public final class ChosenNeverChanges implements Property {
 
-    /** By slot: chosen at the lowest ballot seen. */
+    /** For each slot, the chosen proposal with the lowest ballot. */
     private final ByNumber<Proposal> chosen = new ByNumber<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public ChosenNeverChanges() {}
 
     @Override

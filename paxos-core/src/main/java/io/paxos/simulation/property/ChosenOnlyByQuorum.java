@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whatever a node applies, or writes down as chosen, a phase-2 quorum has durably voted for before (Paxos Made Simple,
- * section 2.2; hazards P5 and S6). What is chosen comes from the outside observer of durable votes.
+ * Checks that a node applies a value or records it as chosen only after durable votes of a phase-2 quorum (Paxos Made
+ * Simple, section 2.2). {@link QuorumObserver} counts the votes.
  */
 public final class ChosenOnlyByQuorum implements Property {
 
@@ -21,7 +21,7 @@ public final class ChosenOnlyByQuorum implements Property {
     /** Every slot up to here is chosen. */
     private long prefix;
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public ChosenOnlyByQuorum() {}
 
     @Override

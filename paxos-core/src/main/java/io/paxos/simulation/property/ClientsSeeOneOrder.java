@@ -18,19 +18,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients read and write pleases the {@link ClientOracle}, without a search and so in runs of any length: no phantom
- * values, one effect per identity, monotone reads, read your writes, real-time order. The version of a key is the position in
- * the log at which its value was written.
+ * Checks the clients' reads and writes with the {@link ClientOracle}. The version of a key is the log position of its
+ * last write.
  *
- * <p>It judges registers, compare-and-set registers and maps of them in which each write writes the number of its operation,
- * as the supplied workloads do, and ignores all other inputs.
+ * <p>It covers initially empty registers, with or without compare-and-set, and maps of them. Each write must write its
+ * operation number, as in the supplied workloads. After any other write, a value no longer identifies its writer, and
+ * the property stops checking.
  */
 public final class ClientsSeeOneOrder implements Property {
 
     private static final int SLOT_SHIFT = 24;
     private static final Object ONE_KEY = "register";
 
-    /** An operation that the oracle knows of. */
+    /** An operation that was passed to the oracle. */
     private record Asked(int client, boolean writes) {}
 
     private final ClientOracle oracle = new ClientOracle();
@@ -38,7 +38,7 @@ public final class ClientsSeeOneOrder implements Property {
     private final Map<Long, Long> versions = new HashMap<>();
     private boolean valuesIdentifyWrites = true;
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public ClientsSeeOneOrder() {}
 
     @Override

@@ -9,20 +9,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Every operation that was acknowledged to a client has taken effect in the final state of every live node: the scan at the
- * end of a run (hazards S1, S6 and S24).
- */
+/** Checks that the final state of every live node contains every acknowledged operation. */
 public final class Durability implements Property {
 
     private final BitSet acknowledged = new BitSet();
 
     private final Effects effects = new Effects();
 
-    /** By node: the operations that took effect in its current life. */
+    /** For each node, the operations in the state of its current process. */
     private final TreeMap<NodeId, BitSet> executed = new TreeMap<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public Durability() {}
 
     @Override

@@ -6,7 +6,7 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Which operations took effect in which slots, on any node: and so what a snapshot of a slot must hold. */
+/** Records the operations that took effect in each slot. This determines the contents of any snapshot. */
 final class Effects {
 
     private final TreeMap<Long, BitSet> bySlot = new TreeMap<>();
@@ -15,7 +15,7 @@ final class Effects {
         bySlot.computeIfAbsent(now.position().slot(), slot -> new BitSet()).set(Math.toIntExact(now.operation()));
     }
 
-    /** All that took effect at or below that slot. */
+    /** Returns the operations up to and including the slot. */
     BitSet upTo(long slot) {
         BitSet all = new BitSet();
         for (Map.Entry<Long, BitSet> each : bySlot.headMap(slot, true).entrySet()) {

@@ -8,17 +8,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * At the end of a run every live node has applied the same slots with the same values, by a hash chain over all of them
- * (eventual learning; hazard P15).
- */
+/** Checks that all live nodes end a run with the same applied slots and values. It compares their hash chains. */
 public final class EqualState implements Property {
 
     private record Place(long slot, long chain) {}
 
     private final TreeMap<NodeId, Place> places = new TreeMap<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public EqualState() {}
 
     @Override

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation takes effect at one position of the log, the same on every node, and at most once in each life of a node,
- * however often it was sent (Ongaro, dissertation, section 6.3; hazards C3 and C6).
+ * Checks that an operation has one log position on all nodes, however often it was sent. Each process applies it at
+ * most once (Ongaro, dissertation, section 6.3).
  */
 public final class ExactlyOnce implements Property {
 
@@ -20,7 +20,7 @@ public final class ExactlyOnce implements Property {
     private final Effects inSnapshots = new Effects();
     private final TreeMap<NodeId, BitSet> executed = new TreeMap<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public ExactlyOnce() {}
 
     @Override

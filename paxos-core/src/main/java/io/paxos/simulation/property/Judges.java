@@ -6,16 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Shows each event to the properties that watch its kind, in their order, and keeps the first violation. */
-@SuppressWarnings("EnumOrdinal") // an index into a list of its own
+/** Passes each event to the properties that watch its kind, and keeps the first violation. Not thread-safe. */
+@SuppressWarnings("EnumOrdinal") // indexes a private array
 public final class Judges {
 
     /**
      * A property that did not hold.
      *
      * @param property its name
-     * @param explanation what was seen
-     * @param atMicros when
+     * @param explanation the facts that violate it
+     * @param atMicros the virtual time of the violation
      */
     public record Violation(String property, String explanation, long atMicros) {
         @Override
@@ -28,7 +28,7 @@ public final class Judges {
     private final Property[][] byKind = new Property[TraceEvent.Kind.values().length][];
     private @Nullable Violation first;
 
-    /** Judges of one run. */
+    /** Creates the dispatcher for one run. The properties receive each event in list order. */
     public Judges(List<Property> properties) {
         this.properties = List.copyOf(properties);
         for (TraceEvent.Kind kind : TraceEvent.Kind.values()) {
@@ -42,7 +42,7 @@ public final class Judges {
         }
     }
 
-    /** Shows an event. */
+    /** Passes an event to the properties that watch it. */
     public void observe(TraceEvent event) {
         for (Property property : byKind[event.kind().ordinal()]) {
             String wrong = property.observe(event);
@@ -52,19 +52,19 @@ public final class Judges {
         }
     }
 
-    /** Whether anybody watches that kind. */
+    /** Returns whether any property watches this kind. */
     public boolean watch(TraceEvent.Kind kind) {
         return byKind[kind.ordinal()].length > 0;
     }
 
-    /** A violation found outside of the events, such as by a check of the whole history at the end. */
+    /** Records a violation from another source, such as the final linearizability check. */
     public void report(Violation violation) {
         if (first == null) {
             first = violation;
         }
     }
 
-    /** The first violation, or null. */
+    /** Returns the first violation, or null. */
     public @Nullable Violation violation() {
         return first;
     }

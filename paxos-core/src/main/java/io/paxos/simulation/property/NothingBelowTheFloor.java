@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is at or below a node's floor is in its snapshots: it is applied, voted for and proposed no more, in no later life of its
- * directory, and a start never stands on less than the floor and then applies (hazards R1, R2 and S22; fault case 23).
+ * Checks that a node never applies, accepts or proposes a slot at or below its floor, even after a restart. A restored
+ * snapshot must reach the floor.
  */
 public final class NothingBelowTheFloor implements Property {
 
     private final TreeMap<NodeId, MemberId> members = new TreeMap<>();
     private final TreeMap<MemberId, Long> floors = new TreeMap<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public NothingBelowTheFloor() {}
 
     @Override

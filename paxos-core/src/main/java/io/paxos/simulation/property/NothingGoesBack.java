@@ -16,10 +16,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an acceptor has durably promised, voted for, known chosen or trimmed never goes back: not in what it writes, and not
- * in what it remembers after a crash (Paxos Made Simple, section 2.5; hazards S1, S3 and S4). What was reported forced is
- * what it may have told others, so that is what it must remember, or know to be unknown where its disk was damaged; but for a
- * directory that was put back from a copy, of which nobody can ask that.
+ * Checks that an acceptor's promise, votes, known chosen slot and floor never decrease, even across a crash (Paxos Made
+ * Simple, section 2.5).
+ *
+ * <p>A node may have reported any forced record to others. It must therefore recover that record, or mark its slot as
+ * unknown after damage. A directory that was restored from a backup is exempt.
  */
 public final class NothingGoesBack implements Property {
 
@@ -31,12 +32,12 @@ public final class NothingGoesBack implements Property {
         private final TreeMap<Long, Ballot> votes = new TreeMap<>();
     }
 
-    /** Nodes whose forced bytes read otherwise now. */
+    /** Nodes whose forced data was corrupted. */
     private final TreeSet<NodeId> damaged = new TreeSet<>();
 
     private final TreeMap<MemberId, Memory> memories = new TreeMap<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public NothingGoesBack() {}
 
     @Override
@@ -113,7 +114,7 @@ public final class NothingGoesBack implements Property {
         for (Proposal vote : found.votes()) {
             votes.put(vote.slot(), vote.ballot());
         }
-        for (Proposal chosen : found.chosen()) { // as good as a vote, and it may be all that damage left
+        for (Proposal chosen : found.chosen()) { // damage may have left only this record of the vote
             votes.merge(chosen.slot(), chosen.ballot(), Ballot::max);
         }
         for (var before : memory.votes.tailMap(found.knownChosen(), false).entrySet()) {
@@ -141,9 +142,9 @@ public final class NothingGoesBack implements Property {
     }
 
     /**
-     * The prefix may end before slots that are unknown, and only there; but where a disk was damaged the mark itself may be
-     * lost, while the votes below it are whole. A floor that is lost so is made up for by the prefix: below it nobody is told
-     * that nothing was accepted.
+     * Returns whether recovery accounts for every slot up to the mark. Slots after the recovered prefix must be marked
+     * unknown. Damage can destroy the mark alone, so intact votes also count on a damaged disk. The prefix also covers
+     * a lost floor, because the node never reports a slot within it as empty.
      */
     private static boolean knowsUpTo(long mark, DurableState found, boolean damaged) {
         TreeSet<Long> remembered = new TreeSet<>();

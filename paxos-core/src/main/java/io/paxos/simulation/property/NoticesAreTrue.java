@@ -12,15 +12,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Of whatever a leader announces as chosen at a ballot, to voters by the slot and to learners by the value, a phase-2 quorum has durably voted for it at that very ballot (Paxos
- * Made Simple, section 2.3; hazards P2 and P5). Stricter than {@link ChosenOnlyByQuorum}, which looks only at what is
- * applied: by then late votes may have made it true.
+ * Checks that a leader announces a slot as chosen only after durable votes of a phase-2 quorum at that ballot (Paxos
+ * Made Simple, section 2.3). {@link ChosenOnlyByQuorum} can miss a premature notice, because more votes may arrive
+ * before the slot is applied.
  */
 public final class NoticesAreTrue implements Property {
 
     private final TreeMap<Long, TreeSet<Ballot>> chosen = new TreeMap<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public NoticesAreTrue() {}
 
     @Override

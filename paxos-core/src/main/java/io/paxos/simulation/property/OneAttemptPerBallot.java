@@ -10,15 +10,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ballot is one attempt's, in all the lives of its owner: nobody prepares it a second time under another nonce (Paxos
- * Made Simple, section 2.5, on the highest number ever attempted; hazard S5). Two attempts at one ballot could propose two
- * values there.
+ * Checks that a proposer uses each ballot for only one attempt, even across restarts (Paxos Made Simple, section 2.5).
+ * Two attempts could propose different values at the same ballot.
  */
 public final class OneAttemptPerBallot implements Property {
 
     private final TreeMap<Ballot, Long> attempts = new TreeMap<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public OneAttemptPerBallot() {}
 
     @Override

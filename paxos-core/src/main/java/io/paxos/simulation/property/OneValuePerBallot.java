@@ -11,15 +11,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * At one ballot, one slot has one value, whoever votes: a ballot belongs to one attempt of one proposer, which proposes
- * once a slot (Paxos Made Simple, section 2.2; hazards S5 and P8).
- */
+/** Checks that all votes for one slot and ballot have the same value (Paxos Made Simple, section 2.2). */
 public final class OneValuePerBallot implements Property {
 
     private final ByNumber<TreeMap<Ballot, Value>> values = new ByNumber<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public OneValuePerBallot() {}
 
     @Override

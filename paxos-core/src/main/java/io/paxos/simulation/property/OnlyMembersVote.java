@@ -12,19 +12,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A learner, and a node whose directory was lost and that comes back as another incarnation, neither promises nor votes, nor
- * says a word of either. The latter has forgotten what it promised, so that whatever it said could be believed by mistake (Paxos
- * Made Simple, section 2.5, on what an acceptor must remember; hazard S18); the former is in no quorum (Reconfiguring a State
- * Machine, section 2.1). Both may ask for what was chosen, and send commands.
+ * Checks that only voters promise, vote, or send messages about either.
+ *
+ * <p>A learner belongs to no quorum (Reconfiguring a State Machine, section 2.1). A node that lost its directory has
+ * forgotten its promises (Paxos Made Simple, section 2.5). Both may fetch chosen values and submit commands.
  */
 public final class OnlyMembersVote implements Property {
 
-    /** Nodes that run as no voter of the membership. */
+    /** Nodes whose current incarnation is not a voter. */
     private final TreeSet<NodeId> strangers = new TreeSet<>();
 
     private @Nullable Membership membership;
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public OnlyMembersVote() {}
 
     @Override

@@ -8,27 +8,25 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Within ten election timeouts after the last fault something that was asked for after it is answered: a quorum that is
- * connected and stays up chooses (Lamport, Paxos Made Simple, section 2.4, on progress with one distinguished proposer;
- * fault cases of this project, oracle LIVE). From then on, as long as clients wait, no ten election timeouts pass without an
- * answer: a run whose clients ask until its end shows by this that it goes on.
+ * Checks that the cluster answers a new operation within ten election timeouts after the faults end (Paxos Made Simple,
+ * section 2.4). While clients wait, each further answer must follow within the same time.
  */
 public final class ProgressAfterFaults implements Property {
 
     private static final int TIMEOUTS = 10;
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** What was asked for after the faults and has no answer yet. */
+    /** Unanswered operations that began after the faults ended. */
     private final TreeSet<Long> fresh = new TreeSet<>();
 
     private long timeoutMicros;
     private long endedMicros = NEVER;
     private boolean progressed;
 
-    /** Since when clients wait and nobody is answered. */
+    /** The time since which clients have waited without any answer. */
     private long waitingMicros;
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public ProgressAfterFaults() {}
 
     @Override

@@ -16,9 +16,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nobody proposes at a ballot that a phase-1 quorum has not durably promised: "if the proposer receives a response to its
- * prepare requests (numbered n) from a majority of acceptors, then it sends an accept request" (Paxos Made Simple, section
- * 2.2; hazard P2). It is judged when the accept is sent, so that no rival has to come at the one moment that would do harm.
+ * Checks that a node proposes at a ballot only after durable promises of a phase-1 quorum (Paxos Made Simple, section
+ * 2.2). It checks when the accept is sent, so finding the bug needs no competing proposer.
  */
 public final class PromisedByQuorum implements Property {
 
@@ -26,7 +25,7 @@ public final class PromisedByQuorum implements Property {
     private final TreeSet<Ballot> judged = new TreeSet<>();
     private @Nullable Membership membership;
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public PromisedByQuorum() {}
 
     @Override

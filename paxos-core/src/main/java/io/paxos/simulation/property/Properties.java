@@ -8,7 +8,7 @@ public final class Properties {
 
     private Properties() {}
 
-    /** A fresh one of each, for one run. */
+    /** Returns a new instance of each property, for one run. */
     public static List<Property> all() {
         return List.of(
                 new Agreement(),

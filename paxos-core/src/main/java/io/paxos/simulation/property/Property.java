@@ -5,21 +5,21 @@ import io.paxos.simulation.trace.TraceEvent;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Something that must hold in every run. An instance judges one run, event by event, on one thread. */
+/** An invariant of simulated runs. One instance checks one run, event by event, on one thread. */
 public interface Property {
 
-    /** A few words, as they stand in a verdict; the same for every instance of a class. */
+    /** Returns the name that appears in a violation; the simple class name by default. */
     default String name() {
         return getClass().getSimpleName();
     }
 
-    /** The kinds of event it wants to see; asked once. */
+    /** Returns the kinds of events to receive. The simulator reads them before the run. */
     Set<TraceEvent.Kind> watches();
 
     /**
-     * Sees the next event of a kind that it watches.
+     * Checks the next event of a watched kind.
      *
-     * @return what is wrong, in a sentence with numbers, or null if nothing is
+     * @return a description of the violation with its values, or null if the property holds
      */
     @Nullable
     String observe(TraceEvent event);

@@ -13,12 +13,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes what is chosen from durable votes alone: a value is chosen in a slot when a phase-2 quorum of the slot's
- * membership has durably voted for it at one ballot (Paxos Made Simple, section 2.2). It asks no node. It tells each
- * (slot, ballot) once, when its quorum is complete.
+ * Derives chosen values from durable votes, independently of the nodes' own conclusions. A value is chosen when a
+ * phase-2 quorum has voted for it at one ballot (Paxos Made Simple, section 2.2). The observer reports each pair of
+ * slot and ballot once.
  *
- * <p>A vote counts from the moment at which somebody can act on it: when its force was reported, or when a start found
- * it on the disk after a crash that nobody heard the end of.
+ * <p>A vote counts when its force completes, or when recovery finds it on the disk.
  */
 public final class QuorumObserver {
 
@@ -26,12 +25,12 @@ public final class QuorumObserver {
     private final ByNumber<TreeMap<Ballot, VoterSet>> votes = new ByNumber<>();
     private @Nullable Membership membership;
 
-    /** @param sink is handed the {@link TraceEvent.Chosen} events */
+    /** Creates an observer that passes {@link TraceEvent.Chosen} events to the sink. */
     public QuorumObserver(Consumer<TraceEvent> sink) {
         this.sink = sink;
     }
 
-    /** Sees an event. */
+    /** Counts the votes in an event. */
     public void observe(TraceEvent event) {
         if (event instanceof TraceEvent.Forced forced) {
             for (DurableRecord record : forced.records()) {

@@ -15,11 +15,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whatever a member tells another of its promise or of a vote is on its disk when it leaves: "the acceptor records its
- * intended response in stable storage before actually sending the response" (Paxos Made Simple, section 2.5; hazard S1).
- * Refusals too, for they reveal a promise. And a proposer remembers the round of a prepare before the prepare leaves (the
- * same section, end; hazard S5). It is judged when the message is sent, so that no crash has to come at the one
- * moment that would do harm.
+ * Checks that every promise and vote in a message is on the sender's disk (Paxos Made Simple, section 2.5). This
+ * includes the promise in a refusal, and the proposer's own promise in a prepare. It checks when the message is sent,
+ * so finding the bug needs no crash.
  */
 public final class RepliesAreDurable implements Property {
 
@@ -50,7 +48,7 @@ public final class RepliesAreDurable implements Property {
 
     private final TreeMap<NodeId, Disk> disks = new TreeMap<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public RepliesAreDurable() {}
 
     @Override

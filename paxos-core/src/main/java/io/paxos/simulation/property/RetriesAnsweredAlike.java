@@ -11,9 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whoever is asked, and however often: a command of a session is answered with one result and one position. Kept results are
- * part of the replicated state, so a client that moves from A to B hears from B what A would have said (hazard C3; Ongaro,
- * dissertation, section 6.3). That a result is not kept any more may be said at any time.
+ * Checks that all nodes answer a command and its retries with the same result and position (Ongaro, dissertation,
+ * section 6.3). A node may instead report that the result is no longer stored.
  */
 public final class RetriesAnsweredAlike implements Property {
 
@@ -26,7 +25,7 @@ public final class RetriesAnsweredAlike implements Property {
 
     private final Map<Asked, Told> answers = new HashMap<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public RetriesAnsweredAlike() {}
 
     @Override

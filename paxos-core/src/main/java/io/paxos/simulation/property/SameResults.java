@@ -7,14 +7,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine answers the same on every node and in every replay: it is deterministic (state machine approach:
- * Schneider 1990, section 2). If this fails alone, the state machine of the host application is at fault.
+ * Checks that a command has the same result on every node and in every replay (Schneider 1990, section 2). If only this
+ * property fails, the application's state machine is not deterministic.
  */
 public final class SameResults implements Property {
 
     private final ByNumber<Integer> results = new ByNumber<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public SameResults() {}
 
     @Override

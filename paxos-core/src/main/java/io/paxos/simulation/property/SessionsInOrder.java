@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of a session take effect in the order in which its client gave them, and none while one before it has not:
- * else the retry of the one left out would look like a duplicate, answered and lost (hazard C3).
+ * Checks that a session's commands take effect in order and without gaps. After a gap, a retry of the missing command
+ * would look like a duplicate and be lost.
  */
 public final class SessionsInOrder implements Property {
 
@@ -24,7 +24,7 @@ public final class SessionsInOrder implements Property {
     private final ByNumber<Place> places = new ByNumber<>();
     private final Map<SessionId, TreeMap<Long, Position>> effects = new HashMap<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public SessionsInOrder() {}
 
     @Override

@@ -9,15 +9,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node stops by itself only if something was done to it that explains it, and then does: never because an invariant of
- * its own broke (hazard V7). A node whose bytes came back changed may start: what it cannot tell any more it says is unknown
- * (hazard S9), and that it tells nothing wrong is for {@link NothingGoesBack} and {@link ChosenNeverChanges} to judge.
+ * Checks that a node stops or refuses to start only because of an injected fault. A damaged node may start if it marks
+ * the affected slots as unknown. {@link NothingGoesBack} and {@link ChosenNeverChanges} check that case.
  */
 public final class StopsOnlyForCause implements Property {
 
     private final TreeSet<NodeId> harmed = new TreeSet<>();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public StopsOnlyForCause() {}
 
     @Override

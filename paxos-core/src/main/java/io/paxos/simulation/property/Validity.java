@@ -7,15 +7,12 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Nothing takes effect that no client asked for: "only a value that has been proposed may be chosen" (Paxos Made Simple,
- * section 2.1).
- */
+/** Checks that only operations that a client submitted take effect (Paxos Made Simple, section 2.1). */
 public final class Validity implements Property {
 
     private final BitSet asked = new BitSet();
 
-    /** For one run. */
+    /** Creates the property for one run. */
     public Validity() {}
 
     @Override

@@ -14,20 +14,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a window of events comes to: events put together into things that have a beginning and an end. Whatever has not ended
- * when the window does ends with it.
- */
+/** Pairs the events of a window into intervals. Intervals that are still open end with the window. */
 final class Chronicle {
 
-    /** Kinds that no mark stands for: samples of what nodes hold, many of them and none of them an event of its own. */
+    /** Frequent bookkeeping events that have no mark. */
     private static final Set<TraceEvent.Kind> NOT_DRAWN =
             EnumSet.of(TraceEvent.Kind.MEASURED, TraceEvent.Kind.SESSION_COMMANDED, TraceEvent.Kind.SESSION_ANSWERED);
 
     /**
-     * A node ran.
+     * The interval in which a process ran.
      *
-     * @param stopped how it ended, or null if it still runs
+     * @param stopped the event that ended it, or null if it still runs
      */
     record Life(
             NodeId node,
@@ -35,27 +32,27 @@ final class Chronicle {
             long untilMicros,
             @Nullable TraceEvent stopped) {}
 
-    /** A node followed one leader, or led. */
+    /** The interval in which a node led or followed at one ballot. */
     record Reign(NodeId node, Ballot ballot, boolean leadsHere, long fromMicros, long untilMicros) {}
 
-    /** Links were cut. */
+    /** The interval of a partition. */
     record Rift(TraceEvent.PartitionBegan began, long untilMicros) {}
 
     /**
-     * A copy of a message.
+     * One copy of a message.
      *
-     * @param sent null if that was before the window
-     * @param end its delivery or its loss; null if it was still on its way when the window ended
-     * @param isCopy whether an earlier copy of it has ended before
+     * @param sent null if the recording no longer has the event
+     * @param end its delivery or loss; null if it is still in flight
+     * @param isCopy whether another copy was delivered or lost earlier
      */
     record Flight(
             TraceEvent.@Nullable MessageSent sent, @Nullable TraceEvent end, boolean isCopy) {}
 
     /**
-     * What a client asked.
+     * A client's operation.
      *
-     * @param answered null if it was still open when the window ended
-     * @param took null if no node executed it within the window
+     * @param answered null if it is still open
+     * @param took its first execution; null if the window has none
      */
     record Request(
             TraceEvent.ClientInvoked invoked,
@@ -210,12 +207,12 @@ final class Chronicle {
                 (a, b) -> Long.compare(a.invoked().operation(), b.invoked().operation()));
     }
 
-    /** All that appear, in order. */
+    /** Returns the nodes that appear in any event, ascending. */
     List<NodeId> nodes() {
         return new ArrayList<>(nodes);
     }
 
-    /** Moments of the window at which something happened. */
+    /** Returns the times of the window's events. */
     Set<Long> times() {
         return times;
     }
@@ -248,12 +245,12 @@ final class Chronicle {
         return requests;
     }
 
-    /** Events that stand for themselves. */
+    /** Returns the events that have a mark of their own. */
     List<TraceEvent> points() {
         return points;
     }
 
-    /** Ballots of the reigns, in order. */
+    /** Returns the ballots of all leaders, ascending. */
     Set<Ballot> ballots() {
         return ballots;
     }

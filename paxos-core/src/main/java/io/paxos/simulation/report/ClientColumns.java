@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The operations of the clients beside the lanes, in Jepsen's three colours: done, failed for certain, unknown. A client
- * with several in flight has several columns.
+ * Draws the clients' operations next to the lanes, coloured by outcome as in Jepsen. Concurrent operations of one
+ * client get separate columns.
  */
 final class ClientColumns {
 
     private static final int COLUMNS_MAX = 60;
 
-    /** An operation with its column; -1 if there was no room for it. */
+    /** An operation with its column; -1 if it does not fit. */
     private record Placed(Chronicle.Request request, int column) {}
 
     private final List<Placed> placed = new ArrayList<>();
@@ -39,7 +39,7 @@ final class ClientColumns {
         this.count = Math.min(next, COLUMNS_MAX);
     }
 
-    /** Gives each operation the first column of its client that is free, and says how many columns that took. */
+    /** Assigns each operation to its client's first free column. Returns the number of columns used. */
     private int place(List<Chronicle.Request> requests, int firstColumn, long lastMicros) {
         List<Long> busyUntil = new ArrayList<>();
         for (Chronicle.Request request : requests) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** The four figures over the virtual time of the whole run, on a linear scale, with the part that is drawn below shaded. */
+/** Charts the four figures over the whole run, and shades the period that the diagram shows. */
 final class Curves {
 
     private static final int POINTS_MAX = 120;
@@ -115,7 +115,7 @@ final class Curves {
         }
     }
 
-    /** One path for each stretch that has values; a gap stays a gap. */
+    /** Returns one path per period that has values, so that gaps stay visible. */
     private List<String> paths(Line line, double most) {
         List<String> paths = new ArrayList<>();
         StringBuilder path = new StringBuilder();
@@ -148,7 +148,7 @@ final class Curves {
         return LEFT + (RIGHT - LEFT) * Math.min(micros, lastMicros) / lastMicros;
     }
 
-    /** The next of 1, 2, 5, 10, …: an axis that a person can read. */
+    /** Rounds up to 1, 2 or 5 times a power of ten. */
     private static double roundedUp(double value) {
         double step = 0.001;
         while (true) {

@@ -5,7 +5,7 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.simulation.trace.TraceEvent;
 
-/** What an event says when the pointer rests on its mark. */
+/** Writes the tooltips of the diagram's marks. */
 final class Details {
 
     private static final int RECORDS_SHOWN_MAX = 12;

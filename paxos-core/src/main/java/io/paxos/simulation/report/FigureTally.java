@@ -10,10 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Counts what the {@link Figures} are computed from, event by event. Memory: three numbers an operation, and two for each
- * window of virtual time.
- */
+/** Collects the data for {@link Figures}. It stores three values per operation, and two per window of virtual time. */
 final class FigureTally {
 
     static final long WINDOW_MILLIS = 100;
@@ -69,18 +66,18 @@ final class FigureTally {
         return (int) (micros / WINDOW_MICROS);
     }
 
-    /** When the last event was. */
+    /** Returns the time of the last event. */
     long lastMicros() {
         return lastMicros;
     }
 
-    /** Over everything so far. */
+    /** Returns the figures for all events so far. */
     Figures whole() {
         int windows = windowOf(lastMicros) + 1;
         return between(0, windows, availability(windows));
     }
 
-    /** The same in equal parts of the run, at most so many, each a whole number of windows. */
+    /** Returns the figures for at most {@code pointsMax} equal periods, each a whole number of windows. */
     List<Point> curve(int pointsMax) {
         int windows = windowOf(lastMicros) + 1;
         boolean[][] availability = availability(windows);
@@ -93,13 +90,7 @@ final class FigureTally {
         return curve;
     }
 
-    /**
-     * A part of a run.
-     *
-     * @param fromMicros where it begins
-     * @param untilMicros where it ends
-     * @param figures of the operations that ended in it
-     */
+    /** A period of the run, with the figures of the operations that ended in it. */
     record Point(long fromMicros, long untilMicros, Figures figures) {}
 
     private Figures between(int fromWindow, int untilWindow, boolean[][] availability) {
@@ -142,7 +133,7 @@ final class FigureTally {
         return sum;
     }
 
-    /** Per window: whether a client had something open in it, and whether it was lost. */
+    /** Returns two flags per window: whether an operation was open, and whether the cluster was unavailable. */
     private boolean[][] availability(int windows) {
         boolean[] active = new boolean[windows];
         boolean[] waited = new boolean[windows];
@@ -166,7 +157,7 @@ final class FigureTally {
         return new boolean[][] {active, lost};
     }
 
-    /** An operation was open then: active in each window it touches, waiting in each that it fills. */
+    /** Marks each window that an operation touches as active, and each that it spans completely as waited. */
     private static void mark(long since, long until, boolean[] active, boolean[] waited) {
         int first = windowOf(since);
         int last = windowOf(until);

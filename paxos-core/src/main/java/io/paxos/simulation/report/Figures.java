@@ -5,17 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The four figures that matter to whoever stands in front of a cluster, over a whole run or a part of it. All in virtual
- * time. A figure that nothing was there to compute from is {@link Double#NaN}.
+ * The performance of a simulated cluster, in virtual time. A figure without data is {@link Double#NaN}.
  *
- * @param consensusLatencyMillisP50 from a client's asking to its answer, of the operations done: half were faster
- * @param consensusLatencyMillisP99 as above: one in a hundred was slower
- * @param proposalRejectionRate refusals per proposal: {@code Rejected} messages sent, divided by the {@code Prepare} and
- *     {@code Accept} messages that reached a node; 0 is best. Above 0 means that several candidates were at work
- * @param throughputPerSecond operations done per second
- * @param availabilityPercent of the {@value FigureTally#WINDOW_MILLIS}-millisecond windows in which a client had something
- *     open, how many were not lost. A window is lost if a client waited all through it, or was refused or left without
- *     an answer, and nobody was answered
+ * @param consensusLatencyMillisP50 the median time from request to answer, for successful operations
+ * @param consensusLatencyMillisP99 the 99th percentile of that time
+ * @param proposalRejectionRate {@code Rejected} messages sent per {@code Prepare} or {@code Accept} delivered; above 0
+ *     if candidates competed
+ * @param throughputPerSecond successful operations per second
+ * @param availabilityPercent the available share of the {@value FigureTally#WINDOW_MILLIS} ms windows with open
+ *     operations. A window is unavailable if no operation succeeded, and one failed or waited throughout
  */
 public record Figures(
         double consensusLatencyMillisP50,
@@ -25,15 +23,15 @@ public record Figures(
         double availabilityPercent) {
 
     /**
-     * A figure with its name, as it stands in a table.
+     * One figure as a table row.
      *
-     * @param name with its unit
-     * @param value {@code -} if there was nothing to compute it from
-     * @param meaning in a few words
+     * @param name includes the unit
+     * @param value {@code -} without data
+     * @param meaning a short explanation
      */
     public record Row(String name, String value, String meaning) {}
 
-    /** All of them, for a table. */
+    /** Returns all figures as table rows. */
     public List<Row> rows() {
         List<Row> rows = new ArrayList<>();
         rows.add(new Row(
@@ -51,7 +49,7 @@ public record Figures(
         return rows;
     }
 
-    /** With so many digits after the point, the same in every locale. */
+    /** Formats a value with the given number of decimals, independently of the locale. */
     static String text(double value, int digits) {
         if (Double.isNaN(value)) {
             return "-";

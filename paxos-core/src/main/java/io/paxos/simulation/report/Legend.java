@@ -3,7 +3,7 @@ package io.paxos.simulation.report;
 
 import io.paxos.simulation.trace.TraceEvent;
 
-/** What the marks mean, each with a box that hides it. */
+/** Explains the marks, with checkboxes that hide them. */
 final class Legend {
 
     private Legend() {}
@@ -19,7 +19,7 @@ final class Legend {
         throw new IllegalArgumentException("a flight without a beginning and an end");
     }
 
-    /** The style of each kind of message. */
+    /** Returns the CSS rules for all message types. */
     static String colours() {
         StringBuilder style = new StringBuilder();
         for (MessageLook look : MessageLook.values()) {
@@ -35,7 +35,7 @@ final class Legend {
         return style.toString();
     }
 
-    /** A box that shows or hides the marks of that kind. */
+    /** Draws a checkbox that shows or hides one kind of mark. */
     static void box(Markup out, String kind, String text, String colour) {
         out.open("label").leaf("input", "type", "checkbox", "checked", "checked", "data-f", kind);
         out.open("i", "style", "background:" + colour).close().text(text).close();

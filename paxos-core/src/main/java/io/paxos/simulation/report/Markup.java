@@ -5,28 +5,28 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Writes HTML that is well-formed XML too: every element is closed, every attribute and text escaped, and no character
- * gets through that a browser or an XML parser would refuse.
+ * Writes HTML that is also well-formed XML. It escapes text and attributes, and replaces characters that parsers
+ * refuse.
  */
 final class Markup {
 
     private final StringBuilder out = new StringBuilder(1 << 16);
     private final Deque<String> open = new ArrayDeque<>();
 
-    /** Opens an element. {@code attributes} are names and values in turn; a value is escaped. */
+    /** Opens an element. {@code attributes} alternates names and values. */
     Markup open(String tag, String... attributes) {
         begin(tag, attributes).append('>');
         open.push(tag);
         return this;
     }
 
-    /** An element without content. */
+    /** Writes an element without content. */
     Markup leaf(String tag, String... attributes) {
         begin(tag, attributes).append("/>");
         return this;
     }
 
-    /** An element with nothing but text in it. */
+    /** Writes an element that contains only text. */
     Markup element(String tag, String text, String... attributes) {
         return open(tag, attributes).text(text).close();
     }
@@ -47,7 +47,7 @@ final class Markup {
         return this;
     }
 
-    /** Text, escaped. */
+    /** Writes escaped text. */
     Markup text(String text) {
         escape(text);
         return this;
@@ -58,7 +58,7 @@ final class Markup {
         return this;
     }
 
-    /** Text that is markup already: our own script and style, never anything that came out of a run. */
+    /** Writes markup without escaping. Never pass unescaped text from a run. */
     Markup raw(String markup) {
         out.append(markup);
         return this;
@@ -92,7 +92,7 @@ final class Markup {
         }
     }
 
-    /** One digit after the point, and none if it is 0; the same in every locale. */
+    /** Formats a number with at most one decimal, independently of the locale. */
     static String number(double value) {
         long tenths = Math.round(value * 10);
         String sign = tenths < 0 ? "-" : "";
@@ -100,7 +100,7 @@ final class Markup {
         return sign + size / 10 + (size % 10 == 0 ? "" : "." + size % 10);
     }
 
-    /** Microseconds as milliseconds with three digits: {@code 1234.567}. */
+    /** Formats microseconds as milliseconds, such as {@code 1234.567}. */
     static String millis(long micros) {
         String rest = Long.toString(1_000 + Math.floorMod(micros, 1_000L));
         return Math.floorDiv(micros, 1_000L) + "." + rest.substring(1);

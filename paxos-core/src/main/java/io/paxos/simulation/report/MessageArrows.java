@@ -7,15 +7,15 @@ import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import org.jspecify.annotations.Nullable;
 
-/** The arrows between the lanes. */
+/** Draws messages as arrows between the lanes. */
 final class MessageArrows {
 
-    /** Half a lane's width: arrows begin and end beside it. */
+    /** Half the width of a lane, in pixels. */
     private static final double LANE = 6;
 
     private static final double FONT_SIZE = 8.5;
     private static final double CROSS = 3.5;
-    /** A copy that comes this much later is drawn at its arrival only: its line would cross everything. */
+    /** The maximum height of an arrow, in pixels. Longer arrows show only their end, to keep the diagram readable. */
     private static final double LONG = 900;
 
     private final Page page;
@@ -68,7 +68,7 @@ final class MessageArrows {
         out.close();
     }
 
-    /** Dashed, with a cross where it got to: half the way if the network ate it, the whole if the receiver was not there. */
+    /** Draws a dashed line with a cross: halfway for a loss in the network, or at the receiver that dropped it. */
     private void dropped(Chronicle.Flight flight, TraceEvent.MessageDropped loss) {
         begin(flight, loss.message(), "dropped", loss.from(), loss.to());
         double y = scale.y(loss.atMicros());

@@ -7,7 +7,7 @@ import io.paxos.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How each kind of message is drawn: one hue a phase of the protocol, requests darker than their replies. */
+/** The appearance of each message type. Each protocol phase has a hue, and requests are darker than replies. */
 enum MessageLook {
     FOUNDING_GREETING(Message.FoundingGreeting.class, "founding", "#9aa5a5"),
     FOUNDING_OFFER(Message.FoundingOffer.class, "founding", "#5f7172"),
@@ -66,12 +66,11 @@ enum MessageLook {
         throw new IllegalArgumentException("no look for a message of " + message.getClass());
     }
 
-    /** Which messages are drawn; the test compares it with the sealed family. */
     Class<? extends Message> type() {
         return type;
     }
 
-    /** As in {@code Prepare}. */
+    /** Returns the name of the type, such as {@code Prepare}. */
     String title() {
         return type.getSimpleName();
     }
@@ -84,7 +83,7 @@ enum MessageLook {
         return colour;
     }
 
-    /** The word or two that stand beside an arrow; empty for messages too common to be labelled. */
+    /** Returns the label of an arrow; empty for frequent or minor messages. */
     static String label(Message message) {
         if (message instanceof Message.Prepare prepare) {
             return "prepare " + prepare.ballot() + " from " + prepare.from();
@@ -123,12 +122,12 @@ enum MessageLook {
         return slots.first() == slots.last() ? Long.toString(slots.first()) : slots.first() + "–" + slots.last();
     }
 
-    /** Every field, a line each, up to a bound. */
+    /** Returns the fields of a message, one per line, shortened if necessary. */
     static String fields(Message message) {
         return clipped(lines(message.toString()));
     }
 
-    /** {@code Name[a=1, b=x[c=2]]} with a line for each field of the outermost record. */
+    /** Splits a text such as {@code Name[a=1, b=x[c=2]]} into one line per outer field. */
     static String lines(String record) {
         StringBuilder lines = new StringBuilder();
         int depth = 0;
@@ -151,7 +150,7 @@ enum MessageLook {
         return text.length() <= DETAILS_MAX ? text : text.substring(0, DETAILS_MAX) + " …";
     }
 
-    /** Proposals in few words. */
+    /** Returns the slot and ballot of each proposal. */
     static List<String> brief(List<Proposal> proposals) {
         List<String> brief = new ArrayList<>();
         for (Proposal proposal : proposals) {

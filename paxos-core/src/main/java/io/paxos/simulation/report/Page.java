@@ -4,7 +4,7 @@ package io.paxos.simulation.report;
 import io.paxos.model.NodeId;
 import java.util.List;
 
-/** Where things stand across the page: the axis, what was chosen, a lane a node, then the columns of the clients. */
+/** The horizontal layout, in pixels: time axis, chosen slots, one lane per node, and the clients' columns. */
 final class Page {
 
     static final double TOP = 14;

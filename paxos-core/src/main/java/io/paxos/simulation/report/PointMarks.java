@@ -5,7 +5,7 @@ import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Locale;
 
-/** Marks of events that happen at one moment: on a lane, beside it, or across the page. */
+/** Draws the marks of single events: on a lane, next to it, or across the page. */
 final class PointMarks {
 
     private static final double FONT_SIZE = 10;
@@ -98,7 +98,7 @@ final class PointMarks {
         out.close();
     }
 
-    /** A short line beside the lane: applied to the right, forced to the left. */
+    /** Draws a short line next to the lane: on the right for applied slots, on the left for forces. */
     private void tick(TraceEvent event, NodeId node, String name, int side) {
         String y = n(scale.y(event.atMicros()));
         String kind = name.equals("applied") ? "slots applied" : "forced to disk";

@@ -14,9 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Watches a run for a report, in memory that does not grow with the number of events: it keeps the first ones, the last ones,
- * and what still held when the last ones began. It is a {@link Property} because these see every event; it never objects.
- *
+ * Records a run for a report. It keeps the first events, the last events, and the state in which the last ones began.
+ * It implements {@link Property} to receive all events, and never reports a violation. Not thread-safe.
  * <pre>{@code
  * Recording recording = new Recording(5_000);
  * SimulationResult result = simulation.alsoJudging(() -> List.of(recording)).run(seed);
@@ -24,10 +23,10 @@ import java.util.TreeMap;
  */
 public final class Recording implements Property {
 
-    /** Unless said otherwise: what a browser shows without effort and a person can still follow. */
+    /** The default number of events to draw. A browser renders this many without delay. */
     public static final int EVENTS_MAX_DEFAULT = 5_000;
 
-    /** Messages on their way that are remembered from before the last events. */
+    /** The maximum number of earlier messages that are remembered as in flight. */
     private static final int ON_THEIR_WAY_MAX = 4_096;
 
     private final int eventsMax;
@@ -38,7 +37,9 @@ public final class Recording implements Property {
     private long total;
 
     /**
-     * @param eventsMax how many events are kept of the beginning, and how many of the end, 1 to 1,000,000
+     * Creates a recording for one run.
+     *
+     * @param eventsMax the number of events to keep at each end, 1 to 1,000,000
      * @throws IllegalArgumentException if it is out of range
      */
     public Recording(int eventsMax) {
@@ -53,7 +54,7 @@ public final class Recording implements Property {
         return EnumSet.allOf(TraceEvent.Kind.class);
     }
 
-    @SuppressWarnings("NullAway") // never objects
+    @SuppressWarnings("NullAway") // null means no violation
     @Override
     public String observe(TraceEvent event) {
         figures.observe(event);
@@ -71,7 +72,7 @@ public final class Recording implements Property {
         return null;
     }
 
-    /** The four figures over the whole run. */
+    /** Returns the figures of the whole run. */
     public Figures figures() {
         return figures.whole();
     }
@@ -80,27 +81,25 @@ public final class Recording implements Property {
         return figures;
     }
 
-    /** The first events. */
     Window beginning() {
         return new Window(List.of(), List.copyOf(first), 0, total - first.size());
     }
 
-    /** The last events. */
     Window ending() {
         return new Window(standing.events(), List.copyOf(last), total - last.size(), 0);
     }
 
     /**
-     * Events that are drawn.
+     * The events to draw.
      *
-     * @param before earlier ones that still held when the window began, such as a partition
-     * @param events in order
-     * @param leftOutBefore how many were not kept before it
-     * @param leftOutAfter how many were not kept after it
+     * @param before earlier events that are still in effect, such as the start of a partition
+     * @param events the events within the window, in order
+     * @param leftOutBefore the number of omitted earlier events
+     * @param leftOutAfter the number of omitted later events
      */
     record Window(List<TraceEvent> before, List<TraceEvent> events, long leftOutBefore, long leftOutAfter) {}
 
-    /** What still holds after events that are no longer kept. */
+    /** Keeps the discarded events that are still in effect. */
     private static final class Standing {
 
         private final Map<String, TraceEvent> once = new LinkedHashMap<>();

@@ -19,24 +19,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run as a page to look at: one HTML file that needs no network, no other file and, except for hovering and hiding, no
- * script. {@code docs/simulation.md} explains every mark on it.
- *
+ * Renders a run as a self-contained HTML file with its own legend. Only tooltips and filters need JavaScript.
  * <pre>{@code
  * Recording recording = new Recording(Recording.EVENTS_MAX_DEFAULT);
  * SimulationResult result = simulation.alsoJudging(() -> List.of(recording)).run(seed);
  * RunReport.of(result, recording, options).withReplay("java -jar …").writeTo(Path.of("run.html"));
  * }</pre>
  *
- * <p>Same run, same bytes. Immutable.
+ * <p>Immutable. The same run always gives the same bytes.
  */
 public final class RunReport {
 
-    /** Which events are drawn when there are more than the recording keeps. */
+    /** Selects the events to draw if the recording cannot keep all. */
     public enum Part {
-        /** The first ones. */
+        /** The first events. */
         BEGINNING,
-        /** The last ones: those before the failure, if there was one. */
+        /** The last events, which lead up to a failure. */
         END
     }
 
@@ -68,22 +66,22 @@ public final class RunReport {
     }
 
     /**
-     * The report of that run: of its end if it failed, of its beginning if it was good.
+     * Creates a report that shows the end of a failed run, or the beginning of a good one.
      *
-     * @param recording that watched this run, and no other
-     * @param options of the run
+     * @param recording must have observed only this run
+     * @param options the options of the run
      */
     public static RunReport of(SimulationResult result, Recording recording, SimulationOptions options) {
         String replay = "Simulation.of(workload).with(" + options.toJava() + ").run(" + result.seed() + "L)";
         return new RunReport(result, recording, options, replay, result.isGood() ? Part.BEGINNING : Part.END, null);
     }
 
-    /** The same with another line that replays the run; it is shown, not run. */
+    /** Returns a copy that displays another replay command. */
     public RunReport withReplay(String line) {
         return new RunReport(result, recording, options, line, part, original);
     }
 
-    /** The same, showing that part. */
+    /** Returns a copy that draws the given part. */
     public RunReport showing(Part other) {
         return new RunReport(result, recording, options, replay, other, original);
     }
@@ -99,9 +97,10 @@ public final class RunReport {
     }
 
     /**
-     * Writes the page, replacing what is there; missing directories are made.
+     * Writes the page. It creates missing directories and replaces an existing file.
      *
-     * @throws UncheckedIOException if it cannot be written; the message names the file
+     * @throws UncheckedIOException if the file cannot be written, or is relative to a working directory that Java
+     *     cannot find
      */
     public void writeTo(Path file) {
         try {
@@ -115,7 +114,7 @@ public final class RunReport {
         }
     }
 
-    /** The whole page. */
+    /** Returns the whole page. */
     public String html() {
         Recording.Window window = part == Part.END ? recording.ending() : recording.beginning();
         Chronicle chronicle = new Chronicle(window);
@@ -141,7 +140,7 @@ public final class RunReport {
         notice(out, window, chronicle);
         out.open("div", "id", "lanes").raw(diagram.header()).close().newLine();
         out.open("div", "id", "picture").raw(diagram.svg());
-        // Some way above the violation, so that what led to it is in sight.
+        // The link points above the violation, so that the events before it are visible.
         String above = Markup.number(Math.max(0, diagram.violationHeight() - SHOWN_ABOVE_VIOLATION));
         out.element("div", "", "id", "violation", "style", "top:" + above + "px")
                 .close()
@@ -227,7 +226,7 @@ public final class RunReport {
         out.close().close().newLine();
     }
 
-    /** Every kind of mark with how often it is drawn, each with a box that hides it. */
+    /** Writes the legend, with the number of messages of each type. */
     private static void legend(Markup out, Chronicle chronicle) {
         Map<MessageLook, Integer> counts = new TreeMap<>();
         for (Chronicle.Flight flight : chronicle.flights()) {

@@ -13,10 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The picture: time downwards, a lane a node, messages as arrows, from the back to the front: bands of cut links, lanes with
- * their gaps, leadership, arrows, marks, clients.
- */
+/** Draws the SVG diagram: time runs downwards, each node has a lane, and messages are arrows. */
 final class SpaceTimeDiagram {
 
     private static final String[] BALLOT_COLOURS = {
@@ -49,7 +46,7 @@ final class SpaceTimeDiagram {
         }
     }
 
-    /** The row of names that stays in sight; as wide as the picture. */
+    /** Returns the column headings, which stay visible during scrolling. */
     String header() {
         Markup head = new Markup();
         head.open("svg", "xmlns", "http://www.w3.org/2000/svg", "width", n(page.width()), "height", "26");
@@ -114,7 +111,7 @@ final class SpaceTimeDiagram {
         return out.close().toString();
     }
 
-    /** The common ones lie behind the ones that matter. */
+    /** Puts heartbeats at the back and lost messages at the front. */
     private static int layer(Chronicle.Flight flight) {
         TraceEvent.MessageSent sent = flight.sent();
         if (flight.end() instanceof TraceEvent.MessageDropped) {
@@ -162,7 +159,7 @@ final class SpaceTimeDiagram {
         out.newLine();
     }
 
-    /** Over the lanes between which it cuts something: the whole picture for a split, two lanes for one link. */
+    /** Draws a partition as a band across the affected lanes. */
     private void rift(Chronicle.Rift rift) {
         double left = Double.MAX_VALUE;
         double right = 0;
@@ -204,7 +201,7 @@ final class SpaceTimeDiagram {
         out.leaf("path", "class", "lane", "d", "M" + n(x) + " " + n(top) + " V" + n(bottom));
     }
 
-    /** A faint line where a node is down, so that the eye finds its lane again. */
+    /** Draws dotted lanes, which remain visible while a node is down. */
     private void lostLanes() {
         for (NodeId node : chronicle.nodes()) {
             String x = n(page.lane(node));
@@ -238,7 +235,7 @@ final class SpaceTimeDiagram {
         out.close().newLine();
     }
 
-    /** Above the arrows: whoever looks for a leader must find it. */
+    /** Labels the start of a leadership. */
     private void reignName(Chronicle.Reign reign, Markup foreground) {
         if (reign.leadsHere()) {
             String x = n(page.lane(reign.node()));
@@ -252,7 +249,7 @@ final class SpaceTimeDiagram {
         }
     }
 
-    /** How far down the violation is; 0 if there is none. */
+    /** Returns the vertical position of the violation, or 0 without one. */
     double violationHeight() {
         return violation == null ? 0 : scale.y(violation.atMicros());
     }

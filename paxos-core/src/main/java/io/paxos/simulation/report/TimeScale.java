@@ -9,9 +9,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * From virtual time to the height on the page. Not linear: an idle stretch is compressed and a busy one stretched, so that
- * neither a heartbeat interval of nothing nor fifty events in a millisecond makes the picture useless. Order is kept: later is
- * never higher.
+ * Maps virtual time to vertical position. The scale is monotonic but not linear: it compresses idle periods and
+ * stretches busy ones.
  */
 final class TimeScale {
 
@@ -41,7 +40,7 @@ final class TimeScale {
         this.height = y;
     }
 
-    /** Where that moment is; moments outside of what is drawn are at its edge. */
+    /** Returns the position of a time, clamped to the drawn range. */
     double y(long micros) {
         var below = heights.floorEntry(micros);
         var above = heights.ceilingEntry(micros);
@@ -67,7 +66,7 @@ final class TimeScale {
         return height;
     }
 
-    /** Moments for the axis: times of real events, at least so far apart. */
+    /** Returns event times for the axis labels, at least {@code distance} pixels apart. */
     List<Long> ticks(double distance) {
         List<Long> ticks = new ArrayList<>();
         double next = Double.NEGATIVE_INFINITY;

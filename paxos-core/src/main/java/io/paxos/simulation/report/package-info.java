@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A run as a picture: one HTML file for people.
+ * Renders a simulated run as one HTML file.
  *
- * <pre>
- *   TraceEvent ──▶ Recording ──▶ Chronicle ──▶ SpaceTimeDiagram: MessageArrows, PointMarks, ClientColumns ──▶ RunReport
- *                    │             (what begins and ends)   (where: Page, TimeScale; how: MessageLook)          ▲
- *                    └──▶ FigureTally ──▶ Figures (the four that matter) ──▶ Curves ─────────────────────────────┘
- * </pre>
+ * <p>{@link io.paxos.simulation.report.Recording} collects the events and figures of a run.
+ * {@link io.paxos.simulation.report.RunReport} turns them into charts and a space-time diagram.
  *
- * <p>What must never happen here: a page that differs between two runs of one seed; a page that asks a network for anything;
- * text of a run that reaches the page without {@link io.paxos.simulation.report.Markup}; events left out without a word.
+ * <p>One seed must always give the same page. The page must never use the network, contain unescaped text from a run,
+ * or omit events without a notice.
  */
 @NullMarked
 package io.paxos.simulation.report;

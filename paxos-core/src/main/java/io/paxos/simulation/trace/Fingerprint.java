@@ -6,17 +6,17 @@ import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
 
 /**
- * A 64-bit hash over a run, order and all. Only from numbers that are the same in every JVM: no {@code hashCode} of an
- * enum or a record, whose values a JVM may choose.
+ * An order-sensitive 64-bit hash of a run. It avoids the hash codes of enums and records, which can differ between
+ * JVMs.
  */
-@SuppressWarnings("EnumOrdinal") // compared between runs of one version only
+@SuppressWarnings("EnumOrdinal") // only runs of one version are compared
 public final class Fingerprint {
 
     private static final long PRIME = 0x9E3779B97F4A7C15L;
 
     private long hash = 0x243F6A8885A308D3L;
 
-    /** Of nothing yet. */
+    /** Creates an empty fingerprint. */
     public Fingerprint() {}
 
     /** Adds a number. */
@@ -26,7 +26,7 @@ public final class Fingerprint {
         return this;
     }
 
-    /** Adds a text. */
+    /** Adds a string. */
     public Fingerprint add(String text) {
         return add(text.hashCode()).add(text.length());
     }
@@ -35,7 +35,7 @@ public final class Fingerprint {
         return add(ballot.round()).add(ballot.owner().node().number());
     }
 
-    /** Adds what a proposal says. */
+    /** Adds the slot, ballot and value of a proposal. */
     public Fingerprint add(Proposal proposal) {
         return add(proposal.slot())
                 .add(proposal.ballot())
@@ -43,7 +43,6 @@ public final class Fingerprint {
                 .add(proposal.value().length());
     }
 
-    /** Adds an event. */
     void add(TraceEvent event) {
         add(event.kind().ordinal()).add(event.atMicros());
         if (event instanceof TraceEvent.MessageSent sent) {
@@ -86,7 +85,7 @@ public final class Fingerprint {
         }
     }
 
-    /** The hash of everything so far. */
+    /** Returns the hash of everything added so far. */
     public long value() {
         return hash;
     }

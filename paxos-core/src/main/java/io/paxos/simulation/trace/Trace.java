@@ -7,8 +7,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** The events of one run: all of them in the fingerprint and the counts, the first ones kept, up to a cap. */
-@SuppressWarnings("EnumOrdinal") // an index into an array of its own
+/** Counts and hashes all events of a run, and keeps the first ones. Not thread-safe. */
+@SuppressWarnings("EnumOrdinal") // indexes a private array
 public final class Trace {
 
     private final int eventsMax;
@@ -17,7 +17,7 @@ public final class Trace {
     private final Fingerprint fingerprint = new Fingerprint();
     private long total;
 
-    /** @param eventsMax how many events are kept, from 0 */
+    /** Creates a trace that keeps at most {@code eventsMax} events, which may be 0. */
     public Trace(int eventsMax) {
         if (eventsMax < 0) {
             throw new IllegalArgumentException(
@@ -26,7 +26,7 @@ public final class Trace {
         this.eventsMax = eventsMax;
     }
 
-    /** Notes an event. */
+    /** Records an event. */
     public void record(TraceEvent event) {
         total++;
         counts[event.kind().ordinal()]++;
@@ -36,22 +36,22 @@ public final class Trace {
         }
     }
 
-    /** Adds something to the fingerprint that is no event, such as the content of a disk. */
+    /** Adds other data to the fingerprint, such as the checksum of a disk. */
     public void seal(long number) {
         fingerprint.add(number);
     }
 
-    /** The events that were kept, in order; not modifiable. */
+    /** Returns an unmodifiable view of the kept events, in order. */
     public List<TraceEvent> events() {
         return Collections.unmodifiableList(events);
     }
 
-    /** How many events happened beyond those that were kept. */
+    /** Returns the number of events that were not kept. */
     public long eventsLeftOut() {
         return total - events.size();
     }
 
-    /** How many events happened, by kind. */
+    /** Returns the number of events of each kind. */
     public Map<TraceEvent.Kind, Long> counts() {
         Map<TraceEvent.Kind, Long> byKind = new EnumMap<>(TraceEvent.Kind.class);
         for (TraceEvent.Kind kind : TraceEvent.Kind.values()) {
@@ -60,17 +60,17 @@ public final class Trace {
         return byKind;
     }
 
-    /** How many events of that kind happened. */
+    /** Returns the number of events of one kind. */
     public long count(TraceEvent.Kind kind) {
         return counts[kind.ordinal()];
     }
 
-    /** A hash over all events, kept or not: equal for two runs of one seed, in any JVM. */
+    /** Returns a hash of all events. Two runs of one seed have the same hash in any JVM. */
     public long fingerprint() {
         return fingerprint.value();
     }
 
-    /** The kept events, one a line. */
+    /** Returns the kept events, one per line. */
     public String toText() {
         StringBuilder text = new StringBuilder();
         for (TraceEvent event : events) {

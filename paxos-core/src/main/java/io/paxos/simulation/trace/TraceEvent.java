@@ -15,20 +15,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that happened in a simulated run. Times are microseconds of virtual time since the run began.
+ * An event of a simulated run. Times are microseconds of virtual time since the start of the run.
  *
- * <p>Events about a node name what an observer outside of it saw; nothing in here was asked of a node, except {@link
- * Measured}.
+ * <p>The simulator observes nodes from outside. Only {@link Measured} comes from querying a node.
  */
 public sealed interface TraceEvent {
 
-    /** When it happened, in microseconds of virtual time. */
+    /** Returns the virtual time of the event, in microseconds. */
     long atMicros();
 
-    /** Which record it is: properties say by this what they want to see. */
+    /** Returns the kind by which properties subscribe to this event. */
     Kind kind();
 
-    /** One a record. */
+    /** One constant per event type. */
     enum Kind {
         RUN_BEGAN,
         STARTED,
@@ -62,11 +61,11 @@ public sealed interface TraceEvent {
     // ---- the run --------------------------------------------------------------------------------------------
 
     /**
-     * The run begins.
+     * The run began.
      *
-     * @param membership whose voters the cluster is founded by; it governs every slot
-     * @param electionTimeoutMaxMillis the unit in which liveness is promised
-     * @param bounds what the nodes were configured with
+     * @param membership the founding membership, which governs every slot
+     * @param electionTimeoutMaxMillis the unit of the liveness deadlines
+     * @param bounds the configured limits of the nodes
      */
     record RunBegan(long atMicros, Membership membership, long electionTimeoutMaxMillis, Bounds bounds)
             implements TraceEvent {
@@ -77,15 +76,15 @@ public sealed interface TraceEvent {
     }
 
     /**
-     * What a node may hold at most.
+     * The limits of each node.
      *
-     * @param inFlightSlotsMax slots open at a leader
-     * @param pendingBytesMax commands waiting at a leader
-     * @param submittedCommandsMax commands of a node's own callers
-     * @param submittedBytesMax their bytes
-     * @param inboxBytesMax frames waiting at a node
-     * @param frameBytesMax one frame
-     * @param snapshotBytesMax pieces of a snapshot that came and are not stored yet
+     * @param inFlightSlotsMax open slots at a leader
+     * @param pendingBytesMax bytes of commands that wait at a leader
+     * @param submittedCommandsMax unanswered commands of local callers
+     * @param submittedBytesMax bytes of those commands
+     * @param inboxBytesMax bytes of frames that wait at a node
+     * @param frameBytesMax bytes of one frame
+     * @param snapshotBytesMax bytes of received snapshot pieces that are not yet stored
      */
     record Bounds(
             int inFlightSlotsMax,
@@ -96,7 +95,7 @@ public sealed interface TraceEvent {
             int frameBytesMax,
             long snapshotBytesMax) {}
 
-    /** No new fault from here on, every link is whole, and everybody who is not lost is up or about to start. */
+    /** Fault injection ended. All links work, and every node that is not lost is running or starting. */
     record FaultsEnded(long atMicros) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -105,9 +104,9 @@ public sealed interface TraceEvent {
     }
 
     /**
-     * The run, or the part of it before the last start of everybody, is over.
+     * The run ended. If all nodes restart at the end, this event occurs before and after the restart.
      *
-     * @param live the nodes that must agree now
+     * @param live the nodes that must agree
      */
     record RunEnded(long atMicros, List<NodeId> live) implements TraceEvent {
         public RunEnded {
@@ -123,9 +122,9 @@ public sealed interface TraceEvent {
     // ---- processes and disks --------------------------------------------------------------------------------
 
     /**
-     * A node opened its directory and runs.
+     * A node opened its directory and started.
      *
-     * @param remembered what its journal told it
+     * @param remembered the state that it recovered from its journal
      */
     record Started(long atMicros, DurableState remembered) implements TraceEvent {
         public MemberId member() {
@@ -138,7 +137,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** A node did not start, and said why. */
+    /** A node refused to start. */
     record StartRefused(long atMicros, NodeId node, String reason) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -147,9 +146,9 @@ public sealed interface TraceEvent {
     }
 
     /**
-     * A node stopped by itself.
+     * A node stopped itself.
      *
-     * @param hasCause whether a fault of its disk or of its surroundings explains it; else it is a bug
+     * @param hasCause whether an injected fault explains the stop; false indicates a bug
      */
     record Stopped(long atMicros, NodeId node, String reason, boolean hasCause) implements TraceEvent {
         @Override
@@ -170,7 +169,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** A process is stopped, and goes on later as if nothing had been. */
+    /** A process was suspended until the given time. */
     record Paused(long atMicros, NodeId node, long untilMicros) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -178,7 +177,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** A node's clock moved forward at once. */
+    /** A node's clock jumped forward. */
     record ClockJumped(long atMicros, NodeId node, long byMillis) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -186,7 +185,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** Something was done to a node's disk. */
+    /** The simulator injected a fault into a node's disk. */
     record DiskFault(long atMicros, NodeId node, Harm harm, String detail) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -194,7 +193,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** What can be done to a disk. */
+    /** The kinds of disk faults. */
     enum Harm {
         SLOW,
         FORCE_FAILS,
@@ -208,7 +207,7 @@ public sealed interface TraceEvent {
         SNAPSHOTS_DAMAGED
     }
 
-    /** This node never takes part again in this run: its directory is damaged beyond what a start accepts. */
+    /** A node left the run permanently, because its directory is unusable. */
     record LostForGood(long atMicros, NodeId node) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -219,10 +218,10 @@ public sealed interface TraceEvent {
     // ---- the network ----------------------------------------------------------------------------------------
 
     /**
-     * A message left. The same id is delivered never, once or several times.
+     * A node sent a message. The network can deliver it never, once or several times.
      *
-     * @param id from 1
-     * @param bytes of its frame
+     * @param id identifies the message, from 1
+     * @param bytes the size of its frame
      */
     record MessageSent(long atMicros, long id, NodeId from, NodeId to, Message message, int bytes)
             implements TraceEvent {
@@ -232,7 +231,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** It reached a node that runs. */
+    /** A message reached a running node. */
     record MessageDelivered(long atMicros, long id, NodeId from, NodeId to, Message message) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -240,7 +239,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** A copy of it got no further. */
+    /** One copy of a message was dropped. */
     record MessageDropped(long atMicros, long id, NodeId from, NodeId to, Message message, Loss loss)
             implements TraceEvent {
         @Override
@@ -249,17 +248,17 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** Why a message got no further. */
+    /** The reasons for dropping a message. */
     enum Loss {
-        /** Chance. */
+        /** The network lost it at random. */
         LOST,
         /** The link was cut in this direction. */
         CUT,
-        /** Too much was on the link already. */
+        /** The link's queue was full. */
         LINK_FULL,
-        /** The receiver does not run. */
+        /** The receiver was not running. */
         RECEIVER_DOWN,
-        /** Too much waits at the receiver. */
+        /** The receiver's inbox was full. */
         INBOX_FULL
     }
 
@@ -277,10 +276,10 @@ public sealed interface TraceEvent {
     }
 
     /**
-     * Some links are cut from now on.
+     * A partition cut some links.
      *
-     * @param id which partition; ends with the same
-     * @param shape in a word or two
+     * @param id matches the later {@link PartitionEnded}
+     * @param shape a short name for its topology
      */
     record PartitionBegan(long atMicros, long id, String shape, List<Link> cut) implements TraceEvent {
         public PartitionBegan {
@@ -293,7 +292,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** Links of that partition that no other one cuts are whole again. */
+    /** A partition ended. Its links work again unless another partition cuts them. */
     record PartitionEnded(long atMicros, long id) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -303,7 +302,7 @@ public sealed interface TraceEvent {
 
     // ---- consensus ------------------------------------------------------------------------------------------
 
-    /** A node follows another leader now, or leads, or knows none ({@link Ballot#NONE}). */
+    /** A node's view of the leader changed. {@link Ballot#NONE} means that it knows no leader. */
     record LeaderChanged(long atMicros, NodeId node, Ballot leader, boolean leadsHere) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -311,7 +310,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** These records of a node are durable now, after all earlier ones. */
+    /** These records of a node became durable, after all earlier ones. */
     record Forced(long atMicros, MemberId member, List<DurableRecord> records) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -319,7 +318,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** An observer outside of the nodes sees durable votes of a phase-2 quorum for this at one ballot, for the first time. */
+    /** The durable votes for a proposal reached a phase-2 quorum. */
     record Chosen(long atMicros, Proposal proposal) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -328,10 +327,10 @@ public sealed interface TraceEvent {
     }
 
     /**
-     * A node handed a chosen slot to its state machine.
+     * A node passed a chosen slot to its state machine.
      *
-     * @param boot of the node
-     * @param chain hash over everything that this start of the node applied up to here
+     * @param boot the node's boot number
+     * @param chain a hash of all slots up to this one
      */
     record Applied(long atMicros, NodeId node, long boot, Proposal proposal, long chain) implements TraceEvent {
         @Override
@@ -343,10 +342,10 @@ public sealed interface TraceEvent {
     /**
      * A client's operation took effect in a node's state machine.
      *
-     * @param boot of the node
+     * @param boot the node's boot number
      * @param operation its number in the run
-     * @param position in the log
-     * @param resultChecksum over what the state machine answered
+     * @param position its position in the log
+     * @param resultChecksum the checksum of its result
      */
     record Executed(long atMicros, NodeId node, long boot, long operation, Position position, int resultChecksum)
             implements TraceEvent {
@@ -357,11 +356,11 @@ public sealed interface TraceEvent {
     }
 
     /**
-     * A node's state machine was replaced by a snapshot: at its start, or because it had fallen behind everybody's log.
+     * A node restored a snapshot, at its start or to catch up.
      *
-     * @param boot of the node
-     * @param slot everything at or below is in it
-     * @param chain what {@link Applied#chain} was at that slot where the snapshot was taken
+     * @param boot the node's boot number
+     * @param slot the last slot in the snapshot
+     * @param chain the value of {@link Applied#chain} at that slot
      */
     record Restored(long atMicros, NodeId node, long boot, long slot, long chain) implements TraceEvent {
         @Override
@@ -370,7 +369,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** A node said how much it holds. */
+    /** A sample of a node's queue sizes. */
     record Measured(
             long atMicros,
             NodeId node,
@@ -390,10 +389,10 @@ public sealed interface TraceEvent {
     // ---- clients --------------------------------------------------------------------------------------------
 
     /**
-     * A client submits an operation to a node.
+     * A client submitted an operation to a node.
      *
      * @param operation its number in the run, from 1
-     * @param input what is asked, as the workload's model sees it
+     * @param input the input for the workload's model
      */
     record ClientInvoked(long atMicros, long operation, int client, NodeId node, Object input) implements TraceEvent {
         @Override
@@ -403,10 +402,10 @@ public sealed interface TraceEvent {
     }
 
     /**
-     * A client learned how its operation ended.
+     * A client received the outcome of an operation.
      *
-     * @param answer in which way
-     * @param output what was answered, or the reason why nothing was
+     * @param answer the kind of outcome
+     * @param output the decoded result, or the reason why there is none
      */
     record ClientAnswered(long atMicros, long operation, int client, NodeId node, Answer answer, Object output)
             implements TraceEvent {
@@ -417,10 +416,10 @@ public sealed interface TraceEvent {
     }
 
     /**
-     * A client gave an operation its place in a session of its own. Every copy of the command bears it.
+     * A client assigned a sequence number to an operation. All retries carry that number.
      *
-     * @param session of the client
-     * @param sequence from 2 on: 1 opened the session
+     * @param session the client's session
+     * @param sequence at least 2, because 1 opens the session
      * @param operation its number in the run
      */
     record SessionCommanded(long atMicros, SessionId session, long sequence, long operation) implements TraceEvent {
@@ -431,12 +430,12 @@ public sealed interface TraceEvent {
     }
 
     /**
-     * A node told what came of a command that took effect: of the first copy, or again for a client that moved to it.
+     * A node reported the result of an applied command, for the first time or after a retry.
      *
-     * @param session of the client
-     * @param sequence of the command
-     * @param position where it took effect; null if that is remembered no longer
-     * @param resultChecksum over what the state machine answered; null if that is remembered no longer
+     * @param session the client's session
+     * @param sequence the command's number in the session
+     * @param position its position in the log; null if no longer stored
+     * @param resultChecksum the checksum of its result; null if no longer stored
      */
     record SessionAnswered(
             long atMicros,
@@ -452,13 +451,13 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** How an operation can end for its client. */
+    /** The outcomes of an operation, as its client sees them. */
     enum Answer {
-        /** It took effect. */
+        /** The operation took effect. */
         DONE,
-        /** It never will. */
+        /** The operation can never take effect. */
         REFUSED,
-        /** Nobody can say. */
+        /** The operation may have taken effect, or may do so later. */
         UNKNOWN
     }
 }

@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What happened in a simulated run, as a sequence of typed events with their virtual time: the one thing that the
- * properties judge, the report draws and the determinism test compares.
- *
+ * The events of a simulated run, in virtual time. Properties check them, and reports draw them.
  * <pre>
- *   world ──▶ Trace.record ──▶ fingerprint of everything      two runs of a seed have the same
- *                         ├──▶ each Property that watches     all events, whatever is kept
- *                         └──▶ the first events, up to a cap  for people
+ *   simulator ──┬──▶ fingerprint of all events       equal for two runs of a seed
+ *               ├──▶ each Property                   all events of the kinds that it watches
+ *               └──▶ the first events, up to a limit for debugging
  * </pre>
  *
- * <p>What must never happen here: an event that depends on anything but the seed, such as a wall clock or a hash order.
+ * <p>An event must never depend on a wall clock or on hash order.
  */
 @NullMarked
 package io.paxos.simulation.trace;
