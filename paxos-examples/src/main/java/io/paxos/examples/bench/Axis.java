@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * From a value to its place between 0 and 1, with marks that a person can read.
+ * Maps values to positions between 0 and 1, with ticks at round numbers.
  *
- * @param least at 0
- * @param most at 1
- * @param isLog whether equal factors, and not equal differences, are equally far apart
+ * @param least the value at position 0
+ * @param most the value at position 1
+ * @param isLog whether the scale is logarithmic
  */
 record Axis(double least, double most, boolean isLog) {
 
@@ -23,7 +23,7 @@ record Axis(double least, double most, boolean isLog) {
         }
     }
 
-    /** That shows all of them; a linear one begins at 0. */
+    /** Returns an axis that covers all values. A linear axis begins at 0. */
     static Axis of(List<Double> values, boolean isLog) {
         double low = Double.POSITIVE_INFINITY;
         double high = Double.NEGATIVE_INFINITY;
@@ -45,7 +45,7 @@ record Axis(double least, double most, boolean isLog) {
         return isLog ? Math.log(value / least) / Math.log(most / least) : (value - least) / (most - least);
     }
 
-    /** Where lines and numbers go. */
+    /** Returns the values of the ticks. */
     List<Double> marks() {
         List<Double> marks = new ArrayList<>();
         if (!isLog) {
@@ -68,7 +68,7 @@ record Axis(double least, double most, boolean isLog) {
         return marks;
     }
 
-    /** As in 20, 500, 20k, 3M. */
+    /** Returns a short label, such as 500, 20k or 3M. */
     static String label(double value) {
         double size = Math.abs(value);
         if (size >= 1e6) {

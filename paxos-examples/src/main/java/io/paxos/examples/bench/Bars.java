@@ -4,7 +4,7 @@ package io.paxos.examples.bench;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Horizontal bars, each of parts that add up, as SVG. */
+/** Draws stacked horizontal bars as SVG. */
 final class Bars {
 
     private static final double WIDTH = 520;
@@ -14,7 +14,7 @@ final class Bars {
     private static final double BAR = 12;
     private static final double TOP = 6;
 
-    /** @param parts in the order of the names; what is no number is left out */
+    /** @param parts in the order of their names; NaN is omitted */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Bar(String name, double total, double[] parts) {}
 
@@ -22,13 +22,13 @@ final class Bars {
     private final List<String> names;
     private final List<Bar> bars = new ArrayList<>();
 
-    /** @param names of the parts */
+    /** @param names the names of each bar's parts */
     Bars(String title, List<String> names) {
         this.title = title;
         this.names = List.copyOf(names);
     }
 
-    /** @param total shown at its end */
+    /** @param total the label at the end of the bar */
     Bars add(String name, double total, double... parts) {
         if (parts.length != names.size()) {
             throw new IllegalArgumentException(parts.length + " parts, not " + names);
@@ -37,7 +37,7 @@ final class Bars {
         return this;
     }
 
-    /** Nothing, if there is nothing to show. */
+    /** Draws the chart, unless it is empty. */
     void draw(Markup out) {
         double most = bars.stream().mapToDouble(Bars::sum).max().orElse(0);
         if (most <= 0) {

@@ -19,8 +19,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code bench}: what this library does on this machine, beside what the machine itself can do. Exit code 0 if it was measured, 1
- * if something failed, 2 for wrong flags.
+ * {@code bench}: measures the library and the raw limits of this machine. The exit code is 0 for success, 1 for a
+ * failure, and 2 for invalid flags.
  */
 @Command(
         name = "bench",
@@ -61,13 +61,12 @@ public final class BenchCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** The command, for the command line that has it. */
+    /** Creates the command for picocli. */
     public BenchCommand() {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        // Read when the first logger is made, which is later: clients whose leader is killed say so, and it is no news
-        // here.
+        // Hides the expected warnings about killed leaders. It must be set before the first logger exists.
         System.setProperty("paxos.log.level", "ERROR");
         BenchOptions options = checked();
         Progress progress = new Progress(spec.commandLine().getErr(), Progress.errorStreamIsTerminal());
@@ -150,7 +149,7 @@ public final class BenchCommand implements Callable<Integer> {
         out.flush();
     }
 
-    /** What is going to happen, and for how long. */
+    /** Describes the planned run and its maximum duration. */
     static String announcement(BenchOptions options, LoadPlan plan, long limitMillis) {
         long millis = Math.round(LIMIT_SPANS * limitMillis) + START_MILLIS * options.rounds();
         String what;

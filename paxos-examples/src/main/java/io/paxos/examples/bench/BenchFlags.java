@@ -10,7 +10,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What can be asked for, as flags. What is wrong is named with its flag, its value and the allowed range. */
+/** Parses and validates the flags of {@code bench}. */
 final class BenchFlags {
 
     private static final int NODES_MAX = 7;
@@ -21,7 +21,7 @@ final class BenchFlags {
     private static final int LIST_MAX = 100;
     private static final long BYTES_LIMIT = 1L << 50;
 
-    /** What was asked for cannot be; the message names the flag, the value and what is allowed. */
+    /** An invalid flag. The message names the flag, its value and the allowed values. */
     static final class BadFlagException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -192,7 +192,7 @@ final class BenchFlags {
                 out == null ? Path.of("paxos-bench-" + now()) : out);
     }
 
-    /** What cannot be asked for at once. */
+    /** Refuses flags that exclude each other. */
     private void exclude() throws BadFlagException {
         exclusive("--outstanding", outstanding != null, "--rate", !rates.isEmpty());
         exclusive("--kills", kills != null, "--soak", soak != null);

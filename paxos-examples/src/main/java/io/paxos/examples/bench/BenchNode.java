@@ -25,17 +25,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bench node}: one node of the cluster that is measured, for {@link NodeProcess}. It is as a host application would
- * build it, with every default, but for bounds that would refuse the load that was asked for.
+ * {@code bench node}: one measured node, controlled by {@link NodeProcess}. It completes futures inline, and raises the
+ * limits that would refuse the requested load.
  *
- * <p>It reads lines, and answers each with one; it ends when there are no more. Its own lines begin with {@link #OWN}: a JVM may
- * write others, if it is told to log.
- *
+ * <p>It answers each input line with one line, and exits at the end of its input. The prefix {@link #OWN} distinguishes
+ * its lines from the JVM's log.
  * <pre>
  *   status       →  LEADING READY COUNT DIGEST
- *   heap         →  BYTES     in use behind a full collection
- *   compiled     →  MILLIS    that the JVM's compilers were at work
- *   load SPEC    →  "load-begun", "load-so-far OPERATIONS NANOS" …, "load-ended", and then RESULT as the answer
+ *   heap         →  BYTES     in use after a full garbage collection
+ *   compiled     →  MILLIS    of JIT compilation
+ *   load SPEC    →  "load-begun", "load-so-far OPERATIONS NANOS" …, "load-ended", then RESULT
  * </pre>
  */
 @Command(name = "node", hidden = true, description = "One node of a bench; started by bench itself.")
@@ -174,7 +173,7 @@ final class BenchNode implements Callable<Integer> {
         return used;
     }
 
-    /** Milliseconds that this JVM's compilers were at work; 0 where it does not say. */
+    /** Returns this JVM's compilation time in milliseconds, or 0 if it is unavailable. */
     static long compiled() {
         CompilationMXBean compilers = HAS_MANAGEMENT ? ManagementFactory.getCompilationMXBean() : null;
         return compilers != null && compilers.isCompilationTimeMonitoringSupported()
@@ -208,7 +207,7 @@ final class BenchNode implements Callable<Integer> {
         }
     }
 
-    /** A line at once: what answers and what tells are different threads. */
+    /** Writes a whole line. The main thread and the load thread both call it. */
     private void say(String line) {
         synchronized (out) {
             out.println(OWN + line);

@@ -7,24 +7,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was asked for, checked: {@link BenchFlags} reads it from the command line.
+ * The validated options of a benchmark.
  *
- * @param nodes how many nodes
- * @param outstanding operations in flight, one load each
- * @param sizes of commands in bytes, one load each
- * @param seconds that each load is measured
- * @param warmUpSeconds at most
- * @param rounds how often everything
- * @param rates operations a second, for open loops; empty for closed ones
- * @param reads whether there are loads of reads, too
- * @param place who makes the load
- * @param kills how often the leader is killed; 0 for none
- * @param soakMinutes of steady load; 0 for none
- * @param prefills commands in the log, one set of loads each; empty for none
- * @param snapshotEvery bytes of log; 0 for no snapshots
- * @param jvmOptions of the nodes
- * @param data where the directories are made; null for the system's place for temporary ones
- * @param out where the results go, without the end of the file's name
+ * @param nodes the cluster size
+ * @param outstanding operations in flight, one load per value
+ * @param sizes command sizes in bytes, one load per value
+ * @param seconds the measured time per load
+ * @param warmUpSeconds the maximum warm-up time
+ * @param rounds the number of repetitions
+ * @param rates operations per second for open loops; empty for closed loops
+ * @param reads whether to measure reads too
+ * @param place the process that generates the load
+ * @param kills the number of leader kills; 0 for none
+ * @param soakMinutes the duration of a soak test; 0 for none
+ * @param prefills the log lengths, in commands, at which to run the loads; may be empty
+ * @param snapshotEvery bytes of log between snapshots; 0 for no snapshots
+ * @param memberTls one entry per cluster of a round: whether its members use TLS
+ * @param jvmOptions the options of the nodes' JVMs
+ * @param data the parent of the data directories; null for the temporary directory
+ * @param out the path of the result files, without extension
  */
 record BenchOptions(
         int nodes,
@@ -52,7 +53,7 @@ record BenchOptions(
         jvmOptions = List.copyOf(jvmOptions);
     }
 
-    /** What is not to be forgotten when the figures are read. */
+    /** Describes the conditions of the measurement. */
     List<String> facts() {
         List<String> facts = new ArrayList<>();
         facts.add(nodes + (nodes == 1 ? " node" : " nodes") + " as processes on one machine, every command forced on a"

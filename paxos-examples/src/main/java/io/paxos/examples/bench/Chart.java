@@ -4,7 +4,7 @@ package io.paxos.examples.bench;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lines over an axis, as SVG: each with a colour and a mark of its own, so that colour is not needed to tell them apart. */
+/** Draws a line chart as SVG. Lines differ in marker as well as in colour. */
 final class Chart {
 
     private static final double WIDTH = 520;
@@ -17,18 +17,14 @@ final class Chart {
     private static final int COLOURS = 6;
     private static final double LABEL_ROOM = 42;
 
-    /**
-     * A place on a line.
-     *
-     * @param title shown where the pointer rests
-     */
+    /** A data point. Its title is the tooltip. */
     record Point(double x, double y, String title) {}
 
     /**
-     * A line.
+     * A data series.
      *
-     * @param points in the order of their x
-     * @param isMarked whether each point has a mark
+     * @param points ascending by x
+     * @param isMarked whether each point has a marker
      */
     record Line(String name, List<Point> points, boolean isMarked) {
         Line {
@@ -44,7 +40,7 @@ final class Chart {
     private final boolean isLogY;
     private final List<Line> lines = new ArrayList<>();
 
-    /** @param title says what is on the y axis, and its unit */
+    /** @param title names the y axis and its unit */
     Chart(String title, String xName, boolean isLogX, boolean isLogY) {
         this.title = title;
         this.xName = xName;
@@ -59,7 +55,7 @@ final class Chart {
         return this;
     }
 
-    /** Nothing, if there is nothing to show. */
+    /** Draws the chart, unless it is empty. */
     void draw(Markup out) {
         if (lines.isEmpty()) {
             return;

@@ -8,9 +8,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * So many operations in flight: each answer sends the next, on the thread that brought it. One that failed is sent again two
- * milliseconds later. The target must answer on threads of its own, at least now and then: one that always answers before its call
- * returns is never left.
+ * Keeps a fixed number of operations in flight. The thread that delivers an answer sends the next operation. After a
+ * failure, the next one follows two milliseconds later.
+ *
+ * <p>The target must sometimes answer asynchronously. Otherwise {@link #start} never returns.
  */
 final class ClosedLoop implements Loop {
 
@@ -66,7 +67,7 @@ final class ClosedLoop implements Loop {
         private final AtomicInteger due = new AtomicInteger();
         private long sentNanos;
 
-        /** Sends, and goes on in this loop instead of deeper and deeper if answers come before the call returns. */
+        /** Sends the next operation. The loop prevents deep recursion when answers are synchronous. */
         void next() {
             if (due.getAndIncrement() == 0) {
                 do {

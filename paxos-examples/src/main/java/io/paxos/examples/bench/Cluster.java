@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A cluster of real processes on this machine, with fresh directories. One thread at a time. */
+/** A cluster of processes on this machine, with new directories. Not thread-safe. */
 final class Cluster implements AutoCloseable {
 
     private static final long READY_SECONDS = 60;
@@ -20,13 +20,11 @@ final class Cluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     /**
-     * How it is to be.
+     * The configuration of a cluster.
      *
-     * @param nodes how many
-     * @param jvmOptions of each node
-     * @param snapshotEvery bytes of log; 0 for no snapshots
-     * @param inFlightMax operations that any load has in flight
-     * @param inFlightBytesMax their size
+     * @param snapshotEvery bytes of log between snapshots; 0 for no snapshots
+     * @param inFlightMax the most operations that any load keeps in flight
+     * @param inFlightBytesMax the total size of those operations
      */
     record Settings(int nodes, List<String> jvmOptions, long snapshotEvery, int inFlightMax, int inFlightBytesMax) {
         Settings {
@@ -83,7 +81,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Waits until one node leads and all are ready; the index of the leader. */
+    /** Waits until one node leads and all are ready. Returns the leader's index. */
     int awaitLeader() throws IOException {
         for (long waits = TimeUnit.SECONDS.toMillis(READY_SECONDS) / POLL_MILLIS; waits > 0; waits--) {
             int leader = -1;
@@ -101,7 +99,7 @@ final class Cluster implements AutoCloseable {
         throw new IOException("the nodes have no leader after " + READY_SECONDS + " s");
     }
 
-    /** A node that does not lead; the only one if there is only one. */
+    /** Returns the index of a follower, or of the only node. */
     int awaitFollower() throws IOException {
         return (awaitLeader() + 1) % nodes.size();
     }
@@ -115,7 +113,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Of all nodes together. */
+    /** Returns the total compilation time of all nodes. */
     long compiledMillis() throws IOException {
         long sum = 0;
         for (NodeProcess node : nodes) {
@@ -132,7 +130,7 @@ final class Cluster implements AutoCloseable {
         return nodes.size();
     }
 
-    /** A client that knows all nodes, and may have as much in flight as any load wants. */
+    /** Connects a client to all nodes, with limits that fit every load. */
     PaxosClient connect() {
         var builder = PaxosClient.builder()
                 .cluster(BenchNode.CLUSTER)
@@ -147,7 +145,7 @@ final class Cluster implements AutoCloseable {
         return builder.connect();
     }
 
-    /** What everything has used until now. */
+    /** Samples the resource usage of all processes and of the machine. */
     Costs.Sample sample() {
         List<ProcessUsage> used = new ArrayList<>();
         for (NodeProcess node : nodes) {
@@ -157,16 +155,15 @@ final class Cluster implements AutoCloseable {
                 System.nanoTime(), used, ProcessUsage.of(ProcessHandle.current()), MachineUsage.of(home));
     }
 
-    /** Commands that the leader has applied. */
+    /** Returns the number of commands that the leader has applied. */
     long applied() throws IOException {
         return nodes.get(awaitLeader()).status().count();
     }
 
     /**
-     * Waits until all nodes have applied the same commands.
+     * Waits until all nodes have applied the same commands, and returns their number.
      *
-     * @return how many
-     * @throws IOException if they have not after a while, or not in the same order
+     * @throws IOException after a timeout, or if the nodes' digests differ
      */
     long awaitSame() throws IOException {
         List<NodeProcess.Status> all = new ArrayList<>();
@@ -190,7 +187,7 @@ final class Cluster implements AutoCloseable {
         throw new IOException("the nodes have not applied the same commands after " + SAME_SECONDS + " s: " + all);
     }
 
-    /** Kills the nodes, and deletes what they wrote. */
+    /** Kills the nodes and deletes their directories. */
     @Override
     public void close() throws IOException {
         leftovers.clearNow(nodes, home);

@@ -4,7 +4,7 @@ package io.paxos.examples.bench;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Commands of one size: bytes that no compression shortens, and in front a number that no other command of this load has. */
+/** Creates commands of one size: a serial number, followed by incompressible bytes. */
 final class Commands {
 
     private final byte[] filler;
@@ -19,7 +19,7 @@ final class Commands {
         return filler.clone();
     }
 
-    /** Gives it the next number. */
+    /** Writes the next serial number into a command. */
     void number(byte[] command) {
         long number = numbers.getAndIncrement();
         for (int i = Math.min(Long.BYTES, command.length) - 1; i >= 0; i--) {

@@ -4,16 +4,16 @@ package io.paxos.examples.bench;
 import java.util.List;
 
 /**
- * What a span of load has cost; NaN is what the system does not tell.
+ * The resources that a load used. NaN marks a value that the system does not report.
  *
- * @param leaderMicros CPU per operation, of the leader's process
- * @param followerMicros the same of one follower, in the mean; NaN if there is none
- * @param clientMicros the same of the process that makes the load; NaN if a node makes it
+ * @param leaderMicros the leader's CPU time per operation
+ * @param followerMicros the mean CPU time of a follower per operation; NaN without followers
+ * @param clientMicros the client's CPU time per operation; NaN if a node generates the load
  * @param allMicros the sum over all processes
- * @param otherPercent of the machine's CPU went to somebody else
- * @param deviceFactor bytes that the block device wrote, for everybody, per payload byte and replica; NaN for reads
- * @param processFactor the same as the kernel booked it to the nodes; it books whole pages, however little of one is new
- * @param leaderResidentBytes memory of the leader's process at the end
+ * @param otherPercent the share of the machine's CPU that other processes used
+ * @param deviceFactor bytes written to the whole block device, per payload byte and replica; NaN for reads
+ * @param processFactor the same ratio for the bytes that the kernel charges to the nodes, in whole pages
+ * @param leaderResidentBytes the leader's resident memory at the end
  */
 record Costs(
         double leaderMicros,
@@ -28,19 +28,21 @@ record Costs(
     private static final double PERCENT = 100;
 
     /**
-     * Everything at one moment.
+     * The usage counters at one time.
      *
-     * @param nanos {@link System#nanoTime}
-     * @param nodes in the order of their ids
-     * @param own of this process
+     * @param nanos a reading of {@link System#nanoTime}
+     * @param nodes ordered by node id
+     * @param own the usage of this process
      */
     record Sample(long nanos, List<ProcessUsage> nodes, ProcessUsage own, MachineUsage machine) {}
 
     /**
-     * @param leader index of the leader among the nodes
-     * @param madeHere whether this process made the load
-     * @param operations that were answered in between
-     * @param payloadBytes of them that were to be written; 0 for reads
+     * Computes the costs between two samples.
+     *
+     * @param leader the leader's index among the nodes
+     * @param madeHere whether this process generated the load
+     * @param operations the number of answered operations
+     * @param payloadBytes their total size; 0 for reads
      */
     static Costs between(
             Sample before, Sample after, int leader, boolean madeHere, long operations, long payloadBytes) {

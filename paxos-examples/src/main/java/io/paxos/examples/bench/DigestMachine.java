@@ -10,23 +10,17 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 
 /**
- * As little work as a state machine can have and still show that all replicas applied the same commands in the same order: it
- * counts them, and folds length and first eight bytes of each into a digest that depends on their order. Each command is
- * answered with the new count.
+ * A minimal state machine that reveals whether replicas applied the same commands in the same order. It hashes the
+ * length and the first eight bytes of each command, and returns the number of commands.
  */
 final class DigestMachine implements StateMachine {
 
-    /**
-     * What was applied.
-     *
-     * @param count of commands
-     * @param digest over them in their order
-     */
+    /** The number of applied commands, and their order-sensitive hash. */
     record State(long count, long digest) {}
 
     private static final long FACTOR = 0x5DEECE66DL;
 
-    // Written by one thread at a time, read by whoever asks.
+    // One thread at a time writes it. Any thread may read it.
     private volatile State state = new State(0, 0);
 
     @Override

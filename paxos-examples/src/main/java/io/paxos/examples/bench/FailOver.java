@@ -2,11 +2,11 @@
 package io.paxos.examples.bench;
 
 /**
- * A leader that was killed.
+ * The result of one leader kill.
  *
- * @param number from 1
- * @param leader that was killed
- * @param successor that led afterwards
- * @param millis from the kill to the first answer behind the longest time without one
+ * @param number counts the kills from 1
+ * @param leader the killed node
+ * @param successor the next leader
+ * @param millis the time from the kill to the end of the longest gap between answers
  */
 record FailOver(int number, String leader, String successor, double millis) {}

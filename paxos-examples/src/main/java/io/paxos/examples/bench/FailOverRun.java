@@ -9,14 +9,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kills the leader, again and again, while a remote client keeps a few commands in flight, and measures how long it has no answer.
- * The killed node is started again, and has caught up, before the next one is killed.
+ * Kills the leader repeatedly under a light load, and measures how long the client receives no answer. Each killed node
+ * restarts and catches up before the next kill.
  */
 final class FailOverRun {
 
     static final List<String> HEADER = List.of("kill", "leader", "successor", "first_answer_ms");
 
-    /** Between two kills; no multiple of an interval of the library's, so that kills meet its timers anywhere. */
+    /** The pause between kills. It is no multiple of the library's intervals, so kills hit its timers at all phases. */
     private static final long STEADY_MILLIS = 1_037;
 
     private static final long PATIENCE_SECONDS = 60;
@@ -34,7 +34,6 @@ final class FailOverRun {
         this.tsv = tsv;
     }
 
-    /** As many as were asked for. */
     List<FailOver> run() throws IOException, InterruptedException {
         tsv.row(HEADER);
         LoadPlan plan = LoadPlan.of(options);
@@ -94,7 +93,7 @@ final class FailOverRun {
         return List.of("" + each.number(), each.leader(), each.successor(), Figure.text(each.millis(), 1, false));
     }
 
-    /** What the output says of all of them. */
+    /** Returns the median and the worst failover time as text. */
     static List<String> summary(List<FailOver> all) {
         double[] millis = all.stream().mapToDouble(FailOver::millis).toArray();
         double worst = all.stream().mapToDouble(FailOver::millis).max().orElse(Double.NaN);

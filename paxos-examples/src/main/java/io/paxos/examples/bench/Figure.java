@@ -5,22 +5,22 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A column of numbers of the results.
+ * A numeric column of the results.
  *
- * @param title in the table
- * @param key in the TSV
- * @param of a measurement; NaN for none
- * @param digits behind the point where the number is small; fewer where it is large
- * @param inTable whether the table has it, or only the TSV
+ * @param title its heading in the table
+ * @param key its heading in the TSV
+ * @param of extracts the value; NaN if there is none
+ * @param digits the number of decimals for small values
+ * @param inTable whether the table shows it too, besides the TSV
  */
 record Figure(String title, String key, ToDoubleFunction<Measurement> of, int digits, boolean inTable) {
 
     static final double MIB = 1 << 20;
 
-    /** What stands for no number. */
+    /** The placeholder for a missing value. */
     static final String NONE = "-";
 
-    /** With so many digits behind the point, and none if it is not a number; the same in every locale. */
+    /** Formats a value with the given number of decimals, independently of the locale. */
     static String text(double value, int digits, boolean grouped) {
         if (Double.isNaN(value) || Double.isInfinite(value)) {
             return NONE;
@@ -28,13 +28,13 @@ record Figure(String title, String key, ToDoubleFunction<Measurement> of, int di
         return String.format(Locale.ROOT, "%" + (grouped ? "," : "") + "." + digits + "f", value);
     }
 
-    /** For people: thousands apart, and no digits that mean nothing. */
+    /** Formats a value for the table, with grouping and fewer decimals for large values. */
     String shown(double value) {
         int kept = Math.abs(value) >= 1_000 ? 0 : Math.abs(value) >= 100 ? Math.min(1, digits) : digits;
         return text(value, kept, true);
     }
 
-    /** For programs. */
+    /** Formats a value for the TSV. */
     String exact(double value) {
         return text(value, digits + 1, false);
     }

@@ -4,7 +4,7 @@ package io.paxos.examples.bench;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** All columns of numbers, in their order. */
+/** The numeric columns, in output order. */
 final class Figures {
 
     static final Figure RATE = new Figure("ops/s", "ops_s", m -> m.result().perSecond(), 0, true);

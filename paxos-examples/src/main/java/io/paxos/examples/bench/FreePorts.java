@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Ports of the loopback that nobody listens on, and that the system gives to no outgoing connection in the meantime. */
+/** Finds free loopback ports below the ephemeral range, so that outgoing connections cannot take them. */
 final class FreePorts {
 
     private static final int PORT_MIN = 20_000;
@@ -18,7 +18,7 @@ final class FreePorts {
 
     private FreePorts() {}
 
-    /** So many different ones, free a moment ago. */
+    /** Returns distinct ports that were free during the call. */
     static int[] find(int count) throws IOException {
         SplittableRandom random = new SplittableRandom();
         List<ServerSocket> held = new ArrayList<>();

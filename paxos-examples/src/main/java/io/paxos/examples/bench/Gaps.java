@@ -3,7 +3,7 @@ package io.paxos.examples.bench;
 
 import java.util.concurrent.TimeUnit;
 
-/** The longest time without an answer since a moment. Any thread. */
+/** Tracks the longest gap between answers. Thread-safe. */
 final class Gaps {
 
     private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -15,7 +15,7 @@ final class Gaps {
     private long longestEnd;
     private boolean watching;
 
-    /** Forgets what was; what counts is behind this moment. */
+    /** Starts a new observation. */
     synchronized void watch(long now) {
         since = now;
         lastAnswer = now;
@@ -34,12 +34,12 @@ final class Gaps {
         }
     }
 
-    /** Whether answers have come for a while again since the longest time without one. */
+    /** Returns whether answers have been steady since the longest gap. */
     synchronized boolean isOver(long now) {
         return watching && now - longestEnd >= CALM_NANOS && now - lastAnswer < FLOWING_NANOS;
     }
 
-    /** From the moment that was watched from to the first answer behind the longest time without one. */
+    /** Returns the time from the start of the observation to the end of the longest gap. */
     synchronized long untilAnsweredNanos() {
         return longestEnd - since;
     }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What must not be left behind: processes and directories. Cleared on an orderly end, and by a hook when this program is
- * interrupted. (Should this program be killed, the nodes see their input end, and end; then only the directory stays.)
+ * Removes the benchmark's processes and directories, at its end or in a shutdown hook. After SIGKILL, the nodes exit
+ * because their input ends, and only the directory remains.
  */
 final class Leftovers implements AutoCloseable {
 
@@ -24,10 +24,10 @@ final class Leftovers implements AutoCloseable {
     private volatile boolean interrupted;
 
     /**
-     * Makes a directory to work in.
+     * Creates a temporary directory.
      *
-     * @param parent where, created if it is absent
-     * @throws IOException if it cannot be made; the message names it
+     * @param parent created if it is absent
+     * @throws IOException if a directory cannot be created
      */
     Leftovers(Path parent) throws IOException {
         try {
@@ -51,7 +51,7 @@ final class Leftovers implements AutoCloseable {
         processes.add(process);
     }
 
-    /** Whether this program was told to end while it worked; whatever fails then is no news. */
+    /** Returns whether the JVM is shutting down. Failures are expected then. */
     boolean isInterrupted() {
         return interrupted;
     }
@@ -70,7 +70,7 @@ final class Leftovers implements AutoCloseable {
         parents.deleteEmpty();
     }
 
-    /** Kills those processes, and deletes what they had there. */
+    /** Kills the processes and deletes the directory. */
     private static void clear(List<NodeProcess> processes, Path directory) throws IOException {
         processes.forEach(NodeProcess::kill);
         for (NodeProcess process : processes) {
@@ -79,7 +79,7 @@ final class Leftovers implements AutoCloseable {
         delete(directory);
     }
 
-    /** Kills those processes now, and deletes that directory, which is below {@link #home}. */
+    /** Removes one cluster's processes, and its directory below {@link #home}. */
     synchronized void clearNow(List<NodeProcess> some, Path directory) throws IOException {
         clear(some, directory);
         processes.removeAll(some);

@@ -3,13 +3,11 @@ package io.paxos.examples.bench;
 
 import java.util.Locale;
 
-/** Who makes the load. */
+/** The process that generates the load. */
 enum LoadPlace {
-    /** A client in the process of the bench, over a connection to each node. */
+    /** A remote client in the benchmark's own process. */
     CLIENT("a remote client in a process of its own"),
-    /** The node that leads. */
     LEADER("the leader, inside its own JVM"),
-    /** A node that does not lead. */
     FOLLOWER("a follower, inside its own JVM");
 
     private final String description;

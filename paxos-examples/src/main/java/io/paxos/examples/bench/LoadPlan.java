@@ -7,23 +7,22 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which loads are made, in which order: every size with every number of operations in flight, or with every rate; then reads.
+ * The loads of a benchmark: every size with every concurrency or rate, followed by reads.
  *
- * @param loads of a round
- * @param rounds how often all of them
- * @param warmUpMillis a round is warmed up for so long at most
- * @param prefills how many commands the log is to hold before the loads are made, ascending; with several, the loads are made
- *     at each. Empty: as many as there are
+ * @param loads the loads of one round, in order
+ * @param rounds the number of repetitions
+ * @param warmUpMillis the maximum warm-up time per cluster
+ * @param prefills the ascending log lengths, in commands, at which to run the loads; may be empty
  */
 record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> prefills) {
 
-    /** Bytes of all commands in flight that a load may ask for. */
+    /** The maximum total size of a load's commands in flight. */
     static final int IN_FLIGHT_BYTES_MAX = 64 << 20;
 
     static final int SIZE_MAX = 512 << 10;
     static final int OUTSTANDING_MAX = 65_536;
 
-    /** Of an answer to a query. */
+    /** The size of the answer to a query. */
     static final int READ_BYTES = 8;
 
     private static final long SETTLE_MILLIS_MAX = 2_000;
@@ -36,7 +35,6 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
         prefills = List.copyOf(prefills);
     }
 
-    /** What each load is made of. */
     static LoadPlan of(BenchOptions options) {
         long span = TimeUnit.SECONDS.toMillis(options.seconds());
         long settle = Math.min(SETTLE_MILLIS_MAX, span / 2);
@@ -61,13 +59,13 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
         }
     }
 
-    /** What a cluster is warmed up with, in windows of that length. */
+    /** Returns the load for one busy warm-up window. */
     static LoadSpec warmUp(Operation operation, long millis) {
         int size = operation == Operation.READ ? READ_BYTES : WARM_BYTES;
         return LoadSpec.closed(operation, size, WARM_OUTSTANDING, 0, millis);
     }
 
-    /** The same, with as few operations in flight as any load of this plan has; one, for a rate. */
+    /** Returns a warm-up load with the lowest concurrency of this plan. An open loop counts as 1. */
     LoadSpec quietWarmUp(Operation operation, long millis) {
         LoadSpec busy = warmUp(operation, millis);
         int least = WARM_OUTSTANDING;
@@ -81,7 +79,7 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
         return loads.stream().anyMatch(load -> load.operation() == Operation.READ);
     }
 
-    /** Operations in flight at most. */
+    /** Returns the most operations that any load keeps in flight. */
     int inFlightMax() {
         int most = WARM_OUTSTANDING;
         for (LoadSpec load : loads) {
@@ -90,7 +88,7 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
         return most;
     }
 
-    /** Their size, with what the library adds to each. */
+    /** Returns the most bytes that any load keeps in flight, including the library's overhead. */
     int inFlightBytesMax() {
         long most = 0;
         for (LoadSpec load : loads) {
@@ -100,7 +98,7 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
         return Math.toIntExact(most);
     }
 
-    /** How long it takes at most; what a prefill takes is not in it, for that depends on what is measured. */
+    /** Returns the maximum duration, without the time for prefills. */
     long millisMax() {
         long round = warmUpMillis * (hasReads() ? 3 : 2) / 2;
         for (LoadSpec load : loads) {
@@ -109,7 +107,7 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
         return round * rounds;
     }
 
-    /** The greatest of the numbers of commands that the log is to hold; 0 for none. */
+    /** Returns the largest prefill, or 0 without one. */
     long prefillMax() {
         return prefills.isEmpty() ? 0 : Collections.max(prefills);
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/** Loads as plots: throughput and latency over the pressure, latency by percentile, CPU by process. */
+/** Plots throughput and latency by load, latency by percentile, and CPU time by process. */
 final class LoadPlots {
 
     private static final double[] PERCENTILES = {
@@ -16,7 +16,7 @@ final class LoadPlots {
 
     private final List<List<Measurement>> groups;
 
-    /** @param groups rounds of the same load in each */
+    /** @param groups each holds the rounds of one load */
     LoadPlots(List<List<Measurement>> groups) {
         this.groups = List.copyOf(groups);
     }
@@ -30,7 +30,7 @@ final class LoadPlots {
         families().forEach((name, members) -> percentiles(name, members).draw(out));
     }
 
-    /** Loads that differ in nothing but how hard they press. */
+    /** Groups the loads that differ only in concurrency or rate. */
     private Map<String, List<List<Measurement>>> families() {
         Map<String, List<List<Measurement>>> families = new LinkedHashMap<>();
         for (List<Measurement> group : groups) {

@@ -9,12 +9,12 @@ import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
 
 /**
- * What was measured.
+ * The result of one load.
  *
- * @param nanos that it took
- * @param failures operations that had no answer, or were refused
- * @param lastFailure the last of these, or empty
- * @param latencies of those that were answered, in nanoseconds; not to be changed
+ * @param nanos the measured time
+ * @param failures the number of refused or unanswered operations
+ * @param lastFailure describes the last of them, or is empty
+ * @param latencies the latencies of answered operations, in nanoseconds; do not modify it
  */
 record LoadResult(long nanos, long failures, String lastFailure, Histogram latencies) {
 
@@ -29,7 +29,7 @@ record LoadResult(long nanos, long failures, String lastFailure, Histogram laten
         return operations() * NANOS_PER_SECOND / nanos;
     }
 
-    /** NaN if nothing was answered. */
+    /** Returns NaN if no operation was answered. */
     double percentileMicros(double percentile) {
         return operations() == 0 ? Double.NaN : latencies.getValueAtPercentile(percentile) / NANOS_PER_MICRO;
     }
@@ -38,7 +38,7 @@ record LoadResult(long nanos, long failures, String lastFailure, Histogram laten
         return operations() == 0 ? Double.NaN : latencies.getMaxValue() / NANOS_PER_MICRO;
     }
 
-    /** Words for the control channel of a node; the text of the failure comes last. */
+    /** Encodes the result as one line for a node's control channel. */
     String encode() {
         ByteBuffer bytes = ByteBuffer.allocate(latencies.getNeededByteBufferCapacity());
         int length = latencies.encodeIntoCompressedByteBuffer(bytes);
@@ -46,7 +46,7 @@ record LoadResult(long nanos, long failures, String lastFailure, Histogram laten
         return nanos + " " + failures + " " + histogram + " " + lastFailure.replaceAll("\\s+", " ");
     }
 
-    /** @throws IllegalArgumentException if it is not what {@link #encode} wrote */
+    /** @throws IllegalArgumentException if the text does not come from {@link #encode} */
     static LoadResult parse(String text) {
         String[] words = text.split(" ", 4);
         if (words.length != 4) {

@@ -3,7 +3,7 @@ package io.paxos.examples.bench;
 
 import java.util.concurrent.TimeUnit;
 
-/** Runs one load: lets it settle, measures it, and waits for the answers that are still to come. */
+/** Runs one load: lets it settle, measures it, and waits for the remaining answers. */
 final class LoadRun {
 
     private static final long TICK_MILLIS = 200;
@@ -11,7 +11,6 @@ final class LoadRun {
 
     private LoadRun() {}
 
-    /** Blocks until it is over. */
     static LoadResult run(Target target, LoadSpec spec, LoadWatcher watcher) throws InterruptedException {
         Tally tally = new Tally(spec.isOpen());
         Loop loop = spec.isOpen() ? new OpenLoop(target, spec, tally) : new ClosedLoop(target, spec, tally);
@@ -29,7 +28,7 @@ final class LoadRun {
             watcher.ended();
             loop.stop();
             int lost = drain(loop);
-            // An open loop that cannot keep up is answered behind its span: the time counts until then.
+            // An overloaded open loop receives answers after its span, so the time counts until the last one.
             long nanos = spec.isOpen() ? Math.max(span, tally.lastAnswerNanos() - begin) : span;
             String failure = lost > 0 ? lost + " operations without an answer" : tally.lastFailure();
             return new LoadResult(nanos, tally.failures() + lost, failure, tally.latencies());
@@ -38,7 +37,7 @@ final class LoadRun {
         }
     }
 
-    /** How many are without an answer even then. */
+    /** Waits for the operations in flight. Returns the number that remain after the timeout. */
     private static int drain(Loop loop) throws InterruptedException {
         int left = loop.unanswered();
         for (long waits = TimeUnit.SECONDS.toMillis(DRAIN_SECONDS); left > 0 && waits > 0; waits--) {

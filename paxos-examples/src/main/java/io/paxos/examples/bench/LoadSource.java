@@ -5,10 +5,10 @@ import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Makes loads against a cluster, from where it was asked to. One thread at a time. */
+/** Generates loads against a cluster, from the chosen process. Not thread-safe. */
 final class LoadSource implements AutoCloseable {
 
-    /** What came of a load, and what it has cost. */
+    /** The result and the costs of a load. */
     record Measured(LoadResult result, Costs costs, boolean leaderChanged) {}
 
     private final Cluster cluster;
@@ -21,7 +21,7 @@ final class LoadSource implements AutoCloseable {
         this.client = place == LoadPlace.CLIENT ? cluster.connect() : null;
     }
 
-    /** Makes that load, and waits until it is over. */
+    /** Runs a load to its end. */
     LoadResult run(LoadSpec spec, LoadWatcher watcher) throws IOException, InterruptedException {
         if (client != null) {
             return LoadRun.run(new RemoteTarget(client), spec, watcher);
@@ -30,7 +30,7 @@ final class LoadSource implements AutoCloseable {
         return cluster.node(node).load(spec, watcher);
     }
 
-    /** The same, and measures what it costs. */
+    /** Runs a load, and also measures its resource usage. */
     Measured measure(LoadSpec spec, String title, Progress progress) throws IOException, InterruptedException {
         int leaderBefore = cluster.awaitLeader();
         Costs.Sample[] samples = new Costs.Sample[2];
@@ -57,7 +57,7 @@ final class LoadSource implements AutoCloseable {
         return new Measured(result, costs, leader != leaderBefore);
     }
 
-    /** For how long the compilers of all JVMs that the load runs through were at work until now, together. */
+    /** Returns the total compilation time of all JVMs that the load passes through. */
     long compiledMillis() throws IOException {
         return cluster.compiledMillis() + (place == LoadPlace.CLIENT ? BenchNode.compiled() : 0);
     }

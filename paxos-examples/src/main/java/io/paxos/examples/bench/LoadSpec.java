@@ -2,14 +2,14 @@
 package io.paxos.examples.bench;
 
 /**
- * One load: what, how much of it, for how long.
+ * The description of one load.
  *
- * @param operation what is sent
- * @param sizeBytes of a command; of the answer for a read
- * @param outstanding operations in flight, for a closed loop; 0 for an open one
- * @param ratePerSecond operations sent a second whatever becomes of them, for an open loop; 0 for a closed one
- * @param settleMillis that the load runs before it is measured
- * @param spanMillis that are measured
+ * @param operation writes or reads
+ * @param sizeBytes the size of a command, or of the answer to a read
+ * @param outstanding operations in flight for a closed loop; 0 for an open one
+ * @param ratePerSecond operations per second for an open loop; 0 for a closed one
+ * @param settleMillis the time before the measurement
+ * @param spanMillis the measured time
  */
 record LoadSpec(
         Operation operation, int sizeBytes, int outstanding, long ratePerSecond, long settleMillis, long spanMillis) {
@@ -37,23 +37,23 @@ record LoadSpec(
         return ratePerSecond > 0;
     }
 
-    /** The same without settling, for so long. */
+    /** Returns a copy with another measured time and no settling time. */
     LoadSpec spanning(long millis) {
         return new LoadSpec(operation, sizeBytes, outstanding, ratePerSecond, 0, millis);
     }
 
-    /** How hard it presses, as the table says it: {@code 16}, or {@code 5000/s}. */
+    /** Returns the concurrency or rate as text, such as {@code 16} or {@code 5000/s}. */
     String pressure() {
         return isOpen() ? ratePerSecond + "/s" : Integer.toString(outstanding);
     }
 
-    /** What it is, as progress says it. */
+    /** Returns the name of the load for progress lines. */
     String title() {
         return operation.word() + " " + sizeBytes + " B "
                 + (isOpen() ? "at " + pressure() : outstanding + " outstanding");
     }
 
-    /** One word, for the control channel of a node. */
+    /** Encodes the load without spaces, for a node's control channel. */
     String encode() {
         return operation.word() + ":" + sizeBytes + ":" + outstanding + ":" + ratePerSecond + ":" + settleMillis + ":"
                 + spanMillis;

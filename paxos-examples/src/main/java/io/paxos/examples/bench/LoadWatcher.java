@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
-/** Hears how a load goes on, on the thread that runs it or one that reads a node's words. */
+/** Receives the progress of a load, on the load's thread or on the thread that reads a node's output. */
 interface LoadWatcher {
 
-    /** Measuring begins now. */
+    /** Marks the start of the measurement. */
     void begun();
 
-    /** A few times a second while it is measured. */
+    /** Reports progress a few times per second. */
     void soFar(long operations, long nanos);
 
-    /** Measuring ends now; answers may still be awaited. */
+    /** Marks the end of the measurement. Operations may still be in flight. */
     void ended();
 }

@@ -4,7 +4,7 @@ package io.paxos.examples.bench;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 
-/** A node in this JVM, as a host application has it: no client, no connection in between. */
+/** Calls a node in this JVM directly, as an embedding application does. */
 record LocalTarget(PaxosNode node, DigestMachine machine) implements Target {
 
     @Override

@@ -6,9 +6,9 @@ interface Loop {
 
     void start();
 
-    /** No operation begins behind this. */
+    /** Stops sending new operations. */
     void stop();
 
-    /** Operations without an answer. */
+    /** Returns the number of operations in flight. */
     int unanswered();
 }

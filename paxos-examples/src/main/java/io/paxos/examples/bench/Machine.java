@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where it was measured. */
+/** Describes the machine, operating system, JVM and file system of a measurement. */
 final class Machine {
 
     private Machine() {}

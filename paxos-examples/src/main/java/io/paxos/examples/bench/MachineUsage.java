@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What the whole machine has used until now, where there is a {@code /proc} to say so.
+ * The cumulative resource usage of the whole machine, from {@code /proc}. NaN marks an unavailable value.
  *
- * @param busyMicros time of all processors that was not idle; NaN where the system does not say
- * @param deviceBytes written by everybody to the block device of a directory; NaN where it is on none, or that is not known
+ * @param busyMicros the busy time of all processors
+ * @param deviceBytes the bytes that all processes wrote to a directory's block device
  */
 record MachineUsage(double busyMicros, double deviceBytes) {
 
-    /** Of the kernel's interface; on all the usual machines. */
+    /** The length of a USER_HZ tick on common platforms. */
     private static final double MICROS_PER_TICK = 10_000;
 
     private static final int SECTOR_BYTES = 512;

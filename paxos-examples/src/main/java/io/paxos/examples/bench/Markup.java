@@ -9,7 +9,7 @@ import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
-/** Writes HTML that is well-formed XML too, in few words. */
+/** Writes HTML that is also well-formed XML. */
 final class Markup {
 
     private final StringWriter text = new StringWriter();
@@ -29,7 +29,7 @@ final class Markup {
         void run() throws XMLStreamException;
     }
 
-    /** Nothing of it can fail: it is written to memory. */
+    /** Converts the checked exception, which writing to memory cannot cause. */
     private Markup does(Step step) {
         try {
             step.run();
@@ -39,7 +39,7 @@ final class Markup {
         }
     }
 
-    /** Opens an element; attributes are names and values in turn. */
+    /** Opens an element. {@code attributes} alternates names and values. */
     Markup open(String tag, String... attributes) {
         open.push(tag);
         return does(() -> {
@@ -48,7 +48,7 @@ final class Markup {
         });
     }
 
-    /** An element without content. */
+    /** Writes an element without content. */
     Markup leaf(String tag, String... attributes) {
         return does(() -> {
             out.writeEmptyElement(tag);
@@ -62,7 +62,7 @@ final class Markup {
         }
     }
 
-    /** An element with nothing but text in it. */
+    /** Writes an element that contains only text. */
     Markup element(String tag, String content, String... attributes) {
         return open(tag, attributes).text(content).close();
     }
@@ -81,12 +81,12 @@ final class Markup {
         return does(out::writeEndElement);
     }
 
-    /** A length or a place, in the same way in every locale. */
+    /** Formats a coordinate, independently of the locale. */
     static String number(double value) {
         return String.format(Locale.ROOT, "%.1f", value);
     }
 
-    /** The whole text, once everything is closed. */
+    /** Returns the document. All elements must be closed. */
     String finish() {
         if (!open.isEmpty()) {
             throw new IllegalStateException("still open: " + open);

@@ -2,19 +2,20 @@
 package io.paxos.examples.bench;
 
 /**
- * One load and what came of it.
+ * One load with its results.
  *
- * @param round from 1
- * @param number of the load in its round, from 0; the same number is the same load
+ * @param round counts from 1
+ * @param number identifies the load across rounds, from 0
  * @param spec the load
- * @param place who made it
- * @param prefill commands that the log was filled up to before; 0 if it was not
- * @param inLog commands that had been applied when it began to be measured
- * @param result what was answered
- * @param costs what it took; the leader is the one at the end
+ * @param place the process that generated it
+ * @param memberTls whether the members used TLS
+ * @param prefill the requested log length, in commands; 0 without a prefill
+ * @param inLog the number of commands applied before the load
+ * @param result throughput and latencies
+ * @param costs the resource usage; it counts the final leader as the leader
  * @param leaderChanged whether another node led at the end
- * @param limitMicros what one operation alone cannot be faster than; NaN for nothing
- * @param rawForcesPerSecond of each file, with as many at once as there are nodes
+ * @param limitMicros the lower bound of the latency; NaN if there is none
+ * @param rawForcesPerSecond the disk's forces per file, with one file per node
  */
 record Measurement(
         int round,
@@ -29,12 +30,12 @@ record Measurement(
         double limitMicros,
         double rawForcesPerSecond) {
 
-    /** The median as a multiple of the limit, where one operation at a time is in flight; else NaN. */
+    /** Returns the median latency as a multiple of its lower bound. NaN unless one operation is in flight. */
     double timesLimit() {
         return spec.outstanding() == 1 ? result.percentileMicros(50) / limitMicros : Double.NaN;
     }
 
-    /** Commands answered in the time that the bare disk needs for one force; NaN for reads. */
+    /** Returns the commands answered in the time of one raw force; NaN for reads. */
     double perRawForce() {
         return spec.operation() == Operation.WRITE ? result.perSecond() / rawForcesPerSecond : Double.NaN;
     }

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** The same load in several rounds, as one: the median of each figure. */
+/** Combines the rounds of a load by the median of each figure. */
 final class Medians {
 
     private Medians() {}
 
-    /** Those that belong together, in the order of the first of them. */
+    /** Groups measurements by load, in the order of their first appearance. */
     static List<List<Measurement>> groups(List<Measurement> all) {
         Map<Integer, List<Measurement>> groups = new LinkedHashMap<>();
         for (Measurement each : all) {
@@ -22,12 +22,11 @@ final class Medians {
         return List.copyOf(groups.values());
     }
 
-    /** The median of what is a number; NaN if nothing is. */
     static double of(List<Measurement> group, ToDoubleFunction<Measurement> figure) {
         return of(group.stream().mapToDouble(figure).toArray());
     }
 
-    /** The one in the middle, or between the two in the middle, of those that are numbers; NaN if none is. */
+    /** Returns the median of the values other than NaN, or NaN if there are none. */
     static double of(double... values) {
         double[] numbers = Arrays.stream(values)
                 .filter(each -> !Double.isNaN(each))

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as a process of its own, seen from the one that started it. They talk in lines over the child's input and output
- * (see {@link BenchNode}), so that a node ends when its parent is gone, however that went.
+ * Controls a {@link BenchNode} process through its standard input and output. The node exits when this process ends for
+ * any reason.
  */
 final class NodeProcess {
 
@@ -27,12 +27,12 @@ final class NodeProcess {
     private static final int LAST_LINES = 3;
 
     /**
-     * What a node says of itself.
+     * The status that a node reports.
      *
      * @param leading whether it leads
-     * @param ready whether it knows a leader and has applied what that leader knew
-     * @param count commands applied
-     * @param digest over them
+     * @param ready whether it knows a leader and has caught up
+     * @param count the number of applied commands
+     * @param digest the hash of those commands
      */
     record Status(boolean leading, boolean ready, long count, long digest) {
 
@@ -62,14 +62,13 @@ final class NodeProcess {
     private LinkedBlockingQueue<String> answers = new LinkedBlockingQueue<>();
     private volatile @Nullable LoadWatcher watcher;
 
-    /** @param command that starts it */
     NodeProcess(String id, List<String> command, Path log) {
         this.id = id;
         this.command = List.copyOf(command);
         this.log = log;
     }
 
-    /** Starts it, for the first time or again after it ended. */
+    /** Starts or restarts the process. */
     synchronized void start() throws IOException {
         Process started = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -93,12 +92,12 @@ final class NodeProcess {
                 }
             }
         } catch (IOException | UncheckedIOException e) {
-            // It is gone; whoever waits for an answer sees that.
+            // The process has ended. A caller that waits for an answer reports that.
             return;
         }
     }
 
-    /** What the JVM says for itself; not worth an end, if the log cannot be written. */
+    /** Appends the JVM's own output to the log, or prints it if the log cannot be written. */
     private void keep(String line) {
         try {
             Files.writeString(log, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
@@ -130,22 +129,22 @@ final class NodeProcess {
         }
     }
 
-    /** @throws IOException if it does not answer; the message says why, if it is gone */
+    /** @throws IOException if the node does not answer; if it has ended, the message includes the reason */
     synchronized Status status() throws IOException {
         return Status.parse(ask(BenchNode.STATUS, ANSWER_SECONDS));
     }
 
-    /** Bytes of its heap that are in use behind a full collection. */
+    /** Returns the heap in use after a full garbage collection. */
     synchronized long usedHeapBytes() throws IOException {
         return Long.parseLong(ask(BenchNode.HEAP, ANSWER_SECONDS));
     }
 
-    /** For how long its compilers were at work. */
+    /** Returns the node's total compilation time. */
     synchronized long compiledMillis() throws IOException {
         return Long.parseLong(ask(BenchNode.COMPILED, ANSWER_SECONDS));
     }
 
-    /** Makes the load inside that node, and waits until it is over. */
+    /** Runs a load inside the node, to its end. */
     synchronized LoadResult load(LoadSpec spec, LoadWatcher hears) throws IOException {
         watcher = hears;
         try {
@@ -168,7 +167,7 @@ final class NodeProcess {
             answers.clear();
             out.write(question + "\n");
             out.flush();
-            // Counted in waits: where all processes were suspended for a while, nobody has waited.
+            // Count polls instead of time, so that a suspended machine causes no timeout.
             for (long waits = TimeUnit.SECONDS.toMillis(seconds) / WAIT_MILLIS; waits > 0; waits--) {
                 String answer = answers.poll(WAIT_MILLIS, TimeUnit.MILLISECONDS);
                 if (answer != null) {
@@ -206,13 +205,12 @@ final class NodeProcess {
         return running().toHandle();
     }
 
-    /** False, too, if it was never started. */
     boolean isAlive() {
         Process current = process;
         return current != null && current.isAlive();
     }
 
-    /** SIGKILL, without waiting. */
+    /** Sends SIGKILL without waiting. */
     void kill() {
         Process current = process;
         if (current != null) {
@@ -220,7 +218,7 @@ final class NodeProcess {
         }
     }
 
-    /** Waits until a killed process is gone. */
+    /** Waits until a killed process has ended. */
     void awaitEnd() throws IOException {
         Process current = process;
         try {
@@ -233,7 +231,7 @@ final class NodeProcess {
         }
     }
 
-    /** Why it ended: the last lines it logged. */
+    /** Explains the end of the process with its last log lines. */
     String lastWords() {
         String last;
         try {

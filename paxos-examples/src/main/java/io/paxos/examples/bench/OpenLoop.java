@@ -7,15 +7,13 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * So many operations a second, whatever becomes of them. Each has a moment at which it is due, and its latency counts from
- * there: when the sender is late, because it overslept or because as many are in flight as may be, the wait is in the figure. An
- * operation that fails is not sent again.
+ * Sends operations at a fixed rate, regardless of their answers, and never retries. Latency counts from the scheduled
+ * time of each operation. It thus includes delays of the sender, which avoids coordinated omission.
  */
 final class OpenLoop implements Loop {
 
     private static final int IN_FLIGHT_MAX = 16_384;
 
-    /** Bytes of all commands in flight, at most; the nodes are told to bear that. */
     private static final int IN_FLIGHT_BYTES_MAX = LoadPlan.IN_FLIGHT_BYTES_MAX;
 
     private final Target target;
@@ -39,7 +37,7 @@ final class OpenLoop implements Loop {
         sender.setDaemon(true);
     }
 
-    /** How many operations of that size are in flight at most. */
+    /** Returns the limit of operations in flight for a command size. */
     static int inFlightMax(int sizeBytes) {
         return Math.min(IN_FLIGHT_MAX, IN_FLIGHT_BYTES_MAX / sizeBytes);
     }
@@ -77,7 +75,7 @@ final class OpenLoop implements Loop {
         }
     }
 
-    /** How long after the first one the operation of that number is due. */
+    /** Returns the scheduled time of an operation, relative to the first. */
     static long dueNanos(long number, long ratePerSecond) {
         long second = TimeUnit.SECONDS.toNanos(1);
         return number / ratePerSecond * second + number % ratePerSecond * second / ratePerSecond;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
-/** What a load is made of. */
+/** The kinds of measured operations. */
 enum Operation {
     /** A command of opaque bytes, answered when it was applied. */
     WRITE,

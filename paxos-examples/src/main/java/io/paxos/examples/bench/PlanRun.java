@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The loads of a plan, round after round, each round on a cluster of its own; each result is in the TSV as soon as it is known. */
+/** Runs the loads of a plan, on new clusters in each round. It writes each result to the TSV at once. */
 final class PlanRun {
 
     private final BenchOptions options;
@@ -25,7 +25,6 @@ final class PlanRun {
         this.tsv = tsv;
     }
 
-    /** All rounds. */
     List<Measurement> run() throws IOException, InterruptedException {
         tsv.row(ResultTsv.header());
         for (int round = 1; round <= plan.rounds(); round++) {

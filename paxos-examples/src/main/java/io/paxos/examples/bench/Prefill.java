@@ -3,12 +3,12 @@ package io.paxos.examples.bench;
 
 import java.io.IOException;
 
-/** Writes commands until the log holds so many. What it held already counts. */
+/** Writes commands until the log has the requested length. */
 final class Prefill {
 
     private static final int OUTSTANDING = 1_024;
 
-    /** A node bears that much whatever it was told. */
+    /** Fits within a node's default limits. */
     private static final int IN_FLIGHT_BYTES = 8 << 20;
 
     private static final long FIRST_MILLIS = 200;

@@ -8,18 +8,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What the system says that a process has used until now.
+ * The cumulative resource usage of a process. NaN marks an unavailable value.
  *
- * @param cpuMicros user and system time of all its threads: the compiler and the garbage collector too
- * @param writtenBytes it made the file system write; NaN where the system does not count
- * @param residentBytes of memory; NaN where the system does not say
+ * @param cpuMicros the user and system time of all threads, including compiler and garbage collector
+ * @param writtenBytes the bytes that the process wrote to storage
+ * @param residentBytes its current resident memory
  */
 record ProcessUsage(double cpuMicros, double writtenBytes, double residentBytes) {
 
     private static final double NANOS_PER_MICRO = 1e3;
     private static final double KIB = 1_024;
 
-    /** Of a process of this user; what cannot be had is NaN. */
+    /** Samples a process of the same user. */
     static ProcessUsage of(ProcessHandle process) {
         Path proc = Path.of("/proc", Long.toString(process.pid()));
         return new ProcessUsage(

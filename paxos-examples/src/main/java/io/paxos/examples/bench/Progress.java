@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * What goes on, for who waits: one line that is written over and over on a terminal, and elsewhere a plain line for each thing that
- * begins. Any thread.
+ * Shows progress on the error stream. A terminal gets one updating line, and other outputs get one line per step.
+ * Thread-safe.
  */
 final class Progress {
 
@@ -25,7 +25,7 @@ final class Progress {
         this.terminal = terminal;
     }
 
-    /** Whether this process's error stream is a terminal, as far as that can be told. */
+    /** Returns whether the error stream is a terminal; false if that is unknown. */
     static boolean errorStreamIsTerminal() {
         Path descriptor = Path.of("/proc/self/fd/2");
         try {
@@ -36,7 +36,7 @@ final class Progress {
         }
     }
 
-    /** Something begins. */
+    /** Announces a step. */
     synchronized void begin(String what) {
         if (terminal) {
             now(what);
@@ -46,7 +46,7 @@ final class Progress {
         }
     }
 
-    /** How far it is; shown on a terminal only. */
+    /** Updates the progress line, on a terminal only. */
     synchronized void now(String state) {
         if (terminal) {
             err.print(CLEAR_LINE + state);
@@ -55,21 +55,21 @@ final class Progress {
         }
     }
 
-    /** {@link #now} for a load. */
+    /** Updates the progress line with the time and throughput of a load. */
     void now(String title, long operations, long nanos) {
         double seconds = nanos / NANOS_PER_SECOND;
         now(String.format(
                 Locale.ROOT, "%s: %.1f s, %,.0f ops/s", title, seconds, operations / Math.max(1e-3, seconds)));
     }
 
-    /** Something that is to stay. */
+    /** Prints a permanent line. */
     synchronized void say(String line) {
         clear();
         err.println(line);
         err.flush();
     }
 
-    /** The line that is written over is empty again: before anything goes to the output. */
+    /** Erases the progress line. Call it before printing results. */
     synchronized void clear() {
         if (open) {
             err.print(CLEAR_LINE);

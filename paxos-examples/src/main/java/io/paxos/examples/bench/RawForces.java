@@ -16,8 +16,8 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long it takes until 256 bytes are on the disk. Which way is the fastest is the file system's and the device's affair, so
- * each is tried, and the fastest at the median counts: a limit is what the machine can do.
+ * Measures the time to make 256 bytes durable. The fastest method depends on file system and device, so it tries each
+ * and keeps the lowest median.
  */
 final class RawForces {
 
@@ -25,11 +25,11 @@ final class RawForces {
     private static final int FILE_BYTES = 1 << 20;
 
     private enum Way {
-        /** The file grows with each. */
+        /** Each write extends the file. */
         APPEND_AND_FORCE,
-        /** The file has been written before, as a log has that obtains its space ahead. */
+        /** Each write overwrites preallocated space. */
         WRITE_OVER_AND_FORCE,
-        /** The same by whole blocks, past the page cache, each write durable when it returns. */
+        /** Each write overwrites a whole block with synchronous direct I/O. */
         WRITE_OVER_DIRECTLY;
 
         OpenOption[] options() {
@@ -46,12 +46,12 @@ final class RawForces {
     private RawForces() {}
 
     /**
-     * Measures each way for the span, one after another.
+     * Measures each method in sequence.
      *
-     * @param directory where files are made, and deleted again
-     * @param files that are forced at once, each by a thread of its own
-     * @param span nanoseconds
-     * @return nanoseconds of the fastest way, of all files
+     * @param directory receives temporary files
+     * @param files the number of files to force concurrently, with one thread each
+     * @param span the time per method, in nanoseconds
+     * @return the latencies of the fastest method over all files, in nanoseconds
      */
     static Histogram measure(Path directory, int files, long span) throws IOException {
         Histogram best = together(directory, files, span, Way.APPEND_AND_FORCE);

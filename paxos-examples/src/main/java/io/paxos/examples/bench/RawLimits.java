@@ -15,14 +15,14 @@ import java.util.zip.CRC32C;
 import org.HdrHistogram.Histogram;
 
 /**
- * What the machine can do without us: no log that forces each command over a network is faster.
+ * The speed of the machine without the library, which bounds any durable replicated log. Histograms are in nanoseconds.
  *
- * @param roundTrips of 256 bytes over a TCP connection on the loopback, between two threads; nanoseconds
- * @param forces of 256 bytes, one after another, in one file, by the fastest of the {@linkplain RawForces ways}; nanoseconds
- * @param forcesTogether the same to as many files at once as there are nodes, of all files; nanoseconds
- * @param files how many those are
- * @param spanMillis that each was measured for
- * @param crcBytesPerSecond of CRC32C over 4 KiB on one processor
+ * @param roundTrips TCP round trips of 256 bytes between two threads, over loopback
+ * @param forces sequential forces of 256 bytes in one file; see {@link RawForces}
+ * @param forcesTogether the same in several files concurrently
+ * @param files the number of those files, one per node
+ * @param spanMillis the duration of each measurement
+ * @param crcBytesPerSecond the throughput of CRC32C over 4 KiB on one processor
  */
 record RawLimits(
         Histogram roundTrips,
@@ -42,9 +42,9 @@ record RawLimits(
     private static final double NANOS_PER_SECOND = 1e9;
 
     /**
-     * Measures all of them, one after another: eight times the span, and half of one to warm up the first.
+     * Measures all limits, which takes 8.5 times the span.
      *
-     * @param directory where files are made, and deleted again
+     * @param directory receives temporary files
      */
     static RawLimits measure(Path directory, int files, long spanMillis) throws IOException {
         long span = TimeUnit.MILLISECONDS.toNanos(spanMillis);
@@ -69,12 +69,12 @@ record RawLimits(
         return micros(forcesTogether, 50);
     }
 
-    /** Forces a second, one after another. */
+    /** Returns the rate of sequential forces in one file. */
     double forcesPerSecond() {
         return forces.getTotalCount() * 1e3 / spanMillis;
     }
 
-    /** Forces a second of each of the files. */
+    /** Returns the rate of forces per file, with all files active. */
     double forcesTogetherPerSecond() {
         return forcesTogether.getTotalCount() * 1e3 / spanMillis / files;
     }
@@ -90,8 +90,7 @@ record RawLimits(
     // ---- network -------------------------------------------------------------------------------------------------
 
     /**
-     * The fastest of several pairs of threads: which processors a pair is put on, and whether they had gone to sleep, makes a factor
-     * of three, and a limit is what the machine can do.
+     * Returns the fastest of several thread pairs, because processor placement and sleep states can triple the latency.
      */
     private static Histogram pingPong(long span) throws IOException {
         Histogram best = onePair(span / PAIRS);
@@ -150,7 +149,7 @@ record RawLimits(
                 buffer.clear();
             }
         } catch (IOException e) {
-            // The other end sees the closed connection, and says so.
+            // The measuring thread reports the closed connection.
             return;
         }
     }

@@ -5,7 +5,7 @@ import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.transport.netty.client.PaxosClient;
 
-/** A {@link PaxosClient}, which finds the leader itself. */
+/** Sends operations through a {@link PaxosClient}. */
 record RemoteTarget(PaxosClient client) implements Target {
 
     private static final byte[] QUERY = {};

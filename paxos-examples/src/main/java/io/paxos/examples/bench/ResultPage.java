@@ -11,23 +11,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/**
- * What was measured as a page to look at: one HTML file that needs no network, no other file and no script. It has what was
- * measured last: loads, kills or a soak.
- */
+/** Renders loads, kills or a soak test as a self-contained HTML page without scripts. */
 final class ResultPage {
 
     private final List<String> facts;
     private final RawLimits raw;
     private Consumer<Markup> content = out -> {};
 
-    /** @param facts about the machine and the cluster, a sentence each */
+    /** @param facts one sentence per condition of the measurement */
     ResultPage(List<String> facts, RawLimits raw) {
         this.facts = List.copyOf(facts);
         this.raw = raw;
     }
 
-    /** It shows loads. */
+    /** Sets the content to the results of loads. */
     void loads(List<Measurement> all, int nodes) {
         List<List<Measurement>> groups = Medians.groups(all);
         content = out -> {
@@ -41,7 +38,7 @@ final class ResultPage {
         };
     }
 
-    /** It shows kills of the leader. */
+    /** Sets the content to the results of leader kills. */
     void kills(List<FailOver> all, List<String> summary) {
         content = out -> {
             lines(out, summary);
@@ -58,7 +55,7 @@ final class ResultPage {
         };
     }
 
-    /** It shows minutes of steady load. */
+    /** Sets the content to the results of a soak test. */
     void soak(List<SoakMinute> all, List<String> summary) {
         content = out -> {
             lines(out, summary);
@@ -91,7 +88,6 @@ final class ResultPage {
         return new Chart.Point(minute, value, "minute " + minute + ": " + Figure.text(value, 1, true));
     }
 
-    /** The whole page. */
     String html() {
         Markup out = new Markup();
         out.open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en");
@@ -118,7 +114,7 @@ final class ResultPage {
         out.close().newLine();
     }
 
-    /** The output of a command may not be able to say it; a page is. */
+    /** Replaces the ASCII unit "us", which exists for terminals, with "µs". */
     private static String inGreek(String text) {
         return text.replaceAll("\\bus\\b", "µs");
     }

@@ -4,7 +4,7 @@ package io.paxos.examples.bench;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What was measured, as a table to read: a line a load, the medians if there were several rounds. */
+/** Formats results for the terminal: one line per load, with the medians of all rounds. */
 final class ResultTable {
 
     private static final double OTHERS_PERCENT_MAX = 10;
@@ -54,7 +54,6 @@ final class ResultTable {
         return key.endsWith("cpu_us") ? "cpu us" : key.endsWith("_us") ? "us" : key.endsWith("mib") ? "MiB" : "";
     }
 
-    /** What the machine itself can do. */
     static List<String> limits(RawLimits raw) {
         return List.of(
                 "raw limits, of this run, at the median (p99):",
@@ -76,7 +75,7 @@ final class ResultTable {
         return Figure.text(value, 0, true);
     }
 
-    /** One operation at a time against what it has to wait for. */
+    /** Compares the latency of single operations with its lower bound. */
     static List<String> ratios(List<List<Measurement>> groups, int nodes) {
         List<String> lines = new ArrayList<>();
         for (List<Measurement> group : groups) {
@@ -94,7 +93,7 @@ final class ResultTable {
         return lines;
     }
 
-    /** The same load with a short log and with the longest one. */
+    /** Compares each load's throughput at the shortest and the longest log. */
     static List<String> growth(List<List<Measurement>> groups) {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < groups.size(); i++) {
@@ -117,7 +116,7 @@ final class ResultTable {
         return lines;
     }
 
-    /** What should make one doubt a line. */
+    /** Lists the disturbances that make results unreliable. */
     static List<String> warnings(List<Measurement> all) {
         List<String> lines = new ArrayList<>();
         for (Measurement each : all) {

@@ -4,7 +4,7 @@ package io.paxos.examples.bench;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What was measured, for programs: a row for each load of each round, never a median. */
+/** Formats results for programs: one row per load and round. */
 final class ResultTsv {
 
     private static final List<String> NAMES =

@@ -4,16 +4,16 @@ package io.paxos.examples.bench;
 import java.util.List;
 
 /**
- * One minute of steady load, and what the processes hold behind it.
+ * The results of one minute of a soak test.
  *
- * @param minute from 1
- * @param perSecond operations
- * @param p50Micros latency
- * @param p99Micros latency
- * @param failures operations without an answer
- * @param leader index of the node that led
- * @param heapBytes of each node in use behind a full collection
- * @param residentBytes of each node
+ * @param minute counts from 1
+ * @param perSecond the throughput
+ * @param p50Micros the median latency
+ * @param p99Micros the 99th percentile of the latency
+ * @param failures the number of failed operations
+ * @param leader the leader's index
+ * @param heapBytes each node's heap in use after a full garbage collection
+ * @param residentBytes each node's resident memory
  */
 record SoakMinute(
         int minute,

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Steady load for minutes. Behind each, while nothing is sent, every node collects all its garbage and says what is still in use:
- * what grows then is kept for good.
+ * Runs a steady load to find memory leaks. After each minute, the load pauses and every node reports its heap after a
+ * full garbage collection.
  */
 final class SoakRun {
 
@@ -28,7 +28,6 @@ final class SoakRun {
         this.tsv = tsv;
     }
 
-    /** As many minutes as were asked for. */
     List<SoakMinute> run() throws IOException, InterruptedException {
         tsv.row(header(options.nodes()));
         LoadPlan plan = LoadPlan.of(options);
@@ -109,7 +108,7 @@ final class SoakRun {
         return Figure.text(bytes / Figure.MIB, 1, false);
     }
 
-    /** From the first third of the minutes to the last one, at the median: a line a node, and one for the throughput. */
+    /** Compares the medians of the first and the last third, for throughput and for each node's memory. */
     static List<String> summary(List<SoakMinute> all) {
         List<String> lines = new ArrayList<>();
         if (all.isEmpty()) {

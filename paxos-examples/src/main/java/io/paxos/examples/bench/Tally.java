@@ -9,11 +9,10 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a load's operations: latencies while it is measured, failures, and when the last answer came. Any thread.
+ * Records the latencies and failures of a load. Thread-safe.
  *
- * <p>Which operations are measured differs. A closed loop is asked what it gets done in a time: those that are <em>answered</em>
- * in the span count. An open loop is asked how long who comes has to wait: those that were <em>due</em> in the span count, however
- * late their answer comes.
+ * <p>A closed loop measures throughput, so it counts the operations that were <em>answered</em> within the span. An
+ * open loop measures latency, so it counts those that were <em>due</em> within the span, however late their answer is.
  */
 final class Tally {
 
@@ -35,12 +34,12 @@ final class Tally {
         }
     }
 
-    /** @param countsByDue whether operations count by when they were due, as in an open loop, or by their answer */
+    /** @param countsByDue true for an open loop */
     Tally(boolean countsByDue) {
         this.countsByDue = countsByDue;
     }
 
-    /** From now on, for so long, operations are measured. */
+    /** Resets the counters and sets the measured span. */
     void measure(long begin, long nanos) {
         recorder.reset();
         counted.reset();
@@ -48,14 +47,14 @@ final class Tally {
         span = new Span(begin, nanos);
     }
 
-    /** @param due when it was sent, or was to be sent */
+    /** @param due the actual or scheduled time of sending */
     void answered(long due, long now) {
         Span current = span;
         if (current != null && current.holds(countsByDue ? due : now)) {
             recorder.recordValue(Math.min(LATENCY_NANOS_MAX, Math.max(1, now - due)));
             counted.increment();
         }
-        // All come from the same few threads; a lost race costs nothing but a moment's precision.
+        // A lost update only makes the time slightly less precise.
         if (now - lastAnswer.get() > 0) {
             lastAnswer.lazySet(now);
         }
@@ -66,7 +65,7 @@ final class Tally {
         lastFailure = why;
     }
 
-    /** Operations measured so far. */
+    /** Returns the number of operations measured so far. */
     long counted() {
         return counted.sum();
     }
@@ -84,7 +83,7 @@ final class Tally {
         return lastAnswer.get();
     }
 
-    /** What was measured since {@link #measure}; afterwards it is empty. */
+    /** Returns and clears the latencies recorded since {@link #measure}. */
     Histogram latencies() {
         return recorder.getIntervalHistogram();
     }

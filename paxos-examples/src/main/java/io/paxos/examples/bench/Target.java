@@ -3,26 +3,18 @@ package io.paxos.examples.bench;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a load is made against: a remote client, or a node in this JVM. */
+/** The receiver of a load: a remote client, or a node in this JVM. */
 interface Target {
 
-    /** Told once for each operation, on any thread, maybe before the call that began it has returned. */
+    /** Called once per operation, on any thread, possibly before the operation's method returns. */
     interface Completion {
-        /**
-         * It is over.
-         *
-         * @param failure why there is no answer; null if there is one
-         */
+        /** Completes the operation with the reason for its failure, or with null for success. */
         void done(@Nullable Object failure);
     }
 
-    /**
-     * Has a command applied.
-     *
-     * @param command free to be changed when this returns
-     */
+    /** Submits a command. The caller may reuse the array after the call. */
     void write(byte[] command, Completion completion);
 
-    /** Asks for the number of commands; linearizable. */
+    /** Reads the number of commands linearizably. */
     void read(Completion completion);
 }

@@ -4,18 +4,18 @@ package io.paxos.examples.bench;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows of words in columns: names to the left, numbers to the right, as wide as their widest. */
+/** Aligns text in columns: names to the left, numbers to the right. */
 final class TextTable {
 
     private final int names;
     private final List<List<String>> rows = new ArrayList<>();
 
-    /** @param names how many columns, from the first, hold names */
+    /** @param names the number of leading columns that hold names */
     TextTable(int names) {
         this.names = names;
     }
 
-    /** One row, as long as the others. */
+    /** Adds a row. All rows must have the same length. */
     void add(List<String> row) {
         if (!rows.isEmpty() && rows.get(0).size() != row.size()) {
             throw new IllegalArgumentException(
@@ -24,7 +24,6 @@ final class TextTable {
         rows.add(List.copyOf(row));
     }
 
-    /** One line a row. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         int columns = rows.isEmpty() ? 0 : rows.get(0).size();

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** A file of words between tabs, written line by line: what was measured before something went wrong is there. */
+/** Writes a tab-separated file. It flushes each line, so that earlier results survive a failure. */
 final class TsvFile implements AutoCloseable {
 
     private final Path file;
@@ -17,11 +17,7 @@ final class TsvFile implements AutoCloseable {
     private final CreatedDirectories parents = new CreatedDirectories();
     private int rows;
 
-    /**
-     * Makes it, in place of what was there.
-     *
-     * @throws IOException if it cannot be made; the message names it
-     */
+    /** Creates or replaces the file, and creates missing directories. */
     TsvFile(Path file) throws IOException {
         this.file = file;
         try {
@@ -33,7 +29,7 @@ final class TsvFile implements AutoCloseable {
         }
     }
 
-    /** A line that is no row: it begins with {@code #}. */
+    /** Writes a line that begins with {@code #}. */
     void comment(String text) throws IOException {
         write("# " + oneLine(text));
     }

@@ -4,9 +4,11 @@ package io.paxos.examples.bench;
 import java.io.IOException;
 
 /**
- * Runs a cluster until it gets no faster: in windows, until in five busy ones in a row it was less than 5 % better than the best
- * before them while the JVMs compiled next to nothing, or the time is up. Every third window is as quiet as the quietest load
- * that is to be measured: what was compiled for many operations in flight alone is compiled again, for seconds, when there is one.
+ * Loads a cluster until its throughput is stable, or until the time limit. Stable means five busy windows in a row with
+ * at most 5 % improvement and almost no compilation.
+ *
+ * <p>Every third window uses the plan's lowest concurrency. Otherwise the JVM would recompile for seconds when that
+ * load begins.
  */
 final class WarmUp {
 
@@ -15,7 +17,9 @@ final class WarmUp {
     private static final int QUIET_EVERY = 3;
     private static final double FLAT = 1.05;
 
-    /** Of the processors' time. A little of it goes on for minutes: methods that are seldom called. */
+    /**
+     * The share of CPU time above which the JVMs count as compiling. Rarely called methods keep it above 0 for minutes.
+     */
     private static final double COMPILING = 0.05;
 
     private static final int WINDOWS_LEAST = 2 * FLAT_WINDOWS;
@@ -29,7 +33,7 @@ final class WarmUp {
         this.progress = progress;
     }
 
-    /** What all loads of that plan need: writes, and half as long reads if there are any. */
+    /** Warms up writes. If the plan has reads, it warms them up for at most half as long. */
     void run(LoadPlan plan) throws IOException, InterruptedException {
         run(plan, Operation.WRITE, plan.warmUpMillis());
         if (plan.hasReads()) {

@@ -1,21 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures the library on the machine it is called on: {@code java -jar paxos-kv.jar bench}.
- *
+ * Measures the library on the local machine: {@code java -jar paxos-kv.jar bench}. Flags go in, and a table, a TSV file
+ * and an HTML page come out.
  * <pre>
  *   BenchCommand ─ BenchFlags ▶ BenchOptions ▶ LoadPlan
- *        │
- *        ├─▶ RawLimits                                  what the machine can do without us
- *        ├─▶ PlanRun, FailOverRun or SoakRun ─▶ Cluster ─▶ NodeProcess ══ lines ══▶ BenchNode (a JVM a node)
- *        │                       └─▶ LoadSource ─▶ LoadRun: ClosedLoop or OpenLoop ─▶ Target, Tally
- *        └─▶ ResultTable, ResultTsv, ResultPage         the same Figures in three forms
+ *        ├─▶ RawLimits                            network, disk and checksum without the library
+ *        ├─▶ PlanRun, FailOverRun or SoakRun ─▶ NodeProcess ══ lines ══▶ BenchNode, one JVM per node
+ *        │                       └─▶ LoadSource ─▶ LoadRun: ClosedLoop or OpenLoop
+ *        └─▶ ResultTable, ResultTsv, ResultPage
  * </pre>
  *
- * <p>A load runs here, against a remote client, or in a node's JVM, which is told so in a line and sends its histogram back.
- *
- * <p>What must never happen here: a process or a directory left behind ({@link io.paxos.examples.bench.Leftovers}); a latency that
- * leaves out the time for which nothing was sent because nothing was answered, where a rate was asked for; a figure whose
- * denominator is another span than its numerator.
+ * <p>A benchmark must never leave processes or data behind. At a fixed rate, latency must include the time that an
+ * operation waited to be sent. Both parts of a ratio must cover the same period.
  */
 @NullMarked
 package io.paxos.examples.bench;

@@ -12,7 +12,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code lock acquire}: prints the token, and leaves the lock held for the length of the lease. */
+/** {@code lock acquire}: prints the token. The lock stays held after the command ends. */
 @Command(
         name = "acquire",
         sortOptions = false,

@@ -5,22 +5,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a lock is to protect, as it has to be built: it remembers the highest token it has seen, and refuses every lower one. A
- * database column with a conditional update, or an object store's conditional put, does the same. Any thread.
+ * An example of a resource that a lock protects. It refuses every token below the highest that it has seen. A
+ * conditional update in a database or object store does the same. Thread-safe.
  */
 public final class FencedStorage {
 
     private final List<String> lines = new ArrayList<>();
     private FencingToken highest = FencingToken.NONE;
 
-    /** Storage with nothing in it. */
+    /** Creates empty storage. */
     public FencedStorage() {}
 
     /**
      * Appends a line.
      *
-     * @param token of the lock under which it is written
-     * @return false, with nothing written, if somebody wrote under a later grant already
+     * @param token the token of the writer's lease
+     * @return false if a later holder has already written; the line is then discarded
      */
     public synchronized boolean append(FencingToken token, String line) {
         if (token.compareTo(highest) < 0) {
@@ -31,7 +31,7 @@ public final class FencedStorage {
         return true;
     }
 
-    /** What was written, in order. */
+    /** Returns the written lines, in order. */
     public synchronized List<String> lines() {
         return List.copyOf(lines);
     }

@@ -2,15 +2,14 @@
 package io.paxos.examples.lock;
 
 /**
- * Proof of having been granted a lock, and of when among all grants: the position of the command that got it, for a slot holds
- * many commands. Later grants have higher tokens.
+ * Identifies one grant of a lock by the log position of its command. Later grants have higher tokens.
  *
- * @param slot of the log
- * @param index within the slot
+ * @param slot the slot in the log
+ * @param index the command's index within the slot
  */
 public record FencingToken(long slot, int index) implements Comparable<FencingToken> {
 
-    /** Below every token there is. */
+    /** Lower than the token of any grant. */
     public static final FencingToken NONE = new FencingToken(0, 0);
 
     public FencingToken {
@@ -20,9 +19,9 @@ public record FencingToken(long slot, int index) implements Comparable<FencingTo
     }
 
     /**
-     * Reads what {@link #toString} writes.
+     * Parses the format of {@link #toString}, such as {@code 17:0}.
      *
-     * @throws IllegalArgumentException with a message that quotes what is wrong
+     * @throws IllegalArgumentException if the text has another format
      */
     public static FencingToken parse(String text) {
         if (!text.matches("\\d{1,18}:\\d{1,9}")) {

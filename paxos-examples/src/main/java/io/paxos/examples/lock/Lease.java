@@ -2,17 +2,16 @@
 package io.paxos.examples.lock;
 
 /**
- * A lock that was granted.
+ * A granted lock.
  *
- * @param name of the lock
- * @param token to be sent along with everything that is done under it
- * @param endNanos when to stop, by {@link System#nanoTime} of this process: the lease, counted from before it was asked for.
- *     Good manners and no more: who is paused between looking at it and writing writes late all the same. The token is what
- *     protects
+ * @param name the name of the lock
+ * @param token send it with every action under the lock
+ * @param endNanos the estimated end by {@link System#nanoTime}, counted from before the request. A paused process can
+ *     still act after it, so only the token is safe
  */
 public record Lease(String name, FencingToken token, long endNanos) {
 
-    /** Whether the lease runs on, by this process's own clock. */
+    /** Returns whether the lease is still valid according to this process's clock. */
     public boolean seemsInForce() {
         return System.nanoTime() - endNanos < 0;
     }

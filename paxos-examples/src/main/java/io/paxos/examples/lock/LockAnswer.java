@@ -9,26 +9,26 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * What the table of locks answers.
+ * The result of a lock command.
  *
- * @param kind what became of it
- * @param owner who has the lock now; empty if nobody
- * @param token of the grant that holds; {@link FencingToken#NONE} if nobody has it
- * @param leftMillis how much of the lease is left, in agreed time as of the last command; 0 if nobody has it
+ * @param kind the outcome
+ * @param owner the current holder; empty if there is none
+ * @param token the holder's token, or {@link FencingToken#NONE}
+ * @param leftMillis the remaining lease at the agreed time of the last command; 0 without a holder
  */
 record LockAnswer(Kind kind, String owner, FencingToken token, long leftMillis) {
 
-    /** What can become of a command. The codes are part of the format: never reuse one. */
+    /** The outcomes. The codes are part of the format and must never be reused. */
     enum Kind {
-        /** The lock is the caller's. */
+        /** The acquisition, renewal or release succeeded. */
         GRANTED(1),
-        /** Somebody else has it. */
+        /** The lock has a holder. */
         HELD(2),
-        /** Nobody has it; or, to who renews or releases: not under that token. */
+        /** The lock is free, or the token of a renewal or release is not the holder's. */
         NOT_HELD(3),
-        /** There are as many locks as there may be. */
+        /** The table has reached its limit of locks. */
         FULL(4),
-        /** That was no command. */
+        /** The command was malformed. */
         NO_COMMAND(5);
 
         private final byte code;
@@ -66,9 +66,9 @@ record LockAnswer(Kind kind, String owner, FencingToken token, long leftMillis) 
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes the output of {@link #encode}.
      *
-     * @throws IllegalArgumentException if it is anything else: the server is no lock service
+     * @throws IllegalArgumentException if the bytes are malformed, for example because they come from another service
      */
     static LockAnswer decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {

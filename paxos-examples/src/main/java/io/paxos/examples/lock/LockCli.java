@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code lock}: a lock service, and its clients. */
+/** {@code lock}: the server and the client commands of the lock service. */
 @Command(
         name = "lock",
         subcommands = {ServeCommand.class, AcquireCommand.class, ReleaseCommand.class, WatchCommand.class},
@@ -33,7 +33,7 @@ public final class LockCli implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** The command, for the command line that has it. */
+    /** Creates the command for picocli. */
     public LockCli() {}
 
     @Override

@@ -12,8 +12,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Locks, for a program. The client's session makes each request take effect once: an {@code acquire} whose answer was lost is
- * answered with the token that it got, and does not wait for its own lease to run out. Any thread.
+ * The Java client of the lock service. Thread-safe.
+ *
+ * <p>The session applies each request once. If the answer to {@code acquire} is lost, the retry receives the original
+ * token instead of waiting for its own lease.
  */
 public final class LockClient implements AutoCloseable {
 
@@ -24,15 +26,17 @@ public final class LockClient implements AutoCloseable {
     private final String owner;
 
     /**
-     * @param client closed with this
-     * @param owner who others are told has the lock; 1 to 256 characters
+     * Creates a lock client.
+     *
+     * @param client closed together with this object
+     * @param owner the name that other clients see as the holder, 1 to 256 characters
      */
     public LockClient(PaxosClient client, String owner) {
         this.client = client;
         this.owner = owner;
     }
 
-    /** Nobody can tell what became of a request, or it was refused. */
+    /** A request was refused, or its result is unknown. */
     public static final class LockException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -42,12 +46,12 @@ public final class LockClient implements AutoCloseable {
     }
 
     /**
-     * Wants a lock, and waits for it.
+     * Acquires a lock, and waits while it is held.
      *
-     * @param lease how long it is wanted, 100 ms to a day
-     * @param waitMax how long to wait while somebody else has it; zero asks once
-     * @return empty if somebody else had it all the time
-     * @throws LockException if nobody can tell; the lock may be held for the length of the lease then
+     * @param lease the duration of the lease, 100 ms to one day
+     * @param waitMax the longest time to wait; zero tries once
+     * @return empty if the lock stayed held
+     * @throws LockException if the request failed; the lock may then be held until the lease ends
      */
     public Optional<Lease> acquire(String name, Duration lease, Duration waitMax) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(waitMax);
@@ -70,9 +74,9 @@ public final class LockClient implements AutoCloseable {
         }
     }
 
-    /** Looks on, without writing to the log, until the lock may be free. False when the time is over. */
+    /** Polls with queries until the lock may be free. Returns false at the deadline. */
     private boolean awaitFree(String name, LockAnswer holder, long deadlineNanos) throws InterruptedException {
-        // Agreed time stands still while nobody writes, so the end of the lease is waited for by this process's clock.
+        // Agreed time advances only with commands, so the local clock estimates the end of the lease.
         long leftMillis = holder.leftMillis();
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(leftMillis);
         while (System.nanoTime() - deadlineNanos < 0) {
@@ -95,10 +99,10 @@ public final class LockClient implements AutoCloseable {
     }
 
     /**
-     * Keeps a lock for longer.
+     * Extends a lease.
      *
-     * @param lease from now on
-     * @return empty if it is lost
+     * @param lease the new duration, counted from this request
+     * @return empty if the lease has already ended
      */
     public Optional<Lease> renew(Lease held, Duration lease) throws InterruptedException {
         long askedNanos = System.nanoTime();
@@ -109,12 +113,12 @@ public final class LockClient implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Gives a lock back; false if it was not held under that token any more. */
+    /** Releases a lock. Returns false if it is not held under this token. */
     public boolean release(String name, FencingToken token) throws InterruptedException {
         return execute(LockCommand.release(name, token).encode()).kind() == LockAnswer.Kind.GRANTED;
     }
 
-    /** Who has it now, as everybody would be told who asked at this moment. */
+    /** Returns the holder by a linearizable query. On an idle service, the lease may already have expired. */
     LockAnswer holder(String name) throws InterruptedException {
         try {
             return LockAnswer.decode(client.queryAndWait(

@@ -9,16 +9,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * What is asked of the table of locks, as it stands in the log:
- *
+ * A request to the lock table. Its big-endian encoding has these fields, with sizes in bytes:
  * <pre>
- *   version 1 · kind 1 · name 2 + n · owner 2 + n · lease in milliseconds 8 · token's slot 8 · token's index 4     (big endian)
+ *   version 1 · kind 1 · name 2 + n · owner 2 + n · lease in milliseconds 8 · token slot 8 · token index 4
  * </pre>
  *
- * @param name of the lock
- * @param owner who asks for it; of no meaning for the others
- * @param leaseMillis how long it is wanted; of no meaning for {@code RELEASE} and {@code LOOK}
- * @param token of the grant; of no meaning for {@code ACQUIRE} and {@code LOOK}
+ * @param name the name of the lock
+ * @param owner used by {@code ACQUIRE}
+ * @param leaseMillis used by {@code ACQUIRE} and {@code RENEW}
+ * @param token used by {@code RENEW} and {@code RELEASE}
  */
 record LockCommand(Kind kind, String name, String owner, long leaseMillis, FencingToken token) {
 
@@ -30,15 +29,12 @@ record LockCommand(Kind kind, String name, String owner, long leaseMillis, Fenci
 
     private static final byte VERSION = 1;
 
-    /** What can be asked. The codes are part of the format: never reuse one. */
+    /** The operations. The codes are part of the format and must never be reused. */
     enum Kind {
-        /** Wants the lock. */
         ACQUIRE(1),
-        /** Has it, and wants it for longer. */
         RENEW(2),
-        /** Gives it back. */
         RELEASE(3),
-        /** Asks who has it; a query, never in the log. */
+        /** Reads the holder. Usually a query; as a command, it also advances agreed time. */
         LOOK(4);
 
         private final byte code;
@@ -107,9 +103,9 @@ record LockCommand(Kind kind, String name, String owner, long leaseMillis, Fenci
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes the output of {@link #encode}.
      *
-     * @throws IllegalArgumentException if it is anything else; the only thing this throws
+     * @throws IllegalArgumentException for all malformed bytes
      */
     static LockCommand decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {

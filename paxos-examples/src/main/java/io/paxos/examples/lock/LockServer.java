@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One node of the lock service: all that a host application has to write to serve remote clients. */
+/** One node of the lock service. It shows everything that an application needs to serve remote clients. */
 final class LockServer implements AutoCloseable {
 
     private final PaxosNode node;
@@ -26,12 +26,12 @@ final class LockServer implements AutoCloseable {
     }
 
     /**
-     * Starts it.
+     * Starts the node and its client endpoint.
      *
      * @param directory formatted if empty or absent
-     * @param host where clients connect
-     * @param clientPort where clients connect; 0 takes a free one
-     * @throws IOException if the clients' port cannot be had
+     * @param host the address for clients
+     * @param clientPort the port for clients; 0 picks a free one
+     * @throws IOException if the client port cannot be bound
      * @throws io.paxos.NodeStartException if the node cannot start
      */
     static LockServer start(NodeId id, ClusterOption cluster, Path directory, String host, int clientPort)
@@ -89,12 +89,12 @@ final class LockServer implements AutoCloseable {
         return endpoint.localAddress().getPort();
     }
 
-    /** Waits until the node fails; the reason. */
+    /** Waits until the node fails, and returns the reason. */
     String awaitEnd() {
         return ended.join();
     }
 
-    /** The endpoint first, so that its clients go elsewhere. */
+    /** Closes the endpoint first, so that its clients move to other nodes. */
     @Override
     public void close() {
         endpoint.close();

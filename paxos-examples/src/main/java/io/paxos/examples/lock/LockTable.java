@@ -12,12 +12,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has which lock: the replicated state. A lease is over when agreed time has passed its end; nothing happens at that moment,
- * but the next one who wants the lock gets it. Not reentrant: an owner that asks for what it has is told that it is held.
+ * The replicated state of the lock service. Locks are not reentrant.
+ *
+ * <p>A lease expires when agreed time passes its end, and the next request can then acquire the lock. Agreed time is
+ * not a time of day, so answers contain only durations. It advances only with commands, so a query of an idle service
+ * can show an expired lease.
  */
 public final class LockTable implements StateMachine {
 
-    /** Locks at a time; those whose lease is over do not count. */
+    /** The maximum number of unexpired locks. */
     static final int LOCKS_MAX = 100_000;
 
     private static final byte SNAPSHOT_VERSION = 1;
@@ -27,7 +30,7 @@ public final class LockTable implements StateMachine {
     private final TreeMap<String, Held> locks = new TreeMap<>();
     private long nowMillis;
 
-    /** A table in which every lock is free. */
+    /** Creates a table in which every lock is free. */
     public LockTable() {}
 
     /** Keeps malformed commands out of the log. {@link #apply} tolerates them too, because an older log may have some. */

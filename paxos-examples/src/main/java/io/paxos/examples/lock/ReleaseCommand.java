@@ -11,7 +11,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code lock release}. */
+/** {@code lock release}: ends a lease early. */
 @Command(
         name = "release",
         sortOptions = false,

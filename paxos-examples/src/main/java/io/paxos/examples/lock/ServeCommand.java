@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code lock serve}: one node, until it is stopped or fails. */
+/** {@code lock serve}: runs one node until it is stopped or fails. */
 @Command(
         name = "serve",
         sortOptions = false,

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** What every client of the lock service is told: where it is, and as whom to speak. */
+/** The options that all client commands share. */
 final class Servers {
 
     @Option(
@@ -27,9 +27,9 @@ final class Servers {
     private boolean help;
 
     /**
-     * Connects.
+     * Connects a client.
      *
-     * @throws IllegalArgumentException if an address is none
+     * @throws IllegalArgumentException if an address is malformed
      */
     LockClient connect(String owner) {
         PaxosClientBuilder builder = PaxosClient.builder();

@@ -12,7 +12,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code lock watch}: asks again and again, without writing to the log. */
+/** {@code lock watch}: polls the holder of a lock, and prints each change. */
 @Command(
         name = "watch",
         sortOptions = false,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A lock service: who may do something that only one may do, with the two things that make such an answer worth something.
- *
+ * A lock service with leases and fencing tokens.
  * <pre>
  *   lock acquire ─▶ LockClient ─▶ PaxosClient ══▶ NettyClientEndpoint ─▶ PaxosNode ─▶ LockTable.apply     (every node)
  *        │                                                                               lease in agreed time
@@ -10,12 +9,11 @@
  *   FencedStorage: refuses a token below the highest it has seen
  * </pre>
  *
- * <p>A <em>lease</em> frees the lock of a holder that vanished. It is counted in agreed time, so all nodes agree whether it is
- * over. But a holder cannot know: it may have been paused between looking at its clock and writing. So a lock by itself keeps
- * nobody out. The <em>fencing token</em> does: it grows with every grant, the holder sends it along with every write, and what
- * is written to refuses all but the highest it has seen.
+ * <p>A <em>lease</em> frees the lock of a holder that has failed. It runs in agreed time, so all nodes agree on its
+ * end. A paused holder can still write after that end, so the lock alone gives no mutual exclusion. The holder
+ * therefore sends its <em>fencing token</em> with every write, and the storage refuses outdated tokens.
  *
- * <p>What must never happen here: two grants of one lock with the same token, or a later one with a lower token.
+ * <p>Each grant of a lock must have a higher token than all earlier grants.
  */
 @NullMarked
 package io.paxos.examples.lock;

@@ -3,11 +3,11 @@ package io.paxos.examples.simulate;
 
 import io.paxos.simulation.SimulationResult;
 
-/** What came of one run or of many, worst last: the exit code of the command. */
+/** The overall result of the command, with its exit code. */
 enum Finding {
     /** Every property held in every run. */
     GOOD(0),
-    /** Nothing was found to be wrong, but some history could not be judged within the bound of its check. */
+    /** No property failed, but a linearizability check reached its limit. */
     UNDECIDED(3),
     /** A property did not hold. */
     VIOLATION(1);

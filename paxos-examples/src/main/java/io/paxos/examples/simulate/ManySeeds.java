@@ -17,9 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Seeds in order, on a few threads, until one fails; one whose history stays undecided is named and does not stop the
- * others. Seeds are handed out in order and every one below a failing one is
- * finished, so that the first failure is the same one however many threads there are.
+ * Runs consecutive seeds on several threads until one fails. All lower seeds still finish, so the reported failure does
+ * not depend on the number of threads.
  */
 final class ManySeeds {
 
@@ -144,7 +143,7 @@ final class ManySeeds {
                     failed(offset, result, null);
                 }
             } catch (RuntimeException | Error e) {
-                // The simulator, or the state machine, broke: as good a finding as any, and the seed repeats it.
+                // An exception is a finding too, and the seed reproduces it.
                 failed(offset, null, e);
             }
             synchronized (lock) {
@@ -154,7 +153,7 @@ final class ManySeeds {
         }
     }
 
-    /** No failure to stop at, and no pass: a line of its own now, and another exit code at the end. */
+    /** Reports an undecided seed. The search continues, and ends with another exit code. */
     private void undecided(long offset, SimulationResult result) {
         synchronized (lock) {
             undecided.add(first + offset);

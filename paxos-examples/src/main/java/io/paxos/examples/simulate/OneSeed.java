@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One run, for a person who wants to see it. */
+/** Runs one seed, and prints its figures and its verdict. */
 final class OneSeed {
 
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -95,7 +95,7 @@ final class OneSeed {
         output.out().flush();
     }
 
-    /** Says on the error stream how far a long run is. It is a property only because these see every event. */
+    /** Prints the progress of a long run to the error stream. It is a property only to receive events. */
     private final class Progress implements Property {
         private final long safetyMillis;
         private volatile long reachedMicros;

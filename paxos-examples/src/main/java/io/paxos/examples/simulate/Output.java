@@ -12,13 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a run's findings go.
+ * The destinations of the command's output.
  *
- * @param out for what was asked for
- * @param err for progress
- * @param file of the report, or null if none was asked for
- * @param eventsMax drawn in a report
- * @param part drawn, or null to let the verdict decide
+ * @param out receives results
+ * @param err receives progress
+ * @param file the requested report, or null
+ * @param eventsMax the maximum number of events in a report
+ * @param part the part to draw, or null to let the verdict decide
  */
 record Output(PrintWriter out, PrintWriter err, @Nullable Path file, int eventsMax, RunReport.@Nullable Part part) {
 

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What a run is drawn from, as flags: read from a command line, and written into the line that replays a run. */
+/** Converts flags into simulation options, and options back into a replay command. */
 final class RunOptions {
 
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
@@ -92,7 +92,7 @@ final class RunOptions {
     @Option(names = "--workload", paramLabel = "NAME", description = "kv, register or counter (default: kv).")
     private String workload = "kv";
 
-    /** The names of all classes of fault, for the help. */
+    /** The names of the fault classes, for the help text. */
     static final class FaultNames extends ArrayList<String> {
         private static final long serialVersionUID = 1;
 
@@ -103,7 +103,7 @@ final class RunOptions {
         }
     }
 
-    /** What was asked for cannot be; the message names the flag, the value and what is allowed. */
+    /** An invalid flag. The message names the flag, its value and the allowed values. */
     static final class BadFlagException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -260,7 +260,7 @@ final class RunOptions {
         };
     }
 
-    /** The simulation of the workload that was asked for. */
+    /** Returns a simulation of the chosen workload. */
     Simulation<?, ?, ?> simulation() throws BadFlagException {
         return simulationOf(workload());
     }
@@ -293,7 +293,7 @@ final class RunOptions {
         return keys == null ? KEYS : keys;
     }
 
-    /** The command line that runs that seed with these options and this workload. */
+    /** Returns the command that runs a seed with these options and the chosen workload. */
     String replayLine(long seed, SimulationOptions options) {
         StringBuilder line = new StringBuilder(launcher(System.getProperty("java.class.path", "")))
                 .append(" simulate --seed ")
@@ -336,7 +336,7 @@ final class RunOptions {
             names.add(certain.contains(each) ? each.name() : each.name() + "?");
         }
         String list = names.isEmpty() ? "none" : String.join(",", names);
-        // A shell would look for files with names like that.
+        // A shell would expand an unquoted question mark.
         return list.contains("?") ? "'" + list + "'" : list;
     }
 }

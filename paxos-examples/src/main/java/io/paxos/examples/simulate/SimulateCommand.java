@@ -15,10 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code simulate}: whole clusters in virtual time. Exit code 0 if every property held, 1 if one did not or a report could
- * not be written, 2 for wrong flags, 3 if nothing was found to be wrong but some history stayed undecided.
- */
+/** {@code simulate}: runs clusters in virtual time. The help text lists the exit codes. */
 @Command(
         name = "simulate",
         sortOptions = false,
@@ -79,12 +76,12 @@ public final class SimulateCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** The command, for the command line that has it. */
+    /** Creates the command for picocli. */
     public SimulateCommand() {}
 
     @Override
     public Integer call() throws InterruptedException {
-        // Read when the first logger is made, which is later: torn journals are the daily bread of simulated nodes.
+        // Hides the expected warnings about torn journals. It must be set before the first logger exists.
         System.setProperty("paxos.log.level", "ERROR");
         Output output = new Output(
                 spec.commandLine().getOut(), spec.commandLine().getErr(), report, checkedEvents(), checkedPart());
