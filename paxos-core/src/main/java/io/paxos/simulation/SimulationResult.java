@@ -39,8 +39,8 @@ public record SimulationResult(
         if (isGood()) {
             return "seed " + seed + ": good, " + metrics;
         }
-        return "seed " + seed + " " + finding() + " | replay: Simulation.of(workload).with(options).run(" + seed
-                + "L) | drawn: " + cluster;
+        return "seed " + seed + " " + finding() + " | replay: Simulation.run(" + seed
+                + "L) with the same workload and options | drawn: " + cluster;
     }
 
     /** Describes the violation, or the reason why the run is undecided. */

@@ -8,7 +8,7 @@ import java.util.List;
 final class Bars {
 
     private static final double WIDTH = 520;
-    private static final double LEFT = 128;
+    private static final double LEFT = 156;
     private static final double RIGHT = WIDTH - 56;
     private static final double ROW = 19;
     private static final double BAR = 12;

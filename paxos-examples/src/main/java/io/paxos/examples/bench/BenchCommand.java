@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  paxos-kv bench --size 256 --outstanding 1,256 --data /var/tmp",
-            "  paxos-kv bench --kills 20",
+            "  paxos-kv bench --size 256 --outstanding 1,256 --member-tls both --rounds 3",
+"  paxos-kv bench --kills 20",
             "  paxos-kv bench --soak 30"
         })
 public final class BenchCommand implements Callable<Integer> {
@@ -84,7 +85,8 @@ public final class BenchCommand implements Callable<Integer> {
             if (leftovers.isInterrupted()) {
                 return INTERRUPTED;
             }
-            if (e instanceof FileSystemException) {
+            leftovers.deleteCreatedParents();
+if (e instanceof FileSystemException) {
                 throw new IOException(e.toString(), e); // its own message is only the name of the file
             }
             throw e;
@@ -151,7 +153,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     /** Describes the planned run and its maximum duration. */
     static String announcement(BenchOptions options, LoadPlan plan, long limitMillis) {
-        long millis = Math.round(LIMIT_SPANS * limitMillis) + START_MILLIS * options.rounds();
+        long millis = Math.round(LIMIT_SPANS * limitMillis) + START_MILLIS * options.rounds() * options.memberTls().size();
         String what;
         if (options.kills() > 0) {
             millis += plan.warmUpMillis() + options.kills() * KILL_MILLIS;
@@ -160,8 +162,8 @@ public final class BenchCommand implements Callable<Integer> {
             millis += plan.warmUpMillis() + TimeUnit.MINUTES.toMillis(options.soakMinutes());
             what = "steady load for " + options.soakMinutes() + " min";
         } else {
-            millis += plan.millisMax();
-            int loads = plan.loads().size() * Math.max(1, plan.prefills().size());
+            millis += plan.millisMax() * options.memberTls().size();
+            int loads = plan.loads().size() * Math.max(1, plan.prefills().size()) * options.memberTls().size();
             what = loads + (loads == 1 ? " load of " : " loads of ") + options.seconds() + " s"
                     + (plan.rounds() == 1 ? "" : " in " + plan.rounds() + " rounds");
         }

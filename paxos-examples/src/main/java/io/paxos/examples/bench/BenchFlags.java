@@ -125,6 +125,10 @@ final class BenchFlags {
             description = "As the server's: a snapshot after so many bytes of log (default: 67108864; 0: none).")
     private @Nullable Long snapshotEvery;
 
+@Option(names = "--member-tls", paramLabel = "MODE", defaultValue = "off", description = "TLS between members: off, on, or both to compare them in every round (default: off)."
+ + " Certificates are generated. The client always uses plain TCP.")
+private String memberTls = "off";
+
     @Option(
             names = "--jvm-options",
             paramLabel = "OPTIONS",
@@ -186,7 +190,7 @@ final class BenchFlags {
                 checked("--kills", kills, 1_000, 0),
                 checked("--soak", soak, 10_080, 0),
                 prefills,
-                snapshots(),
+                snapshots(), memberTls(),
                 jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.strip().split("\\s+")),
                 data,
                 out == null ? Path.of("paxos-bench-" + now()) : out);
@@ -199,6 +203,7 @@ final class BenchFlags {
         for (String flag : List.of("--kills", "--soak")) {
             boolean given = flag.equals("--kills") ? kills != null : soak != null;
             exclusive(flag, given, "--reads", reads);
+exclusive(flag, given, "--member-tls both", memberTls.equals("both"));
             exclusive(flag, given, "--rounds", rounds != null);
             exclusive(flag, given, "--prefill", !prefills.isEmpty());
         }
@@ -244,7 +249,18 @@ final class BenchFlags {
         throw new BadFlagException("--in-process: '" + inProcess + "' is none of leader, follower");
     }
 
-    private long snapshots() throws BadFlagException {
+    private List<Boolean> memberTls() throws BadFlagException {
+List<Boolean> clusters = switch (memberTls) {
+case "off" -> List.of(false);
+case "on" -> List.of(true);
+case "both" -> List.of(false, true);
+default -> throw new BadFlagException("--member-tls: '" + memberTls + "' is none of off, on, both");
+};
+if (clusters.contains(true) && nodes == 1) { throw new BadFlagException("--member-tls needs at least two nodes"); }
+return clusters;
+}
+
+private long snapshots() throws BadFlagException {
         if (snapshotEvery != null) {
             require("--snapshot-every", snapshotEvery, 0, BYTES_LIMIT);
             return snapshotEvery;

@@ -19,6 +19,7 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -75,6 +76,9 @@ final class BenchNode implements Callable<Integer> {
     @Option(names = "--in-flight-bytes", required = true, description = "Their size.")
     private int inFlightBytes;
 
+@Option(names = "--tls", arity = "3", description = "Certificate, private key and CA file for member TLS.")
+private @Nullable List<Path> tls;
+
     private final DigestMachine machine = new DigestMachine();
     private final PrintStream out = System.out;
 
@@ -100,7 +104,7 @@ final class BenchNode implements Callable<Integer> {
         return 0;
     }
 
-    private static NettyTransport transport(NodeId self, ClusterOption members) {
+    private NettyTransport transport(NodeId self, ClusterOption members) {
         ClusterOption.Address own = members.addresses().get(self);
         if (own == null) {
             throw new IllegalArgumentException("id: " + self + " is not in " + members);
@@ -111,7 +115,8 @@ final class BenchNode implements Callable<Integer> {
                 builder.peer(peer, address.host(), address.port());
             }
         });
-        return builder.build();
+        if (tls != null) { builder.tls(tls.get(0), tls.get(1), tls.get(2)); }
+return builder.build();
     }
 
     private PaxosNode start(NodeId self, ClusterOption members, NettyTransport transport) {

@@ -2,6 +2,10 @@
 package io.paxos.examples.bench;
 
 import io.paxos.examples.kv.ThisProgram;
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.DevelopmentCa;
+import io.paxos.transport.netty.TlsFiles;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +30,7 @@ final class Cluster implements AutoCloseable {
      * @param inFlightMax the most operations that any load keeps in flight
      * @param inFlightBytesMax the total size of those operations
      */
-    record Settings(int nodes, List<String> jvmOptions, long snapshotEvery, int inFlightMax, int inFlightBytesMax) {
+    record Settings(int nodes, List<String> jvmOptions, long snapshotEvery, int inFlightMax, int inFlightBytesMax, boolean memberTls) {
         Settings {
             jvmOptions = List.copyOf(jvmOptions);
         }
@@ -53,7 +57,8 @@ final class Cluster implements AutoCloseable {
                     .append(ports[i]);
             clientPorts[i] = ports[settings.nodes + i];
         }
-        for (int i = 0; i < settings.nodes; i++) {
+        DevelopmentCa ca = settings.memberTls ? DevelopmentCa.create() : null;
+for (int i = 0; i < settings.nodes; i++) {
             String id = "n" + (i + 1);
             List<String> command = ThisProgram.command(settings.jvmOptions);
             command.addAll(List.of("bench", "node", "--id", id, "--cluster", members.toString()));
@@ -61,7 +66,11 @@ final class Cluster implements AutoCloseable {
             command.addAll(List.of("--snapshot-every", "" + settings.snapshotEvery));
             command.addAll(List.of("--in-flight", "" + settings.inFlightMax));
             command.addAll(List.of("--in-flight-bytes", "" + settings.inFlightBytesMax));
-            nodes.add(new NodeProcess(id, command, home.resolve(id + ".log")));
+            if (ca != null) {
+TlsFiles files = ca.issue(home.resolve("tls"), new ClusterId(BenchNode.CLUSTER), new NodeId(i + 1));
+command.addAll(List.of("--tls", "" + files.certificate(), "" + files.privateKey(), "" + files.trustedCas()));
+}
+nodes.add(new NodeProcess(id, command, home.resolve(id + ".log")));
         }
     }
 

@@ -66,9 +66,10 @@ final class Leftovers implements AutoCloseable {
     }
 
     private synchronized void clear() throws IOException {
-        clear(processes, home);
-        parents.deleteEmpty();
-    }
+        clear(processes, home); }
+
+/** Deletes the empty parent directories that the constructor created. Call it after {@link #close}. */
+void deleteCreatedParents() { parents.deleteEmpty(); }
 
     /** Kills the processes and deletes the directory. */
     private static void clear(List<NodeProcess> processes, Path directory) throws IOException {

@@ -35,7 +35,7 @@ final class LoadPlots {
         Map<String, List<List<Measurement>>> families = new LinkedHashMap<>();
         for (List<Measurement> group : groups) {
             Measurement first = group.get(0);
-            String name = first.spec().operation().word() + " " + first.spec().sizeBytes() + " B"
+            String name = first.operationLabel() + " " + first.spec().sizeBytes() + " B"
                     + (first.prefill() > 0 ? ", " + Axis.label((double) first.prefill()) + " in the log" : "");
             families.computeIfAbsent(name, unused -> new ArrayList<>()).add(group);
         }
@@ -53,7 +53,7 @@ final class LoadPlots {
                 points.add(new Chart.Point(
                         isOpen ? spec.ratePerSecond() : spec.outstanding(),
                         value,
-                        spec.title() + ": " + figure.shown(value)));
+                        group.get(0).title() + ": " + figure.shown(value)));
             }
             points.sort((one, other) -> Double.compare(one.x(), other.x()));
             chart.add(new Chart.Line(name, points, true));
@@ -91,7 +91,7 @@ final class LoadPlots {
             double all = Medians.of(group, Figures.ALL_CPU.of());
             double followers = Math.max(0, all - leader - (Double.isNaN(client) ? 0 : client));
             bars.add(
-                    spec.operation().word() + " " + spec.sizeBytes() + " B, " + spec.pressure(),
+                    group.get(0).operationLabel() + " " + spec.sizeBytes() + " B, " + spec.pressure(),
                     all,
                     100 * leader / all,
                     100 * followers / all,

@@ -21,7 +21,7 @@ record Measurement(
         int round,
         int number,
         LoadSpec spec,
-        LoadPlace place,
+        LoadPlace place, boolean memberTls,
         long prefill,
         long inLog,
         LoadResult result,
@@ -39,4 +39,9 @@ record Measurement(
     double perRawForce() {
         return spec.operation() == Operation.WRITE ? result.perSecond() / rawForcesPerSecond : Double.NaN;
     }
+
+/** Returns "write" or "read", followed by "+tls" if the members used TLS. */
+String operationLabel() { return spec.operation().word() + (memberTls ? "+tls" : ""); }
+
+String title() { return spec.title() + (memberTls ? " +tls" : ""); }
 }

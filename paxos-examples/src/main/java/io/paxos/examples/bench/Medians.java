@@ -3,9 +3,9 @@ package io.paxos.examples.bench;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
 /** Combines the rounds of a load by the median of each figure. */
@@ -13,11 +13,11 @@ final class Medians {
 
     private Medians() {}
 
-    /** Groups measurements by load, in the order of their first appearance. */
+    /** Groups measurements by load. A load with TLS follows the same load without it. */
     static List<List<Measurement>> groups(List<Measurement> all) {
-        Map<Integer, List<Measurement>> groups = new LinkedHashMap<>();
+        Map<Integer, List<Measurement>> groups = new TreeMap<>();
         for (Measurement each : all) {
-            groups.computeIfAbsent(each.number(), unused -> new ArrayList<>()).add(each);
+            groups.computeIfAbsent(2 * each.number() + (each.memberTls() ? 1 : 0), unused -> new ArrayList<>()).add(each);
         }
         return List.copyOf(groups.values());
     }

@@ -28,31 +28,39 @@ final class PlanRun {
     List<Measurement> run() throws IOException, InterruptedException {
         tsv.row(ResultTsv.header());
         for (int round = 1; round <= plan.rounds(); round++) {
-            String which = plan.rounds() == 1 ? "" : "round " + round + " of " + plan.rounds() + ", ";
-            progress.begin(which + "starting " + options.nodes() + " nodes");
-            try (Cluster cluster = Cluster.start(settings(options, plan), leftovers);
-                    LoadSource source = new LoadSource(cluster, options.place())) {
-                progress.begin(which + "warm-up, " + plan.warmUpMillis() / 1_000 + " s at most");
-                new WarmUp(source, progress).run(plan);
-                round(round, which, cluster, source);
-                progress.begin(which + "comparing the nodes");
-                long same = cluster.awaitSame();
-                progress.say(which + "all nodes have applied the same " + same + " commands in the same order");
-            }
-        }
+            // Plain and TLS clusters alternate, so that a drift of the machine affects both.
+for (boolean memberTls : options.memberTls()) { measureCluster(round, memberTls); }
+}
         return List.copyOf(all);
     }
 
-    static Cluster.Settings settings(BenchOptions options, LoadPlan plan) {
+    private void measureCluster(int round, boolean memberTls) throws IOException, InterruptedException {
+String which = (plan.rounds() == 1 ? "" : "round " + round + " of " + plan.rounds() + ", ") + (memberTls ? "TLS, " : "");
+progress.begin(which + "starting " + options.nodes() + " nodes");
+try (Cluster cluster = Cluster.start(settings(options, plan, memberTls), leftovers); LoadSource source = new LoadSource(cluster, options.place())) {
+progress.begin(which + "warm-up, " + plan.warmUpMillis() / 1_000 + " s at most");
+new WarmUp(source, progress).run(plan);
+measureLoads(round, memberTls, which, cluster, source);
+progress.begin(which + "comparing the nodes");
+progress.say(which + "all nodes have applied the same " + cluster.awaitSame() + " commands in the same order");
+}
+}
+
+/** Returns the settings for a run with only one cluster. */
+static Cluster.Settings settings(BenchOptions options, LoadPlan plan) {
+return settings(options, plan, options.memberTls().get(0));
+}
+
+private static Cluster.Settings settings(BenchOptions options, LoadPlan plan, boolean memberTls) {
         return new Cluster.Settings(
                 options.nodes(),
                 options.jvmOptions(),
                 options.snapshotEvery(),
                 plan.inFlightMax(),
-                plan.inFlightBytesMax());
+                plan.inFlightBytesMax(), memberTls);
     }
 
-    private void round(int round, String which, Cluster cluster, LoadSource source)
+    private void measureLoads(int round, boolean memberTls, String which, Cluster cluster, LoadSource source)
             throws IOException, InterruptedException {
         int number = 0;
         for (long prefill : plan.prefills().isEmpty() ? List.of(0L) : plan.prefills()) {
@@ -68,7 +76,7 @@ final class PlanRun {
                         round,
                         number++,
                         spec,
-                        options.place(),
+                        options.place(), memberTls,
                         prefill,
                         inLog,
                         measured.result(),

@@ -31,6 +31,7 @@ final class ResultPage {
             table(out, groups);
             lines(out, ResultTable.ratios(groups, nodes));
             lines(out, ResultTable.growth(groups));
+lines(out, ResultTable.tlsCosts(groups));
             lines(out, ResultTable.warnings(all));
             out.open("div", "class", "plots");
             new LoadPlots(groups).draw(out);
@@ -138,7 +139,7 @@ final class ResultPage {
         out.close().close().open("tbody").newLine();
         for (List<Measurement> group : groups) {
             LoadSpec spec = group.get(0).spec();
-            out.open("tr").element("th", spec.operation().word());
+            out.open("tr").element("th", group.get(0).operationLabel());
             out.element("td", "" + spec.sizeBytes()).element("td", spec.pressure());
             for (Figure figure : figures) {
                 out.element("td", figure.shown(Medians.of(group, figure.of())));

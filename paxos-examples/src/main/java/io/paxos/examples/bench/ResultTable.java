@@ -31,7 +31,7 @@ final class ResultTable {
         for (List<Measurement> group : groups) {
             LoadSpec spec = group.get(0).spec();
             List<String> row =
-                    new ArrayList<>(List.of(spec.operation().word(), "" + spec.sizeBytes(), spec.pressure()));
+                    new ArrayList<>(List.of(group.get(0).operationLabel(), "" + spec.sizeBytes(), spec.pressure()));
             for (Figure figure : figures) {
                 row.add(figure.shown(Medians.of(group, figure.of())));
             }
@@ -45,6 +45,7 @@ final class ResultTable {
         lines.addAll(limits(raw));
         lines.addAll(ratios(groups, nodes));
         lines.addAll(growth(groups));
+lines.addAll(tlsCosts(groups));
         lines.addAll(warnings(all));
         return lines;
     }
@@ -84,7 +85,7 @@ final class ResultTable {
             if (!Double.isNaN(times)) {
                 String formula = PathLimit.of(first.spec().operation(), first.place(), nodes)
                         .formula(nodes);
-                lines.add(first.spec().title() + ": p50 "
+                lines.add(first.title() + ": p50 "
                         + micros(Medians.of(group, Figures.P50.of())) + " us = "
                         + Figure.text(times, 2, false) + " x (" + formula + " = "
                         + micros(Medians.of(group, Measurement::limitMicros)) + " us)");
@@ -101,11 +102,11 @@ final class ResultTable {
                 Measurement one = groups.get(i).get(0);
                 Measurement other = groups.get(j).get(0);
                 boolean isFirst = groups.subList(0, i).stream()
-                        .noneMatch(each -> each.get(0).spec().equals(one.spec()));
-                if (isFirst && one.spec().equals(other.spec())) {
+                        .noneMatch(each -> each.get(0).title().equals(one.title()));
+                if (isFirst && one.title().equals(other.title())) {
                     double ratio =
                             Medians.of(groups.get(j), Figures.RATE.of()) / Medians.of(groups.get(i), Figures.RATE.of());
-                    lines.add(one.spec().title() + ": with " + whole(Medians.of(groups.get(j), Measurement::inLog))
+                    lines.add(one.title() + ": with " + whole(Medians.of(groups.get(j), Measurement::inLog))
                             + " commands in the log "
                             + Figure.text(100 * ratio, 1, false) + " % of the throughput with "
                             + whole(Medians.of(groups.get(i), Measurement::inLog)));
@@ -116,11 +117,25 @@ final class ResultTable {
         return lines;
     }
 
-    /** Lists the disturbances that make results unreliable. */
+    /** Compares each load under member TLS with the same load over plain TCP. */
+static List<String> tlsCosts(List<List<Measurement>> groups) {
+List<String> lines = new ArrayList<>();
+for (int i = 1; i < groups.size(); i++) {
+List<Measurement> plain = groups.get(i - 1);
+List<Measurement> tls = groups.get(i);
+if (plain.get(0).number() == tls.get(0).number()) {
+double ratio = Medians.of(tls, Figures.RATE.of()) / Medians.of(plain, Figures.RATE.of());
+lines.add(plain.get(0).title() + ": TLS has " + Figure.text(100 * ratio, 1, false) + " % of the plain throughput; p50 " + micros(Medians.of(tls, Figures.P50.of())) + " us instead of " + micros(Medians.of(plain, Figures.P50.of())) + " us");
+}
+}
+return lines;
+}
+
+/** Lists the disturbances that make results unreliable. */
     static List<String> warnings(List<Measurement> all) {
         List<String> lines = new ArrayList<>();
         for (Measurement each : all) {
-            String which = "round " + each.round() + ", " + each.spec().title() + ": ";
+            String which = "round " + each.round() + ", " + each.title() + ": ";
             if (each.result().failures() > 0) {
                 lines.add(which + each.result().failures() + " operations failed, the last one: "
                         + each.result().lastFailure());

@@ -153,4 +153,14 @@ class BenchFlagsTest {
                 "steady load for 30 min, behind a warm-up of at most 60 s: 31 min 13 s at most",
                 BenchCommand.announcement(soak, LoadPlan.of(soak), 1_000));
     }
+
+@Test
+void memberTlsChoosesTheClustersOfARound() throws Exception {
+assertEquals(List.of(false), options().memberTls());
+assertEquals(List.of(true), options("--member-tls", "on", "--kills", "1").memberTls());
+assertEquals(List.of(false, true), options("--member-tls", "both").memberTls());
+for (String flags : List.of("yes", "both --soak 1", "on --nodes 1")) {
+assertThrows(BenchFlags.BadFlagException.class, () -> options(("--member-tls " + flags).split(" ", -1)));
+}
+}
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,15 @@ class BenchIT {
     }
 
     @Test
+@Tag("thorough")
+void memberTlsIsMeasuredNextToPlainTcp() throws Exception {
+String out = run("tls", "--member-tls=both", "--nodes=2", "--seconds=1", "--warm-up=0", "--size=64", "--outstanding=4");
+
+assertTrue(out.contains("write+tls") && out.contains("% of the plain throughput"), out);
+assertEquals(3, tsv("tls").size());
+}
+
+@Test
     void killedLeaderIsReplacedAndItIsSaidHowLongThatTook() throws Exception {
         String out = run("kills", "--kills", "1", "--warm-up", "1");
         assertTrue(out.contains("fail-over, 1 kill: from kill -9 of the leader to the first answer, median "), out);

@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.StringReader;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
@@ -54,7 +57,7 @@ class ResultsTest {
         Costs noisy = new Costs(10, 5, 2, 22, 31.7, 1, 1, 1);
         LoadResult failing =
                 new LoadResult(1, 3, "Refused: overloaded", fine.result().latencies());
-        Measurement doubtful = new Measurement(2, 0, ALONE, LoadPlace.CLIENT, 0, 0, failing, noisy, true, 190, 6_000);
+        Measurement doubtful = new Measurement(2, 0, ALONE, LoadPlace.CLIENT, false, 0, 0, failing, noisy, true, 190, 6_000);
         assertEquals(
                 List.of(
                         "round 2, write 256 B 1 outstanding: 3 operations failed, the last one: Refused: overloaded",
@@ -142,7 +145,7 @@ class ResultsTest {
                 1,
                 2,
                 MANY,
-                LoadPlace.CLIENT,
+                LoadPlace.CLIENT, false,
                 10_000_000,
                 10_000_123,
                 Samples.measurement(1, 2, MANY, 9_700, 3_000).result(),
@@ -219,4 +222,25 @@ class ResultsTest {
                 new ProcessUsage(cpu / 2, 0, 5),
                 new MachineUsage(10 * cpu, 3 * written / 4));
     }
+
+@Test
+void tlsIsComparedWithPlainTcpInEveryLocale() {
+List<Measurement> all = List.of(Samples.measurement(1, 0, ALONE, 4_000, 200, false), Samples.measurement(1, 0, ALONE, 3_000, 300, true));
+Locale original = Locale.getDefault();
+Set<String> outputs = new HashSet<>();
+try {
+for (String tag : List.of("en-US", "tr-TR", "ar-EG")) {
+Locale.setDefault(Locale.forLanguageTag(tag));
+ResultPage page = new ResultPage(List.of(), Samples.limits());
+page.loads(all, 3);
+outputs.add(ResultTable.lines(all, 3, Samples.limits()) + page.html() + ResultTsv.row(all.get(1)));
+}
+} finally { Locale.setDefault(original); }
+
+assertEquals(1, outputs.size());
+String output = outputs.iterator().next();
+assertTrue(output.contains("write+tls"), output);
+assertTrue(output.contains("TLS has 75.0 % of the plain throughput; p50 300 us instead of 200 us"), output);
+assertEquals(List.of(), ResultTable.growth(Medians.groups(all)));
+}
 }
