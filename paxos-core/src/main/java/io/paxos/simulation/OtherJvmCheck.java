@@ -6,9 +6,11 @@ import io.paxos.simulation.MachineOutputs.Source;
 import io.paxos.simulation.OtherJvmMain.ReplayResult;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +125,7 @@ final class OtherJvmCheck {
             if (difference != null) {
                 return difference;
             }
-            if (count == JVMS_MAX || (count >= jvmsMin && coversBothDirections(results))) {
+            if (count == JVMS_MAX || (count >= jvmsMin && coversAllOrders(results, mismatch == null))) {
                 break;
             }
             results.addAll(jvms.runNext());
@@ -143,8 +145,12 @@ final class OtherJvmCheck {
         return null;
     }
 
-    private static boolean coversBothDirections(List<ReplayResult> results) {
-        return results.stream().map(ReplayResult::iteratesBackwards).distinct().count() == 2;
+    /** Returns whether each probe has appeared in both of its orders. */
+    private static boolean coversAllOrders(List<ReplayResult> results, boolean countsThisJvm) {
+        List<String> own = OtherJvmMain.probeOrders();
+        Set<String> seen = new HashSet<>(countsThisJvm ? own : List.of());
+        results.forEach(result -> seen.addAll(result.probeOrders()));
+        return seen.size() == 2 * own.size();
     }
 
     private static @Nullable String firstDifference(

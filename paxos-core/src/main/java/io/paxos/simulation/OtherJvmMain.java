@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The program that {@link OtherJvms} starts. It applies a script to several instances, and writes their outputs to files.
+ * The program that {@link OtherJvms} starts. It applies a script to several instances, and saves their outputs.
  * Each instance has its own class loader, so that enum constants and classes get different identity hashes.
  */
 final class OtherJvmMain {
@@ -39,9 +39,9 @@ final class OtherJvmMain {
     /**
      * The output of one instance.
      *
-     * @param iteratesBackwards the direction of {@code Set.of} and {@code Map.of}, which each JVM chooses at random
+     * @param probeOrders the result of {@link OtherJvmMain#probeOrders()} in its JVM
      */
-    record ReplayResult(MachineOutputs outputs, boolean iteratesBackwards) implements Serializable {}
+    record ReplayResult(MachineOutputs outputs, List<String> probeOrders) implements Serializable {}
 
     private OtherJvmMain() {}
 
@@ -91,13 +91,27 @@ final class OtherJvmMain {
         ReplayJob job = (ReplayJob) read(directory.resolve(JOB_FILE));
         job.properties.forEach(System.getProperties()::putIfAbsent);
         StateMachine machine = (StateMachine) job.recipe.create(OtherJvmMain.class.getClassLoader());
-        boolean iteratesBackwards = Set.of(1, 2).iterator().next() == 2;
-        write(resultFile(directory, instance), new ReplayResult(outputsOf(machine, job.commands), iteratesBackwards));
+
+        write(resultFile(directory, instance), new ReplayResult(outputsOf(machine, job.commands), probeOrders()));
     }
 
     /** Records the outputs without the function of {@code withDigest}, which exists only in the caller's JVM. */
     static MachineOutputs outputsOf(StateMachine machine, List<ScriptedCommand> commands) {
         return MachineOutputs.ofAllMethods(new GuardedMachine(machine, () -> new byte[0]), commands);
+    }
+
+    /**
+     * Samples the iteration order that this JVM chose for immutable collections. Two elements agree most easily by
+     * chance, so the probes cover every placement of two keys in the four buckets of such a map.
+     */
+    static List<String> probeOrders() {
+        List<String> orders = new ArrayList<>(List.of(Set.of(0, 1).toString()));
+        for (int first = 0; first < 4; first++) {
+            for (int second = first + 1; second < 4; second++) {
+                orders.add(Map.of(first, "", second, "").toString());
+            }
+        }
+        return orders;
     }
 
     static Path resultFile(Path directory, int instance) {
