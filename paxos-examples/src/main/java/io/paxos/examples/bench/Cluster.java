@@ -30,7 +30,13 @@ final class Cluster implements AutoCloseable {
      * @param inFlightMax the most operations that any load keeps in flight
      * @param inFlightBytesMax the total size of those operations
      */
-    record Settings(int nodes, List<String> jvmOptions, long snapshotEvery, int inFlightMax, int inFlightBytesMax, boolean memberTls) {
+    record Settings(
+            int nodes,
+            List<String> jvmOptions,
+            long snapshotEvery,
+            int inFlightMax,
+            int inFlightBytesMax,
+            boolean memberTls) {
         Settings {
             jvmOptions = List.copyOf(jvmOptions);
         }
@@ -58,7 +64,7 @@ final class Cluster implements AutoCloseable {
             clientPorts[i] = ports[settings.nodes + i];
         }
         DevelopmentCa ca = settings.memberTls ? DevelopmentCa.create() : null;
-for (int i = 0; i < settings.nodes; i++) {
+        for (int i = 0; i < settings.nodes; i++) {
             String id = "n" + (i + 1);
             List<String> command = ThisProgram.command(settings.jvmOptions);
             command.addAll(List.of("bench", "node", "--id", id, "--cluster", members.toString()));
@@ -67,10 +73,11 @@ for (int i = 0; i < settings.nodes; i++) {
             command.addAll(List.of("--in-flight", "" + settings.inFlightMax));
             command.addAll(List.of("--in-flight-bytes", "" + settings.inFlightBytesMax));
             if (ca != null) {
-TlsFiles files = ca.issue(home.resolve("tls"), new ClusterId(BenchNode.CLUSTER), new NodeId(i + 1));
-command.addAll(List.of("--tls", "" + files.certificate(), "" + files.privateKey(), "" + files.trustedCas()));
-}
-nodes.add(new NodeProcess(id, command, home.resolve(id + ".log")));
+                TlsFiles files = ca.issue(home.resolve("tls"), new ClusterId(BenchNode.CLUSTER), new NodeId(i + 1));
+                command.addAll(
+                        List.of("--tls", "" + files.certificate(), "" + files.privateKey(), "" + files.trustedCas()));
+            }
+            nodes.add(new NodeProcess(id, command, home.resolve(id + ".log")));
         }
     }
 
@@ -143,7 +150,7 @@ nodes.add(new NodeProcess(id, command, home.resolve(id + ".log")));
     PaxosClient connect() {
         var builder = PaxosClient.builder()
                 .cluster(BenchNode.CLUSTER)
-                .executor(Runnable::run)
+                .completeInline()
                 .timeout(TIMEOUT)
                 .inFlightCommandsMax(Math.max(4_096, settings.inFlightMax))
                 .inFlightReadsMax(Math.max(4_096, settings.inFlightMax))
