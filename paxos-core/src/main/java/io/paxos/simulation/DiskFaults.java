@@ -121,7 +121,7 @@ final class DiskFaults implements Chance.Fault {
                 .after(1_000 * chance.spread(50, 2_000), () -> node.disk().limitCapacity(Long.MAX_VALUE));
     }
 
-    // ---- loss of data ----
+    // ---- loss of data --------------------------------------------------------------------------------------
 
     private void flipBit() {
         damage(Harm.BIT_FLIPPED, SimulatedDisk::flipProvenBit);
@@ -154,7 +154,7 @@ final class DiskFaults implements Chance.Fault {
         if (cluster.canLose(node)) {
             node.crash(true);
             boolean byMistake = chance.oneIn(4);
-            record(node, Harm.WIPED, byMistake ? "formatted anew, by mistake as if it were new" : "rejoins");
+            record(node, Harm.WIPED, byMistake ? "formatted as a new node by mistake" : "rejoins");
             node.wipe(byMistake);
             node.tryToStart();
             if (byMistake) {

@@ -36,4 +36,11 @@ final class MachineCallException extends RuntimeException {
     boolean isUnsupported() {
         return getCause() instanceof UnsupportedOperationException;
     }
+
+    /** Omits the name of this class, which means nothing to the reader of a report. */
+    @Override
+    @SuppressWarnings("OverrideThrowableToString")
+    public String toString() {
+        return String.valueOf(getMessage());
+    }
 }

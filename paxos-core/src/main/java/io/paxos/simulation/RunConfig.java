@@ -149,7 +149,6 @@ final class RunConfig {
                 Math.max(1, options.retransmitMillis() * halves / 2));
     }
 
-
     boolean has(FaultClass fault) {
         return faults.contains(fault);
     }

@@ -5,6 +5,7 @@ import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.driver.Application;
 import io.paxos.driver.AppliedReport;
+import io.paxos.driver.ApplyFailedException;
 import io.paxos.driver.ApplySequence;
 import io.paxos.driver.ApplyWork;
 import io.paxos.driver.CapturedState;
@@ -26,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** What the state machine's thread does for one process: it goes its own pace, a report of some slots at a time. */
+/** Simulates the apply thread of one process. It applies slots in batches, each after a delay. */
 final class SimulatedApplying {
 
     private static final int SLOTS_PER_REPORT = 64;
@@ -43,12 +44,12 @@ final class SimulatedApplying {
     private final SnapshotId partly;
     private final ArrayDeque<ApplyWork> waiting = new ArrayDeque<>();
     private boolean applying;
-    /** Often, for runs are short. */
+    /** Lower than in production, because runs are short. */
     private static final long DIGEST_EVERY_SLOTS = 16;
 
     private long chain;
 
-    /** @throws IOException if a snapshot that was good a moment ago cannot be read */
+    /** @throws IOException if the chosen snapshot cannot be read */
     SimulatedApplying(
             SimulatedProcess process,
             SimulatedNode node,
@@ -73,12 +74,12 @@ final class SimulatedApplying {
                 : restore(found.snapshot()).restored();
     }
 
-    /** What the state machine stood at when the process began. */
+    /** Returns the state that the process restored at its start. */
     Restored restored() {
         return restored;
     }
 
-    /** Of which a part was received by an earlier process. */
+    /** Returns the snapshot that an earlier process received in part. */
     SnapshotId partly() {
         return partly;
     }
@@ -87,7 +88,7 @@ final class SimulatedApplying {
         waiting.add(work);
     }
 
-    /** Begins with what waits, unless something is being applied. */
+    /** Schedules the next batch, if work is waiting and none is in progress. */
     void begin() {
         if (!applying && !waiting.isEmpty()) {
             applying = true;
@@ -112,6 +113,9 @@ final class SimulatedApplying {
                     "a snapshot cannot be restored: " + unreadable,
                     node.isDamaged() || node.disk().hasFailed());
             return;
+        } catch (ApplyFailedException failed) {
+            process.fail(String.valueOf(failed.getMessage()), false);
+            return;
         } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
             process.fail("the state machine threw " + thrown, false);
             return;
@@ -119,7 +123,7 @@ final class SimulatedApplying {
         begin();
     }
 
-    /** The next slots, as many as make a report; none if something else is next. */
+    /** Removes the next batch of slots from the queue. The batch is empty if other work comes first. */
     private List<Proposal> takeSlots() {
         List<Proposal> slots = new ArrayList<>();
         while (slots.size() < SLOTS_PER_REPORT && waiting.peekFirst() instanceof ApplyWork.Slots next) {
@@ -181,7 +185,7 @@ final class SimulatedApplying {
         return report;
     }
 
-    /** The workload's state machine, with every call noted. */
+    /** Wraps the workload's state machine, and records each applied command. */
     private final class Executing implements Application {
         private final StateMachine machine;
 
@@ -232,17 +236,16 @@ final class SimulatedApplying {
         }
     }
 
-    /** Agreed time as of the last slot applied. */
+    /** Returns the agreed time of the last applied slot. */
     long agreedTimeMillis() {
         return sequence.agreedTimeMillis();
     }
 
-    /** Asks the state machine as it is now. */
     byte[] query(byte[] query) {
         return machine.query(query);
     }
 
-    /** Every slot up to this one is applied. */
+    /** Returns the last applied slot. */
     long applied() {
         return sequence.applied();
     }

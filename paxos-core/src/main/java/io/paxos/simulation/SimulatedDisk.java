@@ -17,20 +17,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory that does what a disk may do. A power loss keeps or loses each 512-byte sector that was written since the
- * last force of its file, and the creates, renames and deletes since the last force of the directory; a kill loses
- * nothing. A force that fails leaves pages that read as written and count as clean, though some are not on the disk and
- * never will be, unless they are written again (hazard S12).
+ * An in-memory directory with the failure modes of a real disk.
  *
- * <p>What happens between the calls of one append is reached by {@link #loseCurrentIn}: the n-th changing call from then
- * on, and all later ones, find the power gone.
+ * <p>A power loss keeps or loses each unforced 512-byte sector at random. It can also undo unforced changes of the
+ * directory. A kill loses nothing. After a failed force, all pages count as clean, although some never reach the disk.
+ *
+ * <p>{@link #loseCurrentIn} cuts the power between two calls of one operation.
  */
 final class SimulatedDisk implements Storage {
 
-    /** What a disk writes whole or not at all. */
+    /** The unit that a disk writes atomically. */
     static final int SECTOR_BYTES = 512;
 
-    /** What a segment is written in. */
+    /** The unit in which the journal writes segments. */
     private static final int BLOCK_BYTES = 4096;
 
     private static final String SNAPSHOT = ".snap";
@@ -58,44 +57,44 @@ final class SimulatedDisk implements Storage {
 
     // ---- faults ---------------------------------------------------------------------------------------------
 
-    /** The n-th changing call from now on finds the power gone, and so do all later ones, until {@link #powerLoss}. */
+    /** Cuts the power at the given modifying call. All later ones fail too, until {@link #powerLoss}. */
     void loseCurrentIn(int calls) {
         callsUntilPowerLoss = calls;
         currentLost = false;
     }
 
-    /** Whether a call has found the power gone since {@link #loseCurrentIn}. */
+    /** Returns whether the scheduled power cut has occurred. */
     boolean isCurrentLost() {
         return currentLost;
     }
 
-    /** The n-th write from now on fails; those after it work. */
+    /** Makes only the n-th next write fail. */
     void failWrite(int n) {
         writesUntilFailure = n;
     }
 
-    /** The n-th force from now on fails; those after it work. */
+    /** Makes only the n-th next force fail. */
     void failForce(int n) {
         forcesUntilFailure = n;
     }
 
-    /** The n-th read from now on fails; those after it work. */
+    /** Makes only the n-th next read fail. */
     void failRead(int n) {
         readsUntilFailure = n;
     }
 
-    /** From now on files remember what their sectors were before the last force, for {@link #loseProvenSector}. */
+    /** Keeps the previous contents of forced sectors, for {@link #loseProvenSector}. */
     void keepOlderSectors() {
         keepsOlderSectors = true;
         files.values().forEach(SimulatedFile::keepOlderSectors);
     }
 
-    /** No file may grow once there are so many bytes. */
+    /** Limits the total size of all files. */
     void limitCapacity(long bytes) {
         capacityBytes = bytes;
     }
 
-    /** Whether a call has failed since the last {@link #forgetFailures}; the node has a cause to stop then. */
+    /** Returns whether a call has failed since {@link #forgetFailures}. That justifies a stop of the node. */
     boolean hasFailed() {
         return hasFailed;
     }
@@ -108,14 +107,14 @@ final class SimulatedDisk implements Storage {
         callsUntilPowerLoss = 0;
     }
 
-    /** The process was killed: its lock and its open files are gone, its bytes are not. */
+    /** Releases the lock and the open files of a killed process. All data stays. */
     void kill() {
         life++;
         locked = false;
         callsUntilPowerLoss = 0;
     }
 
-    /** The power was lost: what was not forced is kept or lost, sector by sector. */
+    /** Keeps or loses unforced data at random. */
     void powerLoss() {
         kill();
         if (entriesChanged && random.nextBoolean()) {
@@ -128,7 +127,7 @@ final class SimulatedDisk implements Storage {
         entriesChanged = false;
     }
 
-    /** Forgets everything, as a new disk has. */
+    /** Deletes all files. */
     void wipe() {
         kill();
         files = new TreeMap<>();
@@ -136,14 +135,14 @@ final class SimulatedDisk implements Storage {
         entriesChanged = false;
     }
 
-    /** A copy of everything that is on the disk, to roll back to. */
+    /** Returns a backup of all files. */
     SortedMap<String, byte[]> copy() {
         TreeMap<String, byte[]> copy = new TreeMap<>();
         files.forEach((file, content) -> copy.put(file, content.content()));
         return copy;
     }
 
-    /** The directory is what it was when the copy was made. */
+    /** Restores a backup. */
     void rollBack(Map<String, byte[]> copy) {
         wipe();
         copy.forEach((file, bytes) -> files.put(file, new SimulatedFile(bytes)));
@@ -151,8 +150,8 @@ final class SimulatedDisk implements Storage {
     }
 
     /**
-     * Flips one bit of the newest segment below the place where the last completed append began, so that a record written
-     * later proves that the damage is no torn tail. Returns where, or null if there is no such place.
+     * Flips a bit in the newest segment, before its last completed append. That append proves that the damage is no
+     * torn tail. Returns the location, or null if there is none.
      */
     @Nullable
     String flipProvenBit() {
@@ -166,9 +165,8 @@ final class SimulatedDisk implements Storage {
     }
 
     /**
-     * Loses one sector of the newest segment that lies below the place where the last completed append began: it reads as
-     * zeros, or as it was before it was last written. Returns where, or null if there is no such sector or it would read
-     * as before.
+     * Replaces a sector with zeros or older data, in the same range as {@link #flipProvenBit}. Returns the location, or
+     * null if nothing changed.
      */
     @Nullable
     String loseProvenSector() {
@@ -184,7 +182,7 @@ final class SimulatedDisk implements Storage {
                 : null;
     }
 
-    /** The slot of the newest snapshot, by the names of the files; 0 if there is none. */
+    /** Returns the highest slot in the name of a snapshot file, or 0. */
     long newestSnapshotSlot() {
         long newest = 0;
         for (String file : files.keySet()) {
@@ -197,8 +195,8 @@ final class SimulatedDisk implements Storage {
     }
 
     /**
-     * Damage at rest to the newest snapshot, or to all: a bit is flipped, the end is gone, or the file is. Parts of snapshots on
-     * their way here are damaged like whole ones. Returns what was done, or null if there is nothing.
+     * Corrupts, truncates or deletes the newest snapshot file or all of them, including partial transfers. Returns a
+     * description, or null if there are no such files.
      */
     @Nullable
     String damageSnapshots(SplittableRandom chance) {
@@ -216,7 +214,7 @@ final class SimulatedDisk implements Storage {
         return done.toString();
     }
 
-    /** Whether there were any. */
+    /** Deletes all snapshots, and returns whether there were any. */
     boolean removeSnapshots() {
         List<String> found =
                 files.keySet().stream().filter(file -> file.endsWith(SNAPSHOT)).toList();
@@ -231,7 +229,7 @@ final class SimulatedDisk implements Storage {
         if (kind == 0 || content.length() == 0) {
             files.remove(file);
             durableEntries.remove(file);
-            return " is gone";
+            return " is deleted";
         }
         if (kind == 1) {
             content.truncate(chance.nextInt(content.length()));
@@ -264,7 +262,7 @@ final class SimulatedDisk implements Storage {
         return bytes;
     }
 
-    /** A hash over names and contents. */
+    /** Returns a hash of all names and contents. */
     long checksum() {
         long sum = 0;
         for (Map.Entry<String, SimulatedFile> each : files.entrySet()) {
@@ -394,7 +392,7 @@ final class SimulatedDisk implements Storage {
 
         private void requireAlive() throws IOException {
             if (life != openedIn) {
-                throw new IOException("the process that opened it is gone");
+                throw new IOException("the process that opened the file has ended");
             }
         }
 
@@ -402,11 +400,11 @@ final class SimulatedDisk implements Storage {
         public int write(ByteBuffer source, long position) throws IOException {
             requireAlive();
             if (position % blockBytes != 0 || source.remaining() % blockBytes != 0) {
-                throw new IOException("not of whole blocks");
+                throw new IOException("the write is not aligned to blocks");
             }
             change();
             if (writesUntilFailure > 0 && --writesUntilFailure == 0) {
-                // Some of it may have been written.
+                // A failed write can be partial.
                 int some = random.nextInt(source.remaining() + 1);
                 file.write(source.slice(source.position(), some), (int) position);
                 throw failure("input/output error");

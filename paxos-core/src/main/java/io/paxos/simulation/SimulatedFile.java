@@ -8,17 +8,19 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file: the bytes that a read sees, and those that are on the disk. The sectors between {@code dirtyFrom} and {@code
- * dirtyTo} are written and not forced; any other may still differ, after a force that failed.
+ * One file, with its cached and its durable contents. The range from {@code dirtyFrom} to {@code dirtyTo} is written
+ * but not forced. After a failed force, other sectors can differ too.
  */
 final class SimulatedFile {
 
     private static final int SECTOR_BYTES = SimulatedDisk.SECTOR_BYTES;
 
-    /** What a record has in common with the one that was in its place before, at most: its first bytes were not written anew then. */
+    /**
+     * The longest prefix that a record can share with the data that it overwrites. That prefix does not become dirty.
+     */
     private static final int ALIKE_BYTES = 16;
 
-    /** A segment's header and its first records. */
+    /** The initial capacity, which fits a segment's header and first records. */
     private static final int FIRST_BYTES = 16 << 10;
 
     private byte[] bytes;
@@ -30,10 +32,10 @@ final class SimulatedFile {
     private int lastForcedFrom;
     private boolean forceHasFailed;
 
-    /** What was forced before the last force, sector by sector; null unless it is kept. */
+    /** The previous durable contents of each sector; null unless they are kept. */
     private byte @Nullable [] older;
 
-    /** A file that is on the disk as it is. */
+    /** Creates a file whose contents are durable. */
     SimulatedFile(byte[] content) {
         this.bytes = content;
         this.length = content.length;
@@ -49,7 +51,7 @@ final class SimulatedFile {
         return Arrays.copyOf(bytes, length);
     }
 
-    /** Bytes at the start that were forced before the last force: a journal is written from its start to its end. */
+    /** Returns the length of the prefix that was durable before the last force. It assumes sequential writes. */
     int provenBytes() {
         return Math.min(lastForcedFrom, length);
     }
@@ -68,7 +70,7 @@ final class SimulatedFile {
         return count;
     }
 
-    /** How many bytes at its start are on the disk already: whether a sector of them is written again or not, it holds the same. */
+    /** Returns the number of leading bytes that a write leaves unchanged. */
     private int sameBytes(ByteBuffer source, int position, int count) {
         int known = forceHasFailed ? 0 : Math.max(0, Math.min(count, length - position));
         int differs = source.slice(source.position(), known).mismatch(ByteBuffer.wrap(bytes, position, known));
@@ -106,7 +108,7 @@ final class SimulatedFile {
         dirtyTo = 0;
     }
 
-    /** Some of the sectors reached the disk; all count as clean. */
+    /** Makes a random subset of the dirty sectors durable, and marks all as clean. */
     void failForce(SplittableRandom random) {
         keepSome(random);
         forceHasFailed = true;
@@ -118,7 +120,7 @@ final class SimulatedFile {
             return;
         }
         forced = grown(forced, dirtyTo);
-        // All, none, and anything between: a tail that is whole but for one sector is the interesting one.
+        // Vary the probability, so that tails with only one missing sector occur too.
         int keptOf8 = random.nextInt(9);
         for (int from = dirtyFrom / SECTOR_BYTES * SECTOR_BYTES; from < dirtyTo; from += SECTOR_BYTES) {
             if (random.nextInt(8) < keptOf8) {
@@ -153,10 +155,7 @@ final class SimulatedFile {
         }
     }
 
-    /**
-     * Damage at rest: a sector reads as zeros, or as it was before the force that last wrote it. Returns false if that changes
-     * nothing.
-     */
+    /** Replaces a sector with zeros or its previous contents. Returns false if that changes nothing. */
     boolean loseSector(int sector, boolean toOlder) {
         int from = sector * SECTOR_BYTES;
         byte[] lost = new byte[SECTOR_BYTES];
@@ -173,7 +172,7 @@ final class SimulatedFile {
         return true;
     }
 
-    /** Damage at rest: the end is gone. */
+    /** Truncates both the cached and the durable contents. */
     void truncate(int bytesLeft) {
         length = bytesLeft;
         forcedLength = Math.min(forcedLength, bytesLeft);
@@ -182,7 +181,7 @@ final class SimulatedFile {
         dirtyTo = Math.min(dirtyTo, bytesLeft);
     }
 
-    /** Damage at rest. */
+    /** Flips a bit in both the cached and the durable contents. */
     void flip(long bit) {
         int at = (int) (bit / 8);
         bytes[at] ^= (byte) (1 << bit % 8);

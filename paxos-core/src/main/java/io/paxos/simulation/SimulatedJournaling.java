@@ -14,9 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the journal's thread does for one process. An append takes everything that queued up while the last one ran; it
- * writes and forces at the end of its delay. A process that dies before that dies in the middle of it: the append is run up
- * to one of its calls, chosen by chance, and no further.
+ * Simulates the journal thread of one process. Each append takes all queued records, and writes and forces them after a
+ * delay. A crash during the delay executes a random part of the append.
  */
 final class SimulatedJournaling {
 
@@ -48,7 +47,7 @@ final class SimulatedJournaling {
         writes.add(new Write(sequence, records));
     }
 
-    /** Begins the next append, unless one runs or nothing waits. */
+    /** Begins the next append, if records are waiting and none is in progress. */
     void begin() {
         if (appending == null
                 && !writes.isEmpty()
@@ -176,7 +175,7 @@ final class SimulatedJournaling {
         return records;
     }
 
-    /** Reads a page for the driver, now. */
+    /** Reads a page for the driver without further delay. */
     void read(JournalRead read) {
         if (process.isDead()) {
             return;
@@ -193,7 +192,7 @@ final class SimulatedJournaling {
         }
     }
 
-    /** The process is killed: what it was appending is done in part. */
+    /** Performs a random part of the current append, as a killed process would. */
     void die() {
         List<Write> interrupted = appending;
         if (interrupted == null) {
@@ -203,7 +202,7 @@ final class SimulatedJournaling {
         try {
             journal.append(recordsOf(interrupted));
         } catch (IOException died) {
-            // As intended. If it did not come to that call, the append is complete, and nobody was told.
+            // Expected. If the append needs fewer calls, it completes without notifying the driver.
         }
     }
 }

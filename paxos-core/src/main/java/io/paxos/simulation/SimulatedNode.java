@@ -156,7 +156,7 @@ final class SimulatedNode {
         return diskIsSlow ? micros + random.nextLong(cluster.config().slowForceMostMicros()) : micros;
     }
 
-    // ---- lifecycle ----
+    // ---- lifecycle -----------------------------------------------------------------------------------------
 
     /** Formats the directory, as an operator does once. */
     void format() {
@@ -229,7 +229,7 @@ final class SimulatedNode {
         return voteLost;
     }
 
-    /** Returns whether the node has forced any record after its founding. */
+    /** Returns whether the node has forced a vote. */
     boolean hasVoted() {
         return voted;
     }
@@ -330,7 +330,7 @@ final class SimulatedNode {
         cluster.recorder().record(new TraceEvent.LostForGood(cluster.nowMicros(), id));
     }
 
-    // ---- input from peers and clients ----
+    // ---- input from peers and clients ----------------------------------------------------------------------
 
     /** Delivers a frame. Returns the reason if it is dropped, or null. */
     @Nullable

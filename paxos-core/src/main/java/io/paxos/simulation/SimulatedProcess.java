@@ -40,15 +40,14 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of a node: turns the production driver over the production journal, as the runtime does with threads. What
- * are threads there are delays here: a turn takes everything that arrived; the journal ({@link SimulatedJournaling}) and
- * the state machine ({@link SimulatedApplying}) go their own pace.
+ * One process of a node. It runs the production driver, with delays in place of the runtime's threads. Each iteration
+ * processes all pending inputs. {@link SimulatedJournaling} and {@link SimulatedApplying} proceed independently.
  */
 final class SimulatedProcess implements DriverPorts {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** Something for the driver. */
+    /** A pending call of the driver. */
     @FunctionalInterface
     interface Input {
         void give(Driver driver);
@@ -100,13 +99,13 @@ final class SimulatedProcess implements DriverPorts {
         driver.snapshots().partlyHere(applying.partly());
     }
 
-    // ---- turns ----------------------------------------------------------------------------------------------
+    // ---- iterations ----------------------------------------------------------------------------------------
 
     void begin() {
         turnBy(world.nowMicros());
     }
 
-    /** After a pause that ended early: else its next turn were when the pause was to end. */
+    /** Schedules an iteration after a pause that ended early. */
     void goOn() {
         turnBy(world.nowMicros());
     }
@@ -118,7 +117,7 @@ final class SimulatedProcess implements DriverPorts {
         }
     }
 
-    /** Something for the next turn, which comes a little later. */
+    /** Queues an input for the next iteration, which follows after a short delay. */
     void give(Input input) {
         inputs.add(input);
         turnBy(world.nowMicros() + cluster.config().turnMicros());
@@ -179,7 +178,7 @@ final class SimulatedProcess implements DriverPorts {
         return null;
     }
 
-    /** What the node holds now, for the bounds. */
+    /** Samples the sizes of the node's queues. */
     TraceEvent.Measured measure() {
         DriverStatus status = driver.status();
         return new TraceEvent.Measured(
@@ -207,7 +206,7 @@ final class SimulatedProcess implements DriverPorts {
 
     // ---- callers --------------------------------------------------------------------------------------------
 
-    /** A caller that waits: told once, by the driver or by the end of the process. */
+    /** A pending command. The driver or the end of the process completes it once. */
     private static final class Ticket implements Submission.Completion {
         private final SimulatedProcess process;
         private final Submission.Completion caller;
@@ -238,7 +237,7 @@ final class SimulatedProcess implements DriverPorts {
         return true;
     }
 
-    /** A client's session is attached here from now on. */
+    /** Attaches a client's session to this process. */
     void attach(SessionId session, SessionReceiver receiver) {
         if (!dead) {
             UnmarkingReceiver attached = new UnmarkingReceiver(release, receiver);
@@ -265,7 +264,7 @@ final class SimulatedProcess implements DriverPorts {
         return applying.agreedTimeMillis();
     }
 
-    /** Asks for a read; the caller is told once, also if the process dies. */
+    /** Starts a read. It completes once, even if the process ends. */
     void read(Read.Kind kind, long slot, long timeoutMillis, SimulatedReads.Caller caller) {
         readers.removeIf(SimulatedReads.Caller::isTold);
         readers.add(caller);
@@ -275,7 +274,7 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     private void tellReaders() {
-        ReadFailure gone = new ReadFailure(ReadFailure.Kind.FAILED, "the process is gone", null);
+        ReadFailure gone = new ReadFailure(ReadFailure.Kind.FAILED, "the process has ended", null);
         List.copyOf(readers).forEach(caller -> caller.failed(gone));
         readers.clear();
     }
@@ -287,7 +286,7 @@ final class SimulatedProcess implements DriverPorts {
 
     // ---- the end --------------------------------------------------------------------------------------------
 
-    /** The process is killed. Its callers learn only that the connection is gone. */
+    /** Kills the process. The outcome of its pending commands stays unknown. */
     void die() {
         dead = true;
         snapshots.die();
@@ -301,7 +300,7 @@ final class SimulatedProcess implements DriverPorts {
         tellAll(new Outcome.Closed());
     }
 
-    /** The process finds that it must not go on, and stops. */
+    /** Stops the process after a fatal error. */
     void fail(String reason, boolean hasCause) {
         if (!dead) {
             dead = true;
@@ -334,7 +333,7 @@ final class SimulatedProcess implements DriverPorts {
         applying.add(reads);
     }
 
-    /** Something for the state machine's thread, behind all that it was given. */
+    /** Queues work for the apply thread. */
     void work(ApplyWork more) {
         applying.add(more);
         applying.begin();
@@ -366,7 +365,7 @@ final class SimulatedProcess implements DriverPorts {
 
     @Override
     public void diverged(Divergence divergence) {
-        fail(divergence.toString(), false); // in a run nobody's state may differ
+        fail(divergence.toString(), false); // no injected fault may cause a divergence
     }
 
     @Override

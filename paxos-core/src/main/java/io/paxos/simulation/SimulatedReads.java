@@ -204,15 +204,14 @@ final class SimulatedReads<I, O> {
         if (slot < floor) {
             report(
                     "ReadsAreNotOld",
-                    "a " + kind + " read at " + node.id() + " saw slot " + slot + ", but began after slot " + floor
-                            + " was answered to somebody, or asked for it");
+                    "a " + kind + " read at " + node.id() + " saw slot " + slot + ", but slot " + floor
+                            + " was already acknowledged or was requested");
         }
         Integer before = answers.putIfAbsent(new Question(slot, Payload.checksumOf(query)), Payload.checksumOf(result));
         if (before != null && before != Payload.checksumOf(result)) {
             report(
                     "ReadsSeeOneState",
-                    "a " + kind + " read at " + node.id() + " saw something else in the state at slot " + slot
-                            + " than another one did");
+                    "a " + kind + " read at " + node.id() + " differs from an equal query at slot " + slot);
         }
     }
 

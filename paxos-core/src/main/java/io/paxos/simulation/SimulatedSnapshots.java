@@ -72,7 +72,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
         try {
             task.work().run();
         } catch (IOException failed) {
-            process.fail("a task of the snapshots failed: " + failed, node.hasCauseToStop());
+            process.fail("a snapshot task failed: " + failed, node.hasCauseToStop());
             return;
         }
         if (!node.diedInStep()) {

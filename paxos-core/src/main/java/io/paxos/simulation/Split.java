@@ -19,8 +19,8 @@ public record Split(long fromMillis, long untilMillis, List<List<NodeId>> parts)
     /** @throws IllegalArgumentException if the times or the parts are not as described */
     public Split {
         if (fromMillis < 0 || untilMillis <= fromMillis) {
-            throw new IllegalArgumentException(
-                    "split: " + fromMillis + " to " + untilMillis + " ms is not a stretch of time from 0 on");
+            throw new IllegalArgumentException("split: " + fromMillis + " to " + untilMillis
+                    + " ms must start at 0 or later, and end after its start");
         }
         parts = parts.stream().map(List::copyOf).toList();
         if (parts.size() < 2) {
@@ -30,7 +30,7 @@ public record Split(long fromMillis, long untilMillis, List<List<NodeId>> parts)
         for (List<NodeId> part : parts) {
             for (NodeId node : part) {
                 if (!seen.add(node)) {
-                    throw new IllegalArgumentException("split parts: " + node + " is there twice");
+                    throw new IllegalArgumentException("split parts: " + node + " is listed twice");
                 }
             }
         }

@@ -191,7 +191,7 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     /**
-     * Checks that {@code query} and {@code apply} agree on the inputs for which {@link Workload#isRead} is true. A machine
+     * Checks that {@code query} and {@code apply} agree on every read ({@link Workload#isRead}). A machine
      * without queries passes. If only some queries throw, the check warns.
      *
      * @throws AssertionError if the answers differ, if a query returns null, or if all queries throw
@@ -202,7 +202,8 @@ public final class StateMachineCheck<M extends StateMachine> {
 
     /**
      * Restores snapshots into fresh and used instances, which must then behave like the original. This finds omitted
-     * fields, a {@code restore} that merges, and a capture that later commands change. A machine without snapshots passes.
+     * fields, a {@code restore} that merges, and a capture that later commands change. A machine without snapshots
+     * passes.
      *
      * @throws AssertionError if a restored instance differs
      */
@@ -211,7 +212,7 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     /**
-     * Sends empty, shortened, altered and random commands. For each one, {@link StateMachine#validate} must refuse it or
+     * Sends empty, shortened, altered and random commands. {@link StateMachine#validate} must refuse each one, or
      * {@code apply} must return a result.
      *
      * @throws AssertionError if a command would stop the nodes, or if {@code validate} reads or changes the state

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Checks that {@code validate} is independent of the state, and refuses every command that makes {@code apply} fail. */
+/** Checks that {@code validate} is independent of the state, and refuses every command that breaks {@code apply}. */
 final class ValidationCheck {
 
     private static final int SAMPLES_MAX = 50;
@@ -28,7 +28,7 @@ final class ValidationCheck {
     /**
      * Runs the check. A machine without {@code validate} can be correct if only trusted code submits commands.
      *
-     * @param isRequired whether a malformed command fails the check for such a machine too, instead of causing a warning
+     * @param isRequired whether a malformed command fails the check for such a machine too, instead of warning
      */
     void run(boolean isRequired) {
         applyScript();

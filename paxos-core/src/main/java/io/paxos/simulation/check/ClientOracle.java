@@ -78,7 +78,7 @@ public final class ClientOracle {
         }
         if (observation instanceof Observation.ReadInvoked invoked) {
             Question question = new Question(invoked.client(), invoked.number());
-            refuseUnless(reads.putIfAbsent(question, invoked.key()) == null, observation, "is on its way");
+            refuseUnless(reads.putIfAbsent(question, invoked.key()) == null, observation, "is in flight");
             return invoked.key();
         }
         // The two remaining kinds both end a read.
@@ -87,7 +87,7 @@ public final class ClientOracle {
                 : ((Observation.ReadAbandoned) observation).number();
         Object key = reads.remove(new Question(observation.client(), number));
         if (key == null) {
-            throw impossible(observation, "is not on its way");
+            throw impossible(observation, "is not in flight");
         }
         return key;
     }

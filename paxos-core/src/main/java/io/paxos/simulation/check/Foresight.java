@@ -29,12 +29,12 @@ final class Foresight<S, I, O> {
 
     private final Model<S, I, O> model;
     private final Timetable<I, O> table;
-    private final Map<S, Integer> makers = new HashMap<>();
-    private final Map<S, int[]> needers = new HashMap<>();
+    private final Map<S, Integer> producers = new HashMap<>();
+    private final Map<S, int[]> dependents = new HashMap<>();
     private final Set<S> askedFor = new HashSet<>();
     private final @Nullable NavigableMap<S, List<Need<S>>> rising;
-    private final boolean knowsMakers;
-    private final @Nullable S nameless;
+    private final boolean knowsProducers;
+    private final @Nullable S representative;
 
     /** A state, and the numbers of the answered operations that need it. */
     private static final class Need<S> {
@@ -47,15 +47,15 @@ final class Foresight<S, I, O> {
         }
     }
 
-    private Foresight(Model<S, I, O> model, Timetable<I, O> table, boolean foresees) {
+    private Foresight(Model<S, I, O> model, Timetable<I, O> table, boolean prunes) {
         this.model = model;
         this.table = table;
-        this.knowsMakers = foresees && countMakers();
-        if (foresees) {
-            countNeeders();
+        this.knowsProducers = prunes && countProducers();
+        if (prunes) {
+            indexDependents();
         }
-        this.nameless = knowsMakers ? someNameless() : null;
-        this.rising = foresees ? rising(model.rises(inputs())) : null;
+        this.representative = knowsProducers ? anyUnobservedState() : null;
+        this.rising = prunes ? rising(model.rises(inputs())) : null;
     }
 
     /** Uses all hints of the model. */
@@ -79,11 +79,11 @@ final class Foresight<S, I, O> {
         return inputs;
     }
 
-    private void countNeeders() {
+    private void indexDependents() {
         for (int j = 0; j < table.answeredCount(); j++) {
             S needed = model.needs(table.answered(j).input(), table.answered(j).output());
             if (needed != null) {
-                needers.merge(needed, new int[] {j}, Foresight::joined);
+                dependents.merge(needed, new int[] {j}, Foresight::joined);
             }
         }
     }
@@ -95,22 +95,22 @@ final class Foresight<S, I, O> {
     }
 
     /** Counts the operations that produce each state. Returns false if the model gives no hint for one of them. */
-    private boolean countMakers() {
-        makers.put(model.initial(), 1);
+    private boolean countProducers() {
+        producers.put(model.initial(), 1);
         for (int j = 0; j < table.answeredCount(); j++) {
-            if (!countMaker(table.answered(j))) {
+            if (!countProducer(table.answered(j))) {
                 return false;
             }
         }
         for (int k = 0; k < table.openCount(); k++) {
-            if (!countMaker(table.open(k))) {
+            if (!countProducer(table.open(k))) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean countMaker(Operation<I, O> operation) {
+    private boolean countProducer(Operation<I, O> operation) {
         S asked = model.asksFor(operation.input());
         if (asked != null) {
             askedFor.add(asked);
@@ -120,22 +120,22 @@ final class Foresight<S, I, O> {
         }
         S made = model.makes(operation.input());
         if (made != null) {
-            makers.merge(made, 1, Integer::sum);
+            producers.merge(made, 1, Integer::sum);
         }
         return made != null;
     }
 
-    private @Nullable S someNameless() {
-        for (S made : makers.keySet()) {
-            if (isNameless(made)) {
+    private @Nullable S anyUnobservedState() {
+        for (S made : producers.keySet()) {
+            if (isUnobserved(made)) {
                 return made;
             }
         }
         return null;
     }
 
-    private boolean isNameless(S state) {
-        return !needers.containsKey(state) && !askedFor.contains(state);
+    private boolean isUnobserved(S state) {
+        return !dependents.containsKey(state) && !askedFor.contains(state);
     }
 
     private @Nullable NavigableMap<S, List<Need<S>>> rising(@Nullable Comparator<? super S> order) {
@@ -143,15 +143,14 @@ final class Foresight<S, I, O> {
             return null;
         }
         NavigableMap<S, List<Need<S>>> sorted = new TreeMap<>(order);
-        needers.forEach((state, numbers) ->
+        dependents.forEach((state, numbers) ->
                 sorted.computeIfAbsent(state, none -> new ArrayList<>(1)).add(new Need<>(state, numbers)));
         return sorted;
     }
 
-
     /** Returns the representative of all states that no operation can distinguish from this one. */
     S plain(S state) {
-        return nameless != null && isNameless(state) ? nameless : state;
+        return representative != null && isUnobserved(state) ? representative : state;
     }
 
     /** Returns, for each open operation, the closest earlier one with the same effect, or -1. */
@@ -188,7 +187,8 @@ final class Foresight<S, I, O> {
 
     private Object effect(I input) {
         S made = model.makes(input);
-        boolean leadsNowhere = nameless != null && made != null && model.asksFor(input) == null && isNameless(made);
+        boolean leadsNowhere =
+                representative != null && made != null && model.asksFor(input) == null && isUnobserved(made);
         return leadsNowhere ? this : input;
     }
 
@@ -205,15 +205,15 @@ final class Foresight<S, I, O> {
         if (rising != null) {
             return isDeadEnd(rising, from, to, explained, placed);
         }
-        return knowsMakers
-                && makers.getOrDefault(from, 0) <= 1
-                && oneWaits(needers.getOrDefault(from, NONE), explained, placed);
+        return knowsProducers
+                && producers.getOrDefault(from, 0) <= 1
+                && isAnyUnplaced(dependents.getOrDefault(from, NONE), explained, placed);
     }
 
     private boolean isDeadEnd(NavigableMap<S, List<Need<S>>> needs, S from, S to, int explained, long[] placed) {
         for (List<Need<S>> passed : needs.subMap(from, true, to, false).values()) {
             for (Need<S> need : passed) {
-                if (oneWaits(need.numbers, explained, placed)) {
+                if (isAnyUnplaced(need.numbers, explained, placed)) {
                     return true;
                 }
             }
@@ -222,7 +222,7 @@ final class Foresight<S, I, O> {
         for (List<Need<S>> ahead : needs.tailMap(to, true).values()) {
             boolean isNearest = false;
             for (Need<S> need : ahead) {
-                if (oneWaits(need.numbers, explained, placed)) {
+                if (isAnyUnplaced(need.numbers, explained, placed)) {
                     if (!model.mayLead(to, need.state)) {
                         return true;
                     }
@@ -236,11 +236,11 @@ final class Foresight<S, I, O> {
         return false;
     }
 
-    private boolean oneWaits(int[] numbers, int explained, long[] placed) {
+    private boolean isAnyUnplaced(int[] numbers, int explained, long[] placed) {
         // The last operation is the most likely to be unplaced.
         for (int i = numbers.length - 1; i >= 0; i--) {
             int j = numbers[i];
-            if (j >= explained && !(table.isInFlight(j, explained) && Bits.has(placed, table.seat(j)))) {
+            if (j >= explained && !(table.isInFlight(j, explained) && Bits.has(placed, table.bitIndex(j)))) {
                 return true;
             }
         }

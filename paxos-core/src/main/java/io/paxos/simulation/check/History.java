@@ -251,7 +251,7 @@ public final class History<I, O> {
             Entry<I, O> entry = entry(operation, how);
             if (entry.ended != null) {
                 throw new IllegalStateException("operation " + operation + " (" + entry.input + " of client "
-                        + entry.client + ") " + how + ", but before it " + entry.ended);
+                        + entry.client + ") " + how + ", but it already " + entry.ended);
             }
             entry.ended = how;
             inFlight.merge(entry.client, -1, Integer::sum);

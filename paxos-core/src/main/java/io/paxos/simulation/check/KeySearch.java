@@ -49,9 +49,9 @@ final class KeySearch<S, I, O> {
     private final int configurationsMax;
     private final BooleanSupplier cancelled;
     /** Whether each answered operation is read-only. */
-    private final boolean[] idle;
+    private final boolean[] readOnly;
 
-    private final Foresight<S, I, O> foresight;
+    private final Foresight<S, I, O> pruner;
     private final int[] twins;
     private final int[] openOrder;
 
@@ -65,7 +65,7 @@ final class KeySearch<S, I, O> {
             Model<S, I, O> model,
             Object key,
             Timetable<I, O> table,
-            boolean foresees,
+            boolean prunes,
             long stepsMax,
             int configurationsMax,
             BooleanSupplier cancelled) {
@@ -75,14 +75,14 @@ final class KeySearch<S, I, O> {
         this.stepsMax = stepsMax;
         this.configurationsMax = configurationsMax;
         this.cancelled = cancelled;
-        this.idle = new boolean[table.answeredCount()];
-        for (int j = 0; j < idle.length; j++) {
+        this.readOnly = new boolean[table.answeredCount()];
+        for (int j = 0; j < readOnly.length; j++) {
             Operation<I, O> operation = table.answered(j);
-            idle[j] = model.changesNothing(operation.input(), operation.output());
+            readOnly[j] = model.changesNothing(operation.input(), operation.output());
         }
-        this.foresight = foresees ? Foresight.of(model, table) : Foresight.none(model, table);
-        this.twins = foresight.twins();
-        this.openOrder = foresight.openOrder();
+        this.pruner = prunes ? Foresight.of(model, table) : Foresight.none(model, table);
+        this.twins = pruner.twins();
+        this.openOrder = pruner.openOrder();
     }
 
     /** Searches until it has a verdict or reaches a limit. Call it only once. */
@@ -94,9 +94,9 @@ final class KeySearch<S, I, O> {
                 null,
                 NONE,
                 0,
-                Bits.none(table.seatCount()),
+                Bits.none(table.bitCount()),
                 Bits.none(table.openCount()),
-                foresight.plain(model.initial()));
+                pruner.plain(model.initial()));
         Frame<S> top = settle(start);
         Frame<S> deepest = top;
         visit(top);
@@ -141,18 +141,18 @@ final class KeySearch<S, I, O> {
     }
 
     private @Nullable Frame<S> placeAnswered(Frame<S> frame, int j) {
-        int seat = table.seat(j);
+        int bitIndex = table.bitIndex(j);
         // settle() has already placed the read-only operations that fit.
-        if (idle[j] || Bits.has(frame.placed, seat)) {
+        if (readOnly[j] || Bits.has(frame.placed, bitIndex)) {
             return null;
         }
         S next = step(frame.state, table.answered(j));
         if (next == null) {
             return null;
         }
-        S plain = foresight.plain(next);
-        long[] placed = Bits.with(frame.placed, seat);
-        return foresight.isDeadEnd(frame.state, plain, frame.explained, placed)
+        S plain = pruner.plain(next);
+        long[] placed = Bits.with(frame.placed, bitIndex);
+        return pruner.isDeadEnd(frame.state, plain, frame.explained, placed)
                 ? null
                 : settle(new Frame<>(frame, new int[] {j}, frame.explained, placed, frame.used, plain));
     }
@@ -166,8 +166,8 @@ final class KeySearch<S, I, O> {
         if (next == null) {
             return null;
         }
-        S plain = foresight.plain(next);
-        return plain.equals(frame.state) || foresight.isDeadEnd(frame.state, plain, frame.explained, frame.placed)
+        S plain = pruner.plain(next);
+        return plain.equals(frame.state) || pruner.isDeadEnd(frame.state, plain, frame.explained, frame.placed)
                 ? null
                 : settle(new Frame<>(
                         frame, new int[] {~k}, frame.explained, frame.placed, Bits.with(frame.used, k), plain));
@@ -181,17 +181,17 @@ final class KeySearch<S, I, O> {
         int length = order.length;
         while (explained < table.answeredCount() && stopped == null) {
             for (int j : table.inFlight(explained)) {
-                int seat = table.seat(j);
-                if (idle[j] && !Bits.has(placed, seat) && fits(frame.state, table.answered(j))) {
-                    placed = Bits.with(placed, seat);
+                int bitIndex = table.bitIndex(j);
+                if (readOnly[j] && !Bits.has(placed, bitIndex) && fits(frame.state, table.answered(j))) {
+                    placed = Bits.with(placed, bitIndex);
                     order = append(order, length++, j);
                 }
             }
-            int seat = table.seat(explained);
-            if (!Bits.has(placed, seat)) {
+            int bitIndex = table.bitIndex(explained);
+            if (!Bits.has(placed, bitIndex)) {
                 break;
             }
-            placed = Bits.without(placed, seat);
+            placed = Bits.without(placed, bitIndex);
             explained++;
         }
         if (explained == frame.explained && length == frame.order.length) {
@@ -209,8 +209,8 @@ final class KeySearch<S, I, O> {
     private boolean fits(S state, Operation<I, O> operation) {
         S next = step(state, operation);
         if (next != null && !next.equals(state)) {
-            throw new IllegalStateException(
-                    "the model says that " + operation + " changes nothing, but it changes " + state + " to " + next);
+            throw new IllegalStateException("the model declares that " + operation + " changes nothing, but it changes "
+                    + state + " to " + next);
         }
         return next != null;
     }
@@ -267,7 +267,7 @@ final class KeySearch<S, I, O> {
     private Verdict<I, O> notLinearizable(Frame<S> deepest) {
         List<Operation<I, O>> overlapping = new ArrayList<>();
         for (int j : table.inFlight(deepest.explained)) {
-            if (j != deepest.explained && !Bits.has(deepest.placed, table.seat(j))) {
+            if (j != deepest.explained && !Bits.has(deepest.placed, table.bitIndex(j))) {
                 overlapping.add(table.answered(j));
             }
         }

@@ -121,8 +121,8 @@ public final class LinearizabilityChecker<S, I, O> {
         return undecided.isEmpty() ? new Verdict.Linearizable<>(orders) : undecided.get(0);
     }
 
-    private Verdict<I, O> search(Object key, Timetable<I, O> table, boolean foresees) {
-        return new KeySearch<>(model, key, table, foresees, stepsMax, configurationsMax, cancelled).run();
+    private Verdict<I, O> search(Object key, Timetable<I, O> table, boolean prunes) {
+        return new KeySearch<>(model, key, table, prunes, stepsMax, configurationsMax, cancelled).run();
     }
 
     /**

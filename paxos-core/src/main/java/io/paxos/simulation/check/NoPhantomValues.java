@@ -46,7 +46,7 @@ public final class NoPhantomValues implements ClientRule {
         String what = "client " + answer.client() + " read write " + write + " from key " + key;
         Object target = written.get(write);
         if (target == null) {
-            return Optional.of(what + ", but nobody had sent it");
+            return Optional.of(what + ", but no client had sent it");
         }
         if (!target.equals(key)) {
             return Optional.of(what + ", but it was sent to key " + target);

@@ -16,7 +16,7 @@ import java.util.Optional;
 public final class RealTimeOrder implements ClientRule {
     private record Question(long client, long number) {}
 
-    private final Map<Object, Long> told = new HashMap<>();
+    private final Map<Object, Long> reported = new HashMap<>();
     private final Map<Question, Long> readFloors = new HashMap<>();
     private final Map<Observation.Identity, Long> writeFloors = new HashMap<>();
 
@@ -31,13 +31,13 @@ public final class RealTimeOrder implements ClientRule {
     @Override
     public Optional<String> observe(Observation observation, Object key) {
         if (observation instanceof Observation.ReadInvoked read) {
-            readFloors.put(new Question(read.client(), read.number()), toldOf(key));
+            readFloors.put(new Question(read.client(), read.number()), reportedVersion(key));
         } else if (observation instanceof Observation.ReadAbandoned read) {
             readFloors.remove(new Question(read.client(), read.number()));
         } else if (observation instanceof Observation.ReadAnswered read) {
             return judge(read, key);
         } else if (observation instanceof Observation.WriteInvoked write) {
-            writeFloors.put(write.write(), toldOf(key));
+            writeFloors.put(write.write(), reportedVersion(key));
         } else if (observation instanceof Observation.WriteRefused write) {
             writeFloors.remove(write.write());
         } else if (observation instanceof Observation.WriteAnswered write) {
@@ -46,26 +46,26 @@ public final class RealTimeOrder implements ClientRule {
         return Optional.empty();
     }
 
-    private long toldOf(Object key) {
-        return told.getOrDefault(key, Observation.NO_VERSION);
+    private long reportedVersion(Object key) {
+        return reported.getOrDefault(key, Observation.NO_VERSION);
     }
 
     private Optional<String> judge(Observation.ReadAnswered read, Object key) {
         Long floor = readFloors.remove(new Question(read.client(), read.number()));
-        told.merge(key, read.version(), Math::max);
+        reported.merge(key, read.version(), Math::max);
         return floor == null || read.version() >= floor
                 ? Optional.empty()
                 : Optional.of("client " + read.client() + " read version " + read.version() + " of key " + key
-                        + ", but version " + floor + " had been told before it asked");
+                        + ", but version " + floor + " had been reported before it asked");
     }
 
     private Optional<String> judge(Observation.WriteAnswered write, Object key) {
         // A repeated answer has no minimum version. OneEffectPerIdentity checks it.
         Long floor = writeFloors.remove(write.write());
-        told.merge(key, write.version(), Math::max);
+        reported.merge(key, write.version(), Math::max);
         return floor == null || write.version() > floor
                 ? Optional.empty()
                 : Optional.of("write " + write.write() + " made version " + write.version() + " of key " + key
-                        + ", but version " + floor + " had been told before it was sent");
+                        + ", but version " + floor + " had been reported before it was sent");
     }
 }

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> values, compared by {@code equals}
  */
-@SuppressWarnings(
-        "NullableOptional") // Empty means no value; null means impossible or unknown.
+@SuppressWarnings("NullableOptional") // Empty means no value; null means impossible or unknown.
 public final class Register<V> implements Model<Optional<V>, Register.Input<V>, Optional<V>> {
     private final Optional<V> initial;
 

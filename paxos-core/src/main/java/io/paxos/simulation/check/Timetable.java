@@ -16,11 +16,11 @@ import java.util.PriorityQueue;
 final class Timetable<I, O> {
     private final List<Operation<I, O>> answered = new ArrayList<>();
     private final List<Operation<I, O>> open = new ArrayList<>();
-    private final int[] seats;
+    private final int[] bitIndexes;
     private final int[][] inFlight;
     private final int[] openBefore;
     private final int[] inFlightFrom;
-    private int seatCount;
+    private int bitCount;
 
     /** @param numbers the indexes of the key's operations in the history, ascending */
     Timetable(History<I, O> history, List<Integer> numbers) {
@@ -33,7 +33,7 @@ final class Timetable<I, O> {
         byResponse.forEach(number -> answered.add(history.operations().get(number)));
         openNumbers.forEach(number -> open.add(history.operations().get(number)));
         int count = answered.size();
-        seats = new int[count];
+        bitIndexes = new int[count];
         inFlight = new int[count][];
         openBefore = new int[count];
         inFlightFrom = new int[count];
@@ -45,15 +45,15 @@ final class Timetable<I, O> {
         byInvocation.sort(Comparator.comparingInt(j -> history.invocation(byResponse.get(j))));
         // Sorted by response, so that the search tries the most urgent operation first.
         List<Integer> now = new ArrayList<>();
-        PriorityQueue<Integer> freeSeats = new PriorityQueue<>();
+        PriorityQueue<Integer> freeBits = new PriorityQueue<>();
         int invoked = 0;
         int opened = 0;
         for (int j = 0; j < count; j++) {
             int response = history.response(byResponse.get(j));
             while (invoked < count && history.invocation(byResponse.get(byInvocation.get(invoked))) < response) {
                 int starts = byInvocation.get(invoked++);
-                Integer free = freeSeats.poll();
-                seats[starts] = free != null ? free : seatCount++;
+                Integer free = freeBits.poll();
+                bitIndexes[starts] = free != null ? free : bitCount++;
                 inFlightFrom[starts] = j;
                 insert(now, starts);
             }
@@ -63,7 +63,7 @@ final class Timetable<I, O> {
             inFlight[j] = now.stream().mapToInt(Integer::intValue).toArray();
             openBefore[j] = opened;
             now.remove(Integer.valueOf(j));
-            freeSeats.add(seats[j]);
+            freeBits.add(bitIndexes[j]);
         }
     }
 
@@ -92,12 +92,12 @@ final class Timetable<I, O> {
     }
 
     /** Returns the maximum number of answered operations that were in flight at once. */
-    int seatCount() {
-        return seatCount;
+    int bitCount() {
+        return bitCount;
     }
 
-    int seat(int j) {
-        return seats[j];
+    int bitIndex(int j) {
+        return bitIndexes[j];
     }
 
     /** Returns the answered operations in flight just before response j, ascending from j. Do not modify the array. */

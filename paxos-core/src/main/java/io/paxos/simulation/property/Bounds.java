@@ -31,7 +31,7 @@ public final class Bounds implements Property {
         }
         if (event instanceof TraceEvent.MessageSent sent) {
             return sent.bytes() > allowed.frameBytesMax()
-                    ? sent.from() + " sends a frame of " + sent.bytes() + " bytes; allowed are "
+                    ? sent.from() + " sends a frame of " + sent.bytes() + " bytes; the limit is "
                             + allowed.frameBytesMax()
                     : null;
         }

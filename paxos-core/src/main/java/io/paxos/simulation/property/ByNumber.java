@@ -26,7 +26,7 @@ final class ByNumber<V> {
     }
 
     /** Returns the value, and creates it first if it is absent. */
-    V getOrMake(long number, Supplier<V> made) {
+    V getOrCreate(long number, Supplier<V> made) {
         V value = get(number);
         if (value == null) {
             value = made.get();

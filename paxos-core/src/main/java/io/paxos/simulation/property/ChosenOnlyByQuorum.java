@@ -37,10 +37,10 @@ public final class ChosenOnlyByQuorum implements Property {
                 prefix++;
             }
         } else if (event instanceof TraceEvent.Applied applied) {
-            return judge(applied.node(), "applies", applied.proposal());
+            return check(applied.node(), "applies", applied.proposal());
         } else if (event instanceof TraceEvent.Forced forced) {
             for (DurableRecord record : forced.records()) {
-                String wrong = judge(forced.member().node(), record);
+                String wrong = check(forced.member().node(), record);
                 if (wrong != null) {
                     return wrong;
                 }
@@ -49,9 +49,9 @@ public final class ChosenOnlyByQuorum implements Property {
         return null;
     }
 
-    private @Nullable String judge(NodeId node, DurableRecord record) {
+    private @Nullable String check(NodeId node, DurableRecord record) {
         if (record instanceof DurableRecord.Chosen fetched) {
-            return judge(node, "writes down as chosen", fetched.proposal());
+            return check(node, "records as chosen", fetched.proposal());
         }
         if (record instanceof DurableRecord.KnownChosen mark && mark.slot() > prefix) {
             return node + " marks all slots up to " + mark.slot() + " as known chosen, but slot " + (prefix + 1)
@@ -60,7 +60,7 @@ public final class ChosenOnlyByQuorum implements Property {
         return null;
     }
 
-    private @Nullable String judge(NodeId node, String does, Proposal proposal) {
+    private @Nullable String check(NodeId node, String does, Proposal proposal) {
         Value value = chosen.get(proposal.slot());
         if (value != null && value.equals(proposal.value())) {
             return null;

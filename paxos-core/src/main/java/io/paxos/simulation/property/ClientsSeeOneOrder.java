@@ -78,7 +78,7 @@ public final class ClientsSeeOneOrder implements Property {
         long operation = invoked.operation();
         if (input instanceof Register.Read<?> || input instanceof CasRegister.Read<?>) {
             asked.put(operation, new Asked(invoked.client(), false));
-            return judge(new Observation.ReadInvoked(invoked.client(), operation, key));
+            return check(new Observation.ReadInvoked(invoked.client(), operation, key));
         }
         Object written = null;
         if (input instanceof Register.Write<?> write) {
@@ -93,7 +93,7 @@ public final class ClientsSeeOneOrder implements Property {
             return null;
         }
         asked.put(operation, new Asked(invoked.client(), true));
-        return judge(new Observation.WriteInvoked(identity(invoked.client(), operation), key));
+        return check(new Observation.WriteInvoked(identity(invoked.client(), operation), key));
     }
 
     private static Observation.Identity identity(int client, long operation) {
@@ -104,7 +104,7 @@ public final class ClientsSeeOneOrder implements Property {
         Observation.Identity write = identity(operation.client, answered.operation());
         boolean isKept = answered.output() instanceof CasRegister.Swapped<?> swapped && !swapped.done();
         if (answered.answer() == Answer.REFUSED || (answered.answer() == Answer.DONE && isKept)) {
-            return judge(new Observation.WriteRefused(write));
+            return check(new Observation.WriteRefused(write));
         }
         Long version = versions.get(answered.operation());
         if (answered.answer() == Answer.UNKNOWN) {
@@ -112,7 +112,7 @@ public final class ClientsSeeOneOrder implements Property {
         }
         return version == null
                 ? "write " + write + " is answered and took effect nowhere"
-                : judge(new Observation.WriteAnswered(write, version));
+                : check(new Observation.WriteAnswered(write, version));
     }
 
     private @Nullable String readAnswered(TraceEvent.ClientAnswered answered) {
@@ -120,25 +120,25 @@ public final class ClientsSeeOneOrder implements Property {
         long number = answered.operation();
         Object output = answered.output() instanceof CasRegister.Value<?> value ? value.value() : answered.output();
         if (answered.answer() != Answer.DONE || !(output instanceof Optional<?> read)) {
-            return judge(new Observation.ReadAbandoned(client, number));
+            return check(new Observation.ReadAbandoned(client, number));
         }
         if (read.isEmpty()) {
-            return judge(new Observation.ReadAnswered(client, number, Observation.NO_VERSION, Optional.empty()));
+            return check(new Observation.ReadAnswered(client, number, Observation.NO_VERSION, Optional.empty()));
         }
         if (!(read.get() instanceof Long value)) {
-            return judge(new Observation.ReadAbandoned(client, number));
+            return check(new Observation.ReadAbandoned(client, number));
         }
         Asked writer = asked.get(value);
         Long version = versions.get(value);
         if (writer == null || version == null) {
             return "client " + client + " read " + value + ", which "
-                    + (writer == null ? "nobody wrote" : "took effect nowhere");
+                    + (writer == null ? "no client wrote" : "took effect nowhere");
         }
         Observation.Identity write = identity(writer.client, value);
-        return judge(new Observation.ReadAnswered(client, number, version, Optional.of(write)));
+        return check(new Observation.ReadAnswered(client, number, version, Optional.of(write)));
     }
 
-    private @Nullable String judge(Observation observation) {
+    private @Nullable String check(Observation observation) {
         return oracle.observe(observation).map(Violation::toString).orElse(null);
     }
 }

@@ -40,11 +40,11 @@ public final class NothingBelowTheFloor implements Property {
         } else if (event instanceof TraceEvent.Forced forced) {
             return write(forced);
         } else if (event instanceof TraceEvent.Restored restored) {
-            return judge(restored.node(), restored.slot() + 1, "stands on a snapshot below it");
+            return check(restored.node(), restored.slot() + 1, "restores an older snapshot");
         } else if (event instanceof TraceEvent.Applied applied) {
-            return judge(applied.node(), applied.proposal().slot(), "applies it");
+            return check(applied.node(), applied.proposal().slot(), "applies it");
         } else if (event instanceof TraceEvent.MessageSent sent && sent.message() instanceof Accept accept) {
-            return judge(sent.from(), accept.proposal().slot(), "proposes it");
+            return check(sent.from(), accept.proposal().slot(), "proposes it");
         }
         return null;
     }
@@ -54,7 +54,7 @@ public final class NothingBelowTheFloor implements Property {
             if (record instanceof DurableRecord.Trimmed trim) {
                 floors.merge(forced.member(), trim.floor(), Math::max);
             } else if (record instanceof DurableRecord.Accepted accepted) {
-                String wrong = judge(forced.member().node(), accepted.proposal().slot(), "votes for it");
+                String wrong = check(forced.member().node(), accepted.proposal().slot(), "votes for it");
                 if (wrong != null) {
                     return wrong;
                 }
@@ -63,7 +63,7 @@ public final class NothingBelowTheFloor implements Property {
         return null;
     }
 
-    private @Nullable String judge(NodeId node, long slot, String what) {
+    private @Nullable String check(NodeId node, long slot, String what) {
         MemberId member = members.get(node);
         long floor = member == null ? 0 : floors.getOrDefault(member, 0L);
         return slot > floor

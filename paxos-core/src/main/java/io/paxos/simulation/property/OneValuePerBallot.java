@@ -30,7 +30,8 @@ public final class OneValuePerBallot implements Property {
             for (DurableRecord record : forced.records()) {
                 if (record instanceof DurableRecord.Accepted accepted) {
                     Proposal vote = accepted.proposal();
-                    Value before = values.getOrMake(vote.slot(), TreeMap::new).putIfAbsent(vote.ballot(), vote.value());
+                    Value before =
+                            values.getOrCreate(vote.slot(), TreeMap::new).putIfAbsent(vote.ballot(), vote.value());
                     if (before != null && !before.equals(vote.value())) {
                         return "slot " + vote.slot() + " has two values at ballot " + vote.ballot() + ": " + before
                                 + " and " + vote.value() + ", for which " + forced.member() + " votes";

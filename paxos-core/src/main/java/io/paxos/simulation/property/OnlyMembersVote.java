@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class OnlyMembersVote implements Property {
 
     /** Nodes whose current incarnation is not a voter. */
-    private final TreeSet<NodeId> strangers = new TreeSet<>();
+    private final TreeSet<NodeId> nonVoters = new TreeSet<>();
 
     private @Nullable Membership membership;
 
@@ -39,8 +39,8 @@ public final class OnlyMembersVote implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.MessageSent sent) {
-            return !strangers.isEmpty() && strangers.contains(sent.from()) && speaksOfVotes(sent.message())
-                    ? sent.from() + " is no voter, and sends " + sent.message()
+            return !nonVoters.isEmpty() && nonVoters.contains(sent.from()) && isVoterMessage(sent.message())
+                    ? sent.from() + " is not a voter, but sends " + sent.message()
                     : null;
         }
         Membership voters = membership;
@@ -48,14 +48,14 @@ public final class OnlyMembersVote implements Property {
             for (DurableRecord record : forced.records()) {
                 boolean votes = record instanceof DurableRecord.Promised || record instanceof DurableRecord.Accepted;
                 if (votes && voters != null && !voters.isVoter(forced.member())) {
-                    return forced.member() + " is no voter, and writes " + record;
+                    return forced.member() + " is not a voter, but writes " + record;
                 }
             }
         } else if (event instanceof TraceEvent.Started started) {
             if (voters != null && !voters.isVoter(started.member())) {
-                strangers.add(started.member().node());
+                nonVoters.add(started.member().node());
             } else {
-                strangers.remove(started.member().node());
+                nonVoters.remove(started.member().node());
             }
         } else if (event instanceof TraceEvent.RunBegan began) {
             membership = began.membership();
@@ -63,7 +63,7 @@ public final class OnlyMembersVote implements Property {
         return null;
     }
 
-    private static boolean speaksOfVotes(Message message) {
+    private static boolean isVoterMessage(Message message) {
         return message instanceof Message.Promise
                 || message instanceof Message.Accepted
                 || message instanceof Message.Rejected

@@ -51,14 +51,14 @@ public final class ProgressAfterFaults implements Property {
                 fresh.add(invoked.operation());
             }
         } else if (event instanceof TraceEvent.ClientAnswered answered) {
-            return fresh.remove(answered.operation()) ? judge(answered) : null;
+            return fresh.remove(answered.operation()) ? check(answered) : null;
         } else if (event instanceof TraceEvent.RunEnded && !progressed) {
-            return "nothing that was asked for after the faults was ever answered";
+            return "no operation that began after the faults was answered";
         }
         return null;
     }
 
-    private @Nullable String judge(TraceEvent.ClientAnswered answered) {
+    private @Nullable String check(TraceEvent.ClientAnswered answered) {
         long allowed = TIMEOUTS * timeoutMicros;
         long since = progressed ? waitingMicros : endedMicros;
         if (answered.answer() != TraceEvent.Answer.DONE) {
@@ -68,6 +68,6 @@ public final class ProgressAfterFaults implements Property {
         progressed = true;
         waitingMicros = answered.atMicros();
         long taken = answered.atMicros() - since;
-        return taken <= allowed ? null : what + " took " + taken / 1_000 + " ms; allowed are " + allowed / 1_000;
+        return taken <= allowed ? null : what + " took " + taken / 1_000 + " ms; the limit is " + allowed / 1_000;
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class PromisedByQuorum implements Property {
 
     private final TreeMap<Ballot, VoterSet> promises = new TreeMap<>();
-    private final TreeSet<Ballot> judged = new TreeSet<>();
+    private final TreeSet<Ballot> checked = new TreeSet<>();
     private @Nullable Membership membership;
 
     /** Creates the property for one run. */
@@ -41,7 +41,7 @@ public final class PromisedByQuorum implements Property {
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.MessageSent sent) {
             return sent.message() instanceof Message.Accept accept
-                    ? judge(sent, accept.proposal().ballot())
+                    ? check(sent, accept.proposal().ballot())
                     : null;
         }
         if (event instanceof TraceEvent.Forced forced) {
@@ -68,9 +68,9 @@ public final class PromisedByQuorum implements Property {
         }
     }
 
-    private @Nullable String judge(TraceEvent.MessageSent sent, Ballot ballot) {
+    private @Nullable String check(TraceEvent.MessageSent sent, Ballot ballot) {
         Membership voters = membership;
-        if (voters == null || !judged.add(ballot)) {
+        if (voters == null || !checked.add(ballot)) {
             return null;
         }
         return voters.isPhase1Quorum(promises.getOrDefault(ballot, VoterSet.EMPTY))

@@ -52,7 +52,7 @@ public final class QuorumObserver {
         if (voters == null || !voters.isVoter(member)) {
             return;
         }
-        TreeMap<Ballot, VoterSet> byBallot = votes.getOrMake(vote.slot(), TreeMap::new);
+        TreeMap<Ballot, VoterSet> byBallot = votes.getOrCreate(vote.slot(), TreeMap::new);
         VoterSet before = byBallot.getOrDefault(vote.ballot(), VoterSet.EMPTY);
         VoterSet after = voters.add(before, member);
         byBallot.put(vote.ballot(), after);

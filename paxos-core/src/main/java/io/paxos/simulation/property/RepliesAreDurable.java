@@ -59,7 +59,7 @@ public final class RepliesAreDurable implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.MessageSent sent) {
-            return judge(sent.from(), sent.message());
+            return check(sent.from(), sent.message());
         }
         if (event instanceof TraceEvent.Forced forced) {
             Disk disk = diskOf(forced.member().node());
@@ -93,49 +93,49 @@ public final class RepliesAreDurable implements Property {
         return disks.computeIfAbsent(node, each -> new Disk());
     }
 
-    private @Nullable String judge(NodeId from, Message message) {
+    private @Nullable String check(NodeId from, Message message) {
         if (message instanceof Message.Promise promise) {
-            return judgePromise(from, promise.ballot());
+            return checkPromise(from, promise.ballot());
         }
         if (message instanceof Message.Prepare prepare) {
-            return judgePromise(from, prepare.ballot());
+            return checkPromise(from, prepare.ballot());
         }
         if (message instanceof Message.Accepted accepted) {
-            String wrong = judgePromise(from, accepted.promised());
-            return wrong != null ? wrong : judgeVotes(from, accepted.ballot(), accepted.slots());
+            String wrong = checkPromise(from, accepted.promised());
+            return wrong != null ? wrong : checkVotes(from, accepted.ballot(), accepted.slots());
         }
         if (message instanceof Message.Rejected rejected) {
-            return judgePromise(from, rejected.promised());
+            return checkPromise(from, rejected.promised());
         }
         if (message instanceof Message.HeartbeatAck ack) {
-            return judgePromise(from, ack.promised());
+            return checkPromise(from, ack.promised());
         }
         if (message instanceof Message.Learned learned) {
-            return judgeLearned(from, learned.knownChosen());
+            return checkLearned(from, learned.knownChosen());
         }
-        return message instanceof Message.CanvassReply reply ? judgePromise(from, reply.promised()) : null;
+        return message instanceof Message.CanvassReply reply ? checkPromise(from, reply.promised()) : null;
     }
 
-    private @Nullable String judgeLearned(NodeId from, long told) {
+    private @Nullable String checkLearned(NodeId from, long reported) {
         long durable = diskOf(from).knownChosen;
-        return told > durable
-                ? from + " tells that it has every slot up to " + told + ", but on its disk is every one up to "
+        return reported > durable
+                ? from + " reports that it has every slot up to " + reported + ", but its disk has them only up to "
                         + durable
                 : null;
     }
 
-    private @Nullable String judgePromise(NodeId from, Ballot told) {
+    private @Nullable String checkPromise(NodeId from, Ballot reported) {
         Ballot durable = diskOf(from).promised;
-        return told.isAbove(durable)
-                ? from + " tells that it promised " + told + ", but on its disk is " + durable
+        return reported.isAbove(durable)
+                ? from + " reports that it promised " + reported + ", but its disk has " + durable
                 : null;
     }
 
-    private @Nullable String judgeVotes(NodeId from, Ballot told, SlotRange slots) {
+    private @Nullable String checkVotes(NodeId from, Ballot reported, SlotRange slots) {
         for (long slot = slots.first(); slot <= slots.last(); slot++) {
             Ballot durable = diskOf(from).votes.getOrDefault(slot, Ballot.NONE);
-            if (told.isAbove(durable)) {
-                return from + " tells that it voted at " + told + " in slot " + slot + ", but on its disk is "
+            if (reported.isAbove(durable)) {
+                return from + " reports that it voted at " + reported + " in slot " + slot + ", but its disk has "
                         + durable;
             }
         }

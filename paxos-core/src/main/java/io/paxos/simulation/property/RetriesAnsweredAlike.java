@@ -18,12 +18,12 @@ public final class RetriesAnsweredAlike implements Property {
 
     private record Asked(SessionId session, long sequence) {}
 
-    private static final class Told {
+    private static final class ReportedAnswer {
         private @Nullable Position position;
         private @Nullable Integer result;
     }
 
-    private final Map<Asked, Told> answers = new HashMap<>();
+    private final Map<Asked, ReportedAnswer> answers = new HashMap<>();
 
     /** Creates the property for one run. */
     public RetriesAnsweredAlike() {}
@@ -36,18 +36,19 @@ public final class RetriesAnsweredAlike implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.SessionAnswered answer) {
-            Told told = answers.computeIfAbsent(new Asked(answer.session(), answer.sequence()), asked -> new Told());
+            ReportedAnswer reported = answers.computeIfAbsent(
+                    new Asked(answer.session(), answer.sequence()), asked -> new ReportedAnswer());
             String what = answer.node() + " answers command " + answer.sequence() + " of session " + answer.session();
             Position position = answer.position();
-            if (position != null && told.position != null && !position.equals(told.position)) {
-                return what + " at " + position + ", and " + told.position + " was told before";
+            if (position != null && reported.position != null && !position.equals(reported.position)) {
+                return what + " at " + position + ", and " + reported.position + " was reported before";
             }
             Integer result = answer.resultChecksum();
-            if (result != null && told.result != null && !result.equals(told.result)) {
-                return what + " with another result than was told before";
+            if (result != null && reported.result != null && !result.equals(reported.result)) {
+                return what + " with a result that differs from an earlier answer";
             }
-            told.position = position == null ? told.position : position;
-            told.result = result == null ? told.result : result;
+            reported.position = position == null ? reported.position : position;
+            reported.result = result == null ? reported.result : result;
         }
         return null;
     }

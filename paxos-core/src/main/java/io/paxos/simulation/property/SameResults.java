@@ -28,7 +28,7 @@ public final class SameResults implements Property {
             Integer before = results.putIfAbsent(executed.operation(), executed.resultChecksum());
             if (before != null && before != executed.resultChecksum()) {
                 return executed.node() + " answers operation " + executed.operation() + " at " + executed.position()
-                        + " otherwise than another node, or an earlier replay, did";
+                        + " differently from another node or an earlier replay";
             }
         }
         return null;

@@ -38,12 +38,12 @@ public final class SessionsInOrder implements Property {
             places.put(given.operation(), new Place(given.session(), given.sequence()));
         } else if (event instanceof TraceEvent.Executed executed) {
             Place place = places.get(executed.operation());
-            return place == null ? null : judge(place, executed);
+            return place == null ? null : check(place, executed);
         }
         return null;
     }
 
-    private @Nullable String judge(Place place, TraceEvent.Executed executed) {
+    private @Nullable String check(Place place, TraceEvent.Executed executed) {
         TreeMap<Long, Position> of = effects.computeIfAbsent(place.session(), session -> new TreeMap<>());
         Position before = of.get(place.sequence() - 1);
         Position after = of.get(place.sequence() + 1);

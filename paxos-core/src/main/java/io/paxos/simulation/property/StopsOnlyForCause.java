@@ -29,11 +29,13 @@ public final class StopsOnlyForCause implements Property {
         if (event instanceof TraceEvent.DiskFault fault) {
             harmed.add(fault.node());
         } else if (event instanceof TraceEvent.Stopped stopped) {
-            return stopped.hasCause() ? null : stopped.node() + " stopped without a cause: " + stopped.reason();
+            return stopped.hasCause()
+                    ? null
+                    : stopped.node() + " stopped without an injected fault: " + stopped.reason();
         } else if (event instanceof TraceEvent.StartRefused refused) {
             return harmed.contains(refused.node())
                     ? null
-                    : refused.node() + " refused to start, and nothing was done to it: " + refused.reason();
+                    : refused.node() + " refused to start without an injected fault: " + refused.reason();
         }
         return null;
     }

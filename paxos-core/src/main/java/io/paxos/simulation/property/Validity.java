@@ -26,7 +26,7 @@ public final class Validity implements Property {
             asked.set(Math.toIntExact(invoked.operation()));
         } else if (event instanceof TraceEvent.Executed executed && !asked.get(Math.toIntExact(executed.operation()))) {
             return executed.node() + " executes operation " + executed.operation() + " at " + executed.position()
-                    + ", which nobody asked for";
+                    + ", which no client submitted";
         }
         return null;
     }

@@ -26,17 +26,17 @@ final class Chronicle {
      *
      * @param stopped the event that ended it, or null if it still runs
      */
-    record Life(
+    record ProcessSpan(
             NodeId node,
             long fromMicros,
             long untilMicros,
             @Nullable TraceEvent stopped) {}
 
     /** The interval in which a node led or followed at one ballot. */
-    record Reign(NodeId node, Ballot ballot, boolean leadsHere, long fromMicros, long untilMicros) {}
+    record LeadershipSpan(NodeId node, Ballot ballot, boolean leadsHere, long fromMicros, long untilMicros) {}
 
     /** The interval of a partition. */
-    record Rift(TraceEvent.PartitionBegan began, long untilMicros) {}
+    record PartitionSpan(TraceEvent.PartitionBegan began, long untilMicros) {}
 
     /**
      * One copy of a message.
@@ -61,9 +61,9 @@ final class Chronicle {
 
     private final TreeSet<NodeId> nodes = new TreeSet<>();
     private final TreeSet<Long> times = new TreeSet<>();
-    private final List<Life> lives = new ArrayList<>();
-    private final List<Reign> reigns = new ArrayList<>();
-    private final List<Rift> rifts = new ArrayList<>();
+    private final List<ProcessSpan> processes = new ArrayList<>();
+    private final List<LeadershipSpan> leaderships = new ArrayList<>();
+    private final List<PartitionSpan> partitions = new ArrayList<>();
     private final List<Flight> flights = new ArrayList<>();
     private final List<Request> requests = new ArrayList<>();
     private final List<TraceEvent> points = new ArrayList<>();
@@ -71,7 +71,7 @@ final class Chronicle {
 
     private final Map<NodeId, Long> upSince = new TreeMap<>();
     private final Map<NodeId, TraceEvent.LeaderChanged> leaders = new TreeMap<>();
-    private final Map<Long, TraceEvent.PartitionBegan> openRifts = new TreeMap<>();
+    private final Map<Long, TraceEvent.PartitionBegan> openPartitions = new TreeMap<>();
     private final Map<Long, TraceEvent.MessageSent> sent = new LinkedHashMap<>();
     private final Set<Long> landed = new TreeSet<>();
     private final Map<Long, TraceEvent.ClientInvoked> open = new TreeMap<>();
@@ -107,16 +107,16 @@ final class Chronicle {
                 || event instanceof TraceEvent.Executed) {
             takeOperation(event);
         } else if (event instanceof TraceEvent.PartitionBegan began) {
-            openRifts.put(began.id(), began);
-            began.cut().forEach(link -> meet(link.from(), link.to()));
+            openPartitions.put(began.id(), began);
+            began.cut().forEach(link -> addNodes(link.from(), link.to()));
         } else if (event instanceof TraceEvent.PartitionEnded ended) {
-            TraceEvent.PartitionBegan began = openRifts.remove(ended.id());
+            TraceEvent.PartitionBegan began = openPartitions.remove(ended.id());
             if (began != null) {
-                rifts.add(new Rift(began, ended.atMicros()));
+                partitions.add(new PartitionSpan(began, ended.atMicros()));
             }
         } else if (event instanceof TraceEvent.LeaderChanged changed) {
-            meet(changed.node());
-            endReign(changed.node(), changed.atMicros());
+            addNodes(changed.node());
+            endLeadership(changed.node(), changed.atMicros());
             leaders.put(changed.node(), changed);
         } else {
             takeProcess(event);
@@ -128,23 +128,23 @@ final class Chronicle {
 
     private void takeMessage(TraceEvent event) {
         if (event instanceof TraceEvent.MessageSent leaving) {
-            meet(leaving.from(), leaving.to());
+            addNodes(leaving.from(), leaving.to());
             sent.put(leaving.id(), leaving);
         } else if (event instanceof TraceEvent.MessageDelivered arrival) {
-            meet(arrival.from(), arrival.to());
+            addNodes(arrival.from(), arrival.to());
             flights.add(new Flight(sent.get(arrival.id()), arrival, !landed.add(arrival.id())));
         } else if (event instanceof TraceEvent.MessageDropped loss) {
-            meet(loss.from(), loss.to());
+            addNodes(loss.from(), loss.to());
             flights.add(new Flight(sent.get(loss.id()), loss, !landed.add(loss.id())));
         }
     }
 
     private void takeOperation(TraceEvent event) {
         if (event instanceof TraceEvent.ClientInvoked invoked) {
-            meet(invoked.node());
+            addNodes(invoked.node());
             open.put(invoked.operation(), invoked);
         } else if (event instanceof TraceEvent.Executed executed) {
-            meet(executed.node());
+            addNodes(executed.node());
             took.putIfAbsent(executed.operation(), executed);
         } else if (event instanceof TraceEvent.ClientAnswered answered) {
             TraceEvent.ClientInvoked invoked = open.remove(answered.operation());
@@ -156,47 +156,48 @@ final class Chronicle {
 
     private void takeProcess(TraceEvent event) {
         if (event instanceof TraceEvent.RunBegan began) {
-            began.membership().voters().forEach(voter -> meet(voter.node()));
-            began.membership().learners().forEach(this::meet);
+            began.membership().voters().forEach(voter -> addNodes(voter.node()));
+            began.membership().learners().forEach(this::addNodes);
         } else if (event instanceof TraceEvent.Started started) {
-            meet(started.member().node());
+            addNodes(started.member().node());
             upSince.putIfAbsent(started.member().node(), started.atMicros());
         } else if (event instanceof TraceEvent.Crashed crashed) {
-            endLife(crashed.node(), crashed);
+            endProcess(crashed.node(), crashed);
         } else if (event instanceof TraceEvent.Stopped stopped) {
-            endLife(stopped.node(), stopped);
+            endProcess(stopped.node(), stopped);
         } else if (event instanceof TraceEvent.LostForGood lost) {
-            endLife(lost.node(), lost);
+            endProcess(lost.node(), lost);
         }
     }
 
-    private void meet(NodeId... some) {
+    private void addNodes(NodeId... some) {
         nodes.addAll(List.of(some));
     }
 
-    private void endLife(NodeId node, TraceEvent end) {
-        meet(node);
+    private void endProcess(NodeId node, TraceEvent end) {
+        addNodes(node);
         Long since = upSince.remove(node);
         if (since != null) {
-            lives.add(new Life(node, since, end.atMicros(), end));
+            processes.add(new ProcessSpan(node, since, end.atMicros(), end));
         }
-        endReign(node, end.atMicros());
+        endLeadership(node, end.atMicros());
     }
 
-    private void endReign(NodeId node, long atMicros) {
-        TraceEvent.LeaderChanged reign = leaders.remove(node);
-        if (reign != null && !reign.leader().isNone()) {
-            ballots.add(reign.leader());
-            reigns.add(new Reign(node, reign.leader(), reign.leadsHere(), reign.atMicros(), atMicros));
+    private void endLeadership(NodeId node, long atMicros) {
+        TraceEvent.LeaderChanged leadership = leaders.remove(node);
+        if (leadership != null && !leadership.leader().isNone()) {
+            ballots.add(leadership.leader());
+            leaderships.add(new LeadershipSpan(
+                    node, leadership.leader(), leadership.leadsHere(), leadership.atMicros(), atMicros));
         }
     }
 
     private void close() {
         for (NodeId node : nodes) {
-            endReign(node, lastMicros);
+            endLeadership(node, lastMicros);
         }
-        upSince.forEach((node, since) -> lives.add(new Life(node, since, lastMicros, null)));
-        openRifts.values().forEach(began -> rifts.add(new Rift(began, lastMicros)));
+        upSince.forEach((node, since) -> processes.add(new ProcessSpan(node, since, lastMicros, null)));
+        openPartitions.values().forEach(began -> partitions.add(new PartitionSpan(began, lastMicros)));
         sent.forEach((id, leaving) -> {
             if (!landed.contains(id)) {
                 flights.add(new Flight(leaving, null, false));
@@ -225,16 +226,16 @@ final class Chronicle {
         return lastMicros;
     }
 
-    List<Life> lives() {
-        return lives;
+    List<ProcessSpan> processes() {
+        return processes;
     }
 
-    List<Reign> reigns() {
-        return reigns;
+    List<LeadershipSpan> leaderships() {
+        return leaderships;
     }
 
-    List<Rift> rifts() {
-        return rifts;
+    List<PartitionSpan> partitions() {
+        return partitions;
     }
 
     List<Flight> flights() {

@@ -87,7 +87,7 @@ final class ClientColumns {
             }
         }
         if (leftOut > 0) {
-            String notice = leftOut + " operations have no room here";
+            String notice = leftOut + " operations do not fit";
             out.element("text", notice, "class", "notice", "x", n(page.column(0)), "y", "10");
         }
     }

@@ -91,7 +91,7 @@ final class Details {
                     .append(sent.to())
                     .append("  #")
                     .append(sent.id());
-            text.append("  still on its way at the end\n").append(left(sent)).append('\n');
+            text.append("  still in flight at the end\n").append(left(sent)).append('\n');
             text.append(MessageLook.fields(sent.message()));
         }
         return text.toString();

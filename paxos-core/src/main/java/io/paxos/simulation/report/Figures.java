@@ -35,17 +35,16 @@ public record Figures(
     public List<Row> rows() {
         List<Row> rows = new ArrayList<>();
         rows.add(new Row(
-                "consensus_latency_ms p50",
-                text(consensusLatencyMillisP50, 3),
-                "from a client's asking to its answer"));
-        rows.add(new Row("consensus_latency_ms p99", text(consensusLatencyMillisP99, 3), "the same, one in a hundred"));
+                "consensus_latency_ms p50", text(consensusLatencyMillisP50, 3), "median time from request to answer"));
+        rows.add(new Row(
+                "consensus_latency_ms p99", text(consensusLatencyMillisP99, 3), "99th percentile of that time"));
         rows.add(new Row(
                 "proposal_rejection_rate", text(proposalRejectionRate, 4), "refusals per prepare or accept received"));
         rows.add(new Row("throughput_rps", text(throughputPerSecond, 1), "operations done per virtual second"));
         rows.add(new Row(
                 "availability_pct",
                 text(availabilityPercent, 2),
-                "tenths of a second in which clients did not wait in vain"));
+                "share of 100 ms windows in which clients were served"));
         return rows;
     }
 

@@ -8,7 +8,7 @@ final class Legend {
 
     private Legend() {}
 
-    static MessageLook lookOf(Chronicle.Flight flight) {
+    static MessageLook styleOf(Chronicle.Flight flight) {
         if (flight.end() instanceof TraceEvent.MessageDelivered arrival) {
             return MessageLook.of(arrival.message());
         } else if (flight.end() instanceof TraceEvent.MessageDropped loss) {
@@ -16,7 +16,7 @@ final class Legend {
         } else if (flight.sent() != null) {
             return MessageLook.of(flight.sent().message());
         }
-        throw new IllegalArgumentException("a flight without a beginning and an end");
+        throw new IllegalArgumentException("a message has neither a send nor an end event");
     }
 
     /** Returns the CSS rules for all message types. */

@@ -38,7 +38,7 @@ final class MessageArrows {
         } else if (end instanceof TraceEvent.MessageDropped loss) {
             dropped(flight, loss);
         } else if (sent != null) {
-            begin(flight, sent.message(), "on-its-way", sent.from(), sent.to());
+            begin(flight, sent.message(), "in-flight", sent.from(), sent.to());
             double from = edge(sent.from(), sent.to());
             double y = scale.y(sent.atMicros());
             line(from, y, from + direction(sent.from(), sent.to()) * 40, y + 8, false);

@@ -63,7 +63,7 @@ enum MessageLook {
                 return look;
             }
         }
-        throw new IllegalArgumentException("no look for a message of " + message.getClass());
+        throw new IllegalArgumentException("no style for a message of " + message.getClass());
     }
 
     Class<? extends Message> type() {
@@ -101,7 +101,7 @@ enum MessageLook {
         } else if (message instanceof Message.CanvassReply reply) {
             return reply.granted() ? "yes" : "no";
         } else if (message instanceof Message.LeadershipOffer) {
-            return "stand now";
+            return "offer leadership";
         } else if (message instanceof Message.ReadPointRequest) {
             return "read point?";
         } else if (message instanceof Message.ReadPointAnswer answer) {

@@ -11,7 +11,7 @@ final class Page {
     static final double AXIS = 84;
     private static final double CHOSEN = 150;
     private static final double FIRST_LANE = 215;
-    private static final double COLUMN = 16;
+    private static final double COLUMN = 21; // fits a heading such as "c12"
 
     private final List<NodeId> nodes;
     private final double laneDistance;

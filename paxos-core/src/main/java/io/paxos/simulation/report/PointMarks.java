@@ -129,10 +129,10 @@ final class PointMarks {
     }
 
     /** Draws a symbol on the lane, with its label to the right. */
-    private void sign(TraceEvent event, NodeId node, String sign, String text, String mood) {
+    private void sign(TraceEvent event, NodeId node, String sign, String text, String severity) {
         double x = page.lane(node);
         double y = labels.place(x - 7, 16 + LabelLayout.widthOf(text, FONT_SIZE), scale.y(event.atMicros()) + 4);
-        begin(event, "sign " + mood, "processes", Details.of(event));
+        begin(event, "sign " + severity, "processes", Details.of(event));
         out.element("text", sign, "class", "glyph", "x", n(x), "y", n(y), "text-anchor", "middle");
         out.element("text", text, "x", n(x + 9), "y", n(y));
         out.close();

@@ -27,12 +27,12 @@ public final class Recording implements Property {
     public static final int EVENTS_MAX_DEFAULT = 5_000;
 
     /** The maximum number of earlier messages that are remembered as in flight. */
-    private static final int ON_THEIR_WAY_MAX = 4_096;
+    private static final int IN_FLIGHT_MAX = 4_096;
 
     private final int eventsMax;
     private final List<TraceEvent> first = new ArrayList<>();
     private final ArrayDeque<TraceEvent> last = new ArrayDeque<>();
-    private final Standing standing = new Standing();
+    private final CarriedOverEvents carriedOver = new CarriedOverEvents();
     private final FigureTally figures = new FigureTally();
     private long total;
 
@@ -67,7 +67,7 @@ public final class Recording implements Property {
         }
         last.add(event);
         if (last.size() > eventsMax) {
-            standing.absorb(last.remove());
+            carriedOver.absorb(last.remove());
         }
         return null;
     }
@@ -86,7 +86,7 @@ public final class Recording implements Property {
     }
 
     Window ending() {
-        return new Window(standing.events(), List.copyOf(last), total - last.size(), 0);
+        return new Window(carriedOver.events(), List.copyOf(last), total - last.size(), 0);
     }
 
     /**
@@ -100,7 +100,7 @@ public final class Recording implements Property {
     record Window(List<TraceEvent> before, List<TraceEvent> events, long leftOutBefore, long leftOutAfter) {}
 
     /** Keeps the discarded events that are still in effect. */
-    private static final class Standing {
+    private static final class CarriedOverEvents {
 
         private final Map<String, TraceEvent> once = new LinkedHashMap<>();
         private final Map<NodeId, TraceEvent> processes = new TreeMap<>();
@@ -108,7 +108,7 @@ public final class Recording implements Property {
         private final Map<NodeId, TraceEvent> pauses = new TreeMap<>();
         private final Map<Long, TraceEvent> partitions = new TreeMap<>();
         private final Map<Long, TraceEvent> operations = new TreeMap<>();
-        private final Map<Long, TraceEvent> onTheirWay = new LinkedHashMap<>();
+        private final Map<Long, TraceEvent> inFlight = new LinkedHashMap<>();
 
         void absorb(TraceEvent event) {
             if (event instanceof TraceEvent.RunBegan || event instanceof TraceEvent.FaultsEnded) {
@@ -146,14 +146,14 @@ public final class Recording implements Property {
 
         private void absorbMessage(TraceEvent event) {
             if (event instanceof TraceEvent.MessageSent sent) {
-                onTheirWay.put(sent.id(), sent);
-                if (onTheirWay.size() > ON_THEIR_WAY_MAX) {
-                    onTheirWay.remove(onTheirWay.keySet().iterator().next());
+                inFlight.put(sent.id(), sent);
+                if (inFlight.size() > IN_FLIGHT_MAX) {
+                    inFlight.remove(inFlight.keySet().iterator().next());
                 }
             } else if (event instanceof TraceEvent.MessageDelivered delivered) {
-                onTheirWay.remove(delivered.id());
+                inFlight.remove(delivered.id());
             } else if (event instanceof TraceEvent.MessageDropped dropped) {
-                onTheirWay.remove(dropped.id());
+                inFlight.remove(dropped.id());
             }
         }
 
@@ -164,7 +164,7 @@ public final class Recording implements Property {
             events.addAll(pauses.values());
             events.addAll(partitions.values());
             events.addAll(operations.values());
-            events.addAll(onTheirWay.values());
+            events.addAll(inFlight.values());
             return events;
         }
     }

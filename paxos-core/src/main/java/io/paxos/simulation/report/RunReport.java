@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -117,8 +118,8 @@ public final class RunReport {
     /** Returns the whole page. */
     public String html() {
         Recording.Window window = part == Part.END ? recording.ending() : recording.beginning();
-        Chronicle chronicle = new Chronicle(window);
-        SpaceTimeDiagram diagram = new SpaceTimeDiagram(chronicle, result.violation());
+        Chronicle timeline = new Chronicle(window);
+        SpaceTimeDiagram diagram = new SpaceTimeDiagram(timeline, result.violation());
         Markup out = new Markup();
         out.raw("<!DOCTYPE html>\n").open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en");
         out.open("head").leaf("meta", "charset", "utf-8");
@@ -135,9 +136,9 @@ public final class RunReport {
         out.open("body");
         head(out, window);
         figures(out);
-        new Curves(recording.tally(), chronicle).draw(out);
-        legend(out, chronicle);
-        notice(out, window, chronicle);
+        new Curves(recording.tally(), timeline).draw(out);
+        legend(out, timeline);
+        notice(out, window, timeline);
         out.open("div", "id", "lanes").raw(diagram.header()).close().newLine();
         out.open("div", "id", "picture").raw(diagram.svg());
         // The link points above the violation, so that the events before it are visible.
@@ -185,7 +186,8 @@ public final class RunReport {
                     "p",
                     "Seed " + original.seed
                             + " failed first. The simulator then looked for the same violation with fewer nodes,"
-                            + " operations and faults, and tried other seeds too. This page shows the smallest run that it found: seed "
+                            + " operations and faults, and tried other seeds too. This page shows the smallest run that"
+                            + " it found: seed "
                             + result.seed() + ".",
                     "class",
                     "reduced");
@@ -227,14 +229,16 @@ public final class RunReport {
     }
 
     /** Writes the legend, with the number of messages of each type. */
-    private static void legend(Markup out, Chronicle chronicle) {
+    private static void legend(Markup out, Chronicle timeline) {
         Map<MessageLook, Integer> counts = new TreeMap<>();
-        for (Chronicle.Flight flight : chronicle.flights()) {
-            counts.merge(Legend.lookOf(flight), 1, Integer::sum);
+        for (Chronicle.Flight flight : timeline.flights()) {
+            counts.merge(Legend.styleOf(flight), 1, Integer::sum);
         }
         out.open("div", "id", "legend");
         String family = "";
         List<MessageLook> looks = new ArrayList<>(counts.keySet());
+        List<String> families = looks.stream().map(MessageLook::family).toList();
+        looks.sort(Comparator.comparingInt(look -> families.indexOf(look.family())));
         for (MessageLook look : looks) {
             if (!look.family().equals(family)) {
                 out.raw(family.isEmpty() ? "" : "</span>").raw("<span class=\"family\">");
@@ -248,8 +252,8 @@ public final class RunReport {
         out.close().newLine();
     }
 
-    private static void notice(Markup out, Recording.Window window, Chronicle chronicle) {
-        String drawn = Markup.millis(chronicle.firstMicros()) + " to " + Markup.millis(chronicle.lastMicros()) + " ms";
+    private static void notice(Markup out, Recording.Window window, Chronicle timeline) {
+        String drawn = Markup.millis(timeline.firstMicros()) + " to " + Markup.millis(timeline.lastMicros()) + " ms";
         long all = window.events().size() + window.leftOutBefore() + window.leftOutAfter();
         if (window.leftOutBefore() > 0) {
             out.element(
@@ -268,8 +272,8 @@ public final class RunReport {
         }
         out.element(
                         "p",
-                        "Time runs downwards and is not to scale: busy moments are stretched, idle ones compressed. "
-                                + "Point at a mark for details. The shaded part of the curves is the part that is drawn here.",
+                        "Time runs downwards and is not to scale. Point at a mark for details. The diagram covers"
+                                + " the shaded part of the curves.",
                         "class",
                         "hint")
                 .newLine();

@@ -20,7 +20,7 @@ final class SpaceTimeDiagram {
         "#3d7edb", "#e8893c", "#3aa655", "#b05cc6", "#d9b310", "#2aa5a5", "#d85a7f", "#7a6ad8", "#8b6d4b", "#6f8a1e"
     };
 
-    private final Chronicle chronicle;
+    private final Chronicle timeline;
     private final Judges.@Nullable Violation violation;
     private final TimeScale scale;
     private final Page page;
@@ -29,19 +29,19 @@ final class SpaceTimeDiagram {
     private final Markup out = new Markup();
     private final LabelLayout labels = new LabelLayout();
 
-    SpaceTimeDiagram(Chronicle chronicle, Judges.@Nullable Violation violation) {
-        this.chronicle = chronicle;
+    SpaceTimeDiagram(Chronicle timeline, Judges.@Nullable Violation violation) {
+        this.timeline = timeline;
         this.violation = violation;
-        this.clients = new ClientColumns(chronicle.requests(), chronicle.lastMicros());
-        this.page = new Page(chronicle.nodes(), clients.count());
-        TreeSet<Long> times = new TreeSet<>(chronicle.times());
-        if (violation != null && violation.atMicros() >= chronicle.firstMicros()) {
+        this.clients = new ClientColumns(timeline.requests(), timeline.lastMicros());
+        this.page = new Page(timeline.nodes(), clients.count());
+        TreeSet<Long> times = new TreeSet<>(timeline.times());
+        if (violation != null && violation.atMicros() >= timeline.firstMicros()) {
             times.add(violation.atMicros());
         }
         Set<Long> labeled = new TreeSet<>();
-        chronicle.points().stream().filter(PointMarks::needsLabel).forEach(event -> labeled.add(event.atMicros()));
+        timeline.points().stream().filter(PointMarks::needsLabel).forEach(event -> labeled.add(event.atMicros()));
         this.scale = new TimeScale(times, labeled, Page.TOP);
-        for (Ballot ballot : chronicle.ballots()) {
+        for (Ballot ballot : timeline.ballots()) {
             colours.put(ballot, BALLOT_COLOURS[colours.size() % BALLOT_COLOURS.length]);
         }
     }
@@ -52,7 +52,7 @@ final class SpaceTimeDiagram {
         head.open("svg", "xmlns", "http://www.w3.org/2000/svg", "width", n(page.width()), "height", "26");
         head.element("text", "virtual ms", "class", "col", "x", n(Page.AXIS - 8), "y", "17", "text-anchor", "end");
         head.element("text", "chosen", "class", "col", "x", n(page.chosen()), "y", "17", "text-anchor", "middle");
-        for (NodeId node : chronicle.nodes()) {
+        for (NodeId node : timeline.nodes()) {
             head.element(
                     "text",
                     node.toString(),
@@ -73,8 +73,8 @@ final class SpaceTimeDiagram {
         // The foreground is laid out first and drawn last, so that its labels take precedence.
         Markup foreground = new Markup();
         PointMarks marks = new PointMarks(page, scale, labels, foreground);
-        chronicle.points().stream().filter(PointMarks::needsLabel).forEach(marks::draw);
-        chronicle.reigns().forEach(reign -> reignName(reign, foreground));
+        timeline.points().stream().filter(PointMarks::needsLabel).forEach(marks::draw);
+        timeline.leaderships().forEach(leadership -> leaderLabel(leadership, foreground));
         violation(foreground);
         double height = Math.max(scale.bottom(), labels.lowestBaseline()) + 40;
         out.open(
@@ -91,19 +91,19 @@ final class SpaceTimeDiagram {
                 "0 0 " + n(page.width()) + " " + n(height));
         arrowHeads();
         axis();
-        chronicle.rifts().forEach(this::rift);
+        timeline.partitions().forEach(this::partition);
         lostLanes();
-        chronicle.lives().forEach(this::life);
-        chronicle.reigns().forEach(this::reign);
+        timeline.processes().forEach(this::process);
+        timeline.leaderships().forEach(this::leadership);
         MessageArrows arrows = new MessageArrows(page, scale, labels, out);
-        List<Chronicle.Flight> flights = new ArrayList<>(chronicle.flights());
+        List<Chronicle.Flight> flights = new ArrayList<>(timeline.flights());
         flights.sort(Comparator.comparingInt(SpaceTimeDiagram::layer));
         for (Chronicle.Flight flight : flights) {
             arrows.draw(flight);
             out.newLine();
         }
         PointMarks ticks = new PointMarks(page, scale, labels, out);
-        chronicle.points().stream()
+        timeline.points().stream()
                 .filter(event -> !PointMarks.needsLabel(event))
                 .forEach(ticks::draw);
         clients.draw(page, scale, out);
@@ -160,21 +160,21 @@ final class SpaceTimeDiagram {
     }
 
     /** Draws a partition as a band across the affected lanes. */
-    private void rift(Chronicle.Rift rift) {
+    private void partition(Chronicle.PartitionSpan partition) {
         double left = Double.MAX_VALUE;
         double right = 0;
-        for (TraceEvent.Link link : rift.began().cut()) {
+        for (TraceEvent.Link link : partition.began().cut()) {
             left = Math.min(left, Math.min(page.lane(link.from()), page.lane(link.to())));
             right = Math.max(right, Math.max(page.lane(link.from()), page.lane(link.to())));
         }
         if (left > right) {
             return;
         }
-        double top = scale.y(rift.began().atMicros());
-        double bottom = scale.y(rift.untilMicros());
-        String hover = rift.began().shape() + ", links cut " + Details.at(rift.began()) + " to "
-                + Markup.millis(rift.untilMicros()) + " ms\n"
-                + MessageLook.clipped(rift.began().cut().toString());
+        double top = scale.y(partition.began().atMicros());
+        double bottom = scale.y(partition.untilMicros());
+        String hover = partition.began().shape() + ", links cut " + Details.at(partition.began()) + " to "
+                + Markup.millis(partition.untilMicros()) + " ms\n"
+                + MessageLook.clipped(partition.began().cut().toString());
         out.open("g", "class", "band e-PARTITION_BEGAN e-PARTITION_ENDED", "data-k", "cut links", "data-h", hover);
         out.leaf(
                 "rect",
@@ -186,7 +186,7 @@ final class SpaceTimeDiagram {
                 n(Math.max(4, right - left - 16)),
                 "height",
                 n(Math.max(2, bottom - top)));
-        String text = "✂ " + rift.began().shape();
+        String text = "✂ " + partition.began().shape();
         double width = LabelLayout.widthOf(text, 9);
         if (bottom - top > 12 && labels.tryPlace((left + right - width) / 2, width, top + 9)) {
             out.element("text", text, "x", n((left + right) / 2), "y", n(top + 9), "text-anchor", "middle");
@@ -194,31 +194,32 @@ final class SpaceTimeDiagram {
         out.close().newLine();
     }
 
-    private void life(Chronicle.Life life) {
-        double x = page.lane(life.node());
-        double top = scale.y(life.fromMicros());
-        double bottom = scale.y(life.untilMicros());
+    private void process(Chronicle.ProcessSpan process) {
+        double x = page.lane(process.node());
+        double top = scale.y(process.fromMicros());
+        double bottom = scale.y(process.untilMicros());
         out.leaf("path", "class", "lane", "d", "M" + n(x) + " " + n(top) + " V" + n(bottom));
     }
 
     /** Draws dotted lanes, which remain visible while a node is down. */
     private void lostLanes() {
-        for (NodeId node : chronicle.nodes()) {
+        for (NodeId node : timeline.nodes()) {
             String x = n(page.lane(node));
             out.leaf("path", "class", "gap", "d", "M" + x + " " + n(Page.TOP) + " V" + n(scale.bottom()));
         }
         out.newLine();
     }
 
-    private void reign(Chronicle.Reign reign) {
-        double top = scale.y(reign.fromMicros());
-        double bottom = scale.y(reign.untilMicros());
-        double half = reign.leadsHere() ? 6 : 2;
-        double x = page.lane(reign.node());
-        String colour = colours.getOrDefault(reign.ballot(), "#999");
-        String hover = reign.node() + (reign.leadsHere() ? " leads at ballot " : " follows ballot ") + reign.ballot()
-                + "\n" + Markup.millis(reign.fromMicros()) + " to " + Markup.millis(reign.untilMicros()) + " ms";
-        String name = reign.leadsHere() ? "reign leads" : "reign";
+    private void leadership(Chronicle.LeadershipSpan leadership) {
+        double top = scale.y(leadership.fromMicros());
+        double bottom = scale.y(leadership.untilMicros());
+        double half = leadership.leadsHere() ? 6 : 2;
+        double x = page.lane(leadership.node());
+        String colour = colours.getOrDefault(leadership.ballot(), "#999");
+        String hover = leadership.node() + (leadership.leadsHere() ? " leads at ballot " : " follows ballot ")
+                + leadership.ballot() + "\n" + Markup.millis(leadership.fromMicros()) + " to "
+                + Markup.millis(leadership.untilMicros()) + " ms";
+        String name = leadership.leadsHere() ? "reign leads" : "reign";
         out.open("g", "class", name + " e-LEADER_CHANGED", "data-k", "leadership", "data-h", hover);
         out.leaf(
                 "rect",
@@ -236,13 +237,14 @@ final class SpaceTimeDiagram {
     }
 
     /** Labels the start of a leadership. */
-    private void reignName(Chronicle.Reign reign, Markup foreground) {
-        if (reign.leadsHere()) {
-            String x = n(page.lane(reign.node()));
-            String text = "leads " + reign.ballot();
-            String colour = colours.getOrDefault(reign.ballot(), "#999");
+    private void leaderLabel(Chronicle.LeadershipSpan leadership, Markup foreground) {
+        if (leadership.leadsHere()) {
+            String x = n(page.lane(leadership.node()));
+            String text = "leads " + leadership.ballot();
+            String colour = colours.getOrDefault(leadership.ballot(), "#999");
             double width = LabelLayout.widthOf(text, 10);
-            double baseline = labels.place(page.lane(reign.node()) - width / 2, width, scale.y(reign.fromMicros()) - 3);
+            double baseline =
+                    labels.place(page.lane(leadership.node()) - width / 2, width, scale.y(leadership.fromMicros()) - 3);
             foreground.open("g", "class", "leads", "data-k", "leadership", "fill", colour);
             foreground.element("text", text, "x", x, "y", n(baseline), "text-anchor", "middle");
             foreground.close();

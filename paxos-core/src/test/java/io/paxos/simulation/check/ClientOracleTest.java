@@ -24,14 +24,15 @@ class ClientOracleTest {
     @Test
     void aValueThatNobodySentIsRefused() {
         assertViolation(
-                "no phantom values: client 2 read write 1/1 from key x, but nobody had sent it", read(2, "x", 1, A1));
+                "no phantom values: client 2 read write 1/1 from key x, but no client had sent it",
+                read(2, "x", 1, A1));
     }
 
     @Test
     void aValueReadBeforeItWasSentIsRefused() {
         List<Observation> trace = new ArrayList<>(read(2, "x", 1, A1));
         trace.add(new Observation.WriteInvoked(A1, "x"));
-        assertViolation("no phantom values: client 2 read write 1/1 from key x, but nobody had sent it", trace);
+        assertViolation("no phantom values: client 2 read write 1/1 from key x, but no client had sent it", trace);
     }
 
     @Test
@@ -169,7 +170,7 @@ class ClientOracleTest {
                 new Observation.WriteInvoked(A2, "x"),
                 new Observation.WriteAnswered(A2, 2));
         assertViolation(
-                "real-time order: client 2 read version 1 of key x, but version 2 had been told before it asked",
+                "real-time order: client 2 read version 1 of key x, but version 2 had been reported before it asked",
                 read(2, "x", 1, A1));
     }
 
@@ -178,7 +179,7 @@ class ClientOracleTest {
         accepted(new Observation.WriteInvoked(A1, "x"));
         accepted(read(2, "x", 1, A1));
         assertViolation(
-                "real-time order: client 3 read version 0 of key x, but version 1 had been told before it asked",
+                "real-time order: client 3 read version 0 of key x, but version 1 had been reported before it asked",
                 List.of(
                         new Observation.ReadInvoked(3, 1, "x"),
                         new Observation.ReadAnswered(3, 1, 0, Optional.empty())));
@@ -191,7 +192,7 @@ class ClientOracleTest {
                 new Observation.WriteAnswered(A1, 2),
                 new Observation.WriteInvoked(B1, "x"));
         assertViolation(
-                "real-time order: write 2/1 made version 1 of key x, but version 2 had been told before it was sent",
+                "real-time order: write 2/1 made version 1 of key x, but version 2 had been reported before it was sent",
                 List.of(new Observation.WriteAnswered(B1, 1)));
     }
 
@@ -231,9 +232,9 @@ class ClientOracleTest {
         impossible("it was invoked before", new Observation.WriteInvoked(A1, "x"));
         impossible("it was not invoked", new Observation.WriteAnswered(B1, 1));
         impossible("it was not invoked", new Observation.WriteRefused(B1));
-        impossible("it is on its way", new Observation.ReadInvoked(1, 1, "y"));
-        impossible("it is not on its way", new Observation.ReadAnswered(1, 2, 0, Optional.empty()));
-        impossible("it is not on its way", new Observation.ReadAbandoned(1, 2));
+        impossible("it is in flight", new Observation.ReadInvoked(1, 1, "y"));
+        impossible("it is not in flight", new Observation.ReadAnswered(1, 2, 0, Optional.empty()));
+        impossible("it is not in flight", new Observation.ReadAbandoned(1, 2));
         accepted(new Observation.WriteAnswered(A1, 1));
         impossible("it was answered before", new Observation.WriteRefused(A1));
         accepted(new Observation.WriteInvoked(B1, "x"), new Observation.WriteRefused(B1));

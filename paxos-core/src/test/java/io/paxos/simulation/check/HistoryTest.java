@@ -130,7 +130,7 @@ class HistoryTest {
         builder.leaveOpen(add);
         refused(
                 IllegalStateException.class,
-                "operation 0 (add(1) of client 1) is answered with 7, but before it is left open",
+                "operation 0 (add(1) of client 1) is answered with 7, but it already is left open",
                 () -> builder.respond(add, 7L, 11));
         assertThrows(IllegalStateException.class, () -> builder.neverTookEffect(add));
         assertTrue(builder.build().operations().get(0).isOpen());

@@ -56,14 +56,14 @@ class ClientsSeeOneOrderTest {
         written(1, 2, 6);
         assertNull(read(2, 3, Optional.of(2L)));
         assertEquals(
-                "real-time order: client 3 read version 83886081 of key x, but version 100663297 had been told before it"
+                "real-time order: client 3 read version 83886081 of key x, but version 100663297 had been reported before it"
                         + " asked",
                 read(3, 4, Optional.of(1L)));
     }
 
     @Test
     void aValueThatNobodyWroteOrThatTookEffectNowhereIsRefused() {
-        assertEquals("client 2 read 9, which nobody wrote", read(2, 1, Optional.of(9L)));
+        assertEquals("client 2 read 9, which no client wrote", read(2, 1, Optional.of(9L)));
         write(1, 2);
         assertEquals("client 2 read 2, which took effect nowhere", read(2, 3, Optional.of(2L)));
         assertEquals("write 1/2 is answered and took effect nowhere", answered(1, 2, "done"));

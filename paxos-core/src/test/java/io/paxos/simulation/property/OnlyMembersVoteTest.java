@@ -64,18 +64,18 @@ class OnlyMembersVoteTest {
     void anotherIncarnationOfItsNodeMayNot() {
         starts(NEW_C);
         assertEquals(
-                NEW_C + " is no voter, and writes " + new DurableRecord.Promised(FOUR, 7),
+                NEW_C + " is not a voter, but writes " + new DurableRecord.Promised(FOUR, 7),
                 writes(NEW_C, new DurableRecord.Promised(FOUR, 7)));
-        assertEquals("n3 is no voter, and sends " + CANVASS, sends(CANVASS));
+        assertEquals("n3 is not a voter, but sends " + CANVASS, sends(CANVASS));
     }
 
     @Test
     void aLearnerMayNotEither() {
         starts(D);
         Message accepted = new Message.Accepted(FOUR, new SlotRange(1, 1), FOUR, 0);
-        assertEquals("n4 is no voter, and sends " + accepted, sends(D, accepted));
+        assertEquals("n4 is not a voter, but sends " + accepted, sends(D, accepted));
         DurableRecord promise = new DurableRecord.Promised(FOUR, 7);
-        assertEquals(D + " is no voter, and writes " + promise, writes(D, promise));
+        assertEquals(D + " is not a voter, but writes " + promise, writes(D, promise));
         assertNull(writes(D, new DurableRecord.KnownChosen(3)));
         assertNull(sends(D, new Message.Learned(3)));
     }

@@ -45,7 +45,7 @@ class RepliesAreDurableTest {
 
     @Test
     void aPromiseThatIsNotOnTheDiskIsRejected() {
-        assertEquals("n2 tells that it promised 3.n1, but on its disk is none", send(B, promise()));
+        assertEquals("n2 reports that it promised 3.n1, but its disk has none", send(B, promise()));
         force(new DurableRecord.Promised(BALLOT, 5));
         assertNull(send(B, promise()));
     }
@@ -57,7 +57,7 @@ class RepliesAreDurableTest {
         force(new DurableRecord.Chosen(new Proposal(3, BALLOT, value)));
         assertNull(send(B, new Message.Learned(1)));
         assertEquals(
-                "n2 tells that it has every slot up to 3, but on its disk is every one up to 1",
+                "n2 reports that it has every slot up to 3, but its disk has them only up to 1",
                 send(B, new Message.Learned(3)));
         force(new DurableRecord.Chosen(new Proposal(2, BALLOT, value)));
         assertNull(send(B, new Message.Learned(3)));
@@ -71,7 +71,7 @@ class RepliesAreDurableTest {
     void aVoteThatIsNotOnTheDiskIsRejected() {
         force(new DurableRecord.Promised(BALLOT, 5));
         Message accepted = new Message.Accepted(BALLOT, SLOT, BALLOT, 0);
-        assertEquals("n2 tells that it voted at 3.n1 in slot 7, but on its disk is none", send(B, accepted));
+        assertEquals("n2 reports that it voted at 3.n1 in slot 7, but its disk has none", send(B, accepted));
         force(new DurableRecord.Accepted(new Proposal(7, BALLOT, Value.of(new byte[] {1}))));
         assertNull(send(B, accepted));
     }
@@ -86,7 +86,7 @@ class RepliesAreDurableTest {
     @Test
     void aPrepareWhoseRoundIsNotOnTheDiskIsRejected() {
         assertEquals(
-                "n1 tells that it promised 3.n1, but on its disk is none", send(A, new Message.Prepare(BALLOT, 5, 1)));
+                "n1 reports that it promised 3.n1, but its disk has none", send(A, new Message.Prepare(BALLOT, 5, 1)));
     }
 
     @Test

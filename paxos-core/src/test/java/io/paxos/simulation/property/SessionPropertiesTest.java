@@ -43,7 +43,7 @@ class SessionPropertiesTest {
         assertNull(answers(A, CLIENT, 2, FIVE, 1_000));
         assertNull(answers(A, CLIENT, 2, null, null));
         assertEquals(
-                "n2 answers command 2 of session " + CLIENT + " at 6:0, and 5:0 was told before",
+                "n2 answers command 2 of session " + CLIENT + " at 6:0, and 5:0 was reported before",
                 answers(B, CLIENT, 2, SIX, 1_000));
     }
 
@@ -52,7 +52,7 @@ class SessionPropertiesTest {
         assertNull(answers(A, CLIENT, 2, FIVE, null));
         assertNull(answers(A, CLIENT, 2, FIVE, 1_000));
         assertEquals(
-                "n2 answers command 2 of session " + CLIENT + " with another result than was told before",
+                "n2 answers command 2 of session " + CLIENT + " with a result that differs from an earlier answer",
                 answers(B, CLIENT, 2, FIVE, 1_001));
     }
 

@@ -63,7 +63,7 @@ class RunReportTest {
         assertEquals(List.of("n1 n2"), ends(page, "m k-Accept delivered"));
         assertEquals(List.of("n1 n2"), ends(page, "m k-Accept delivered copy"));
         assertEquals(List.of("n1 n3"), ends(page, "m k-Accept dropped"));
-        assertEquals(List.of("n3 n2"), ends(page, "m k-Accept on-its-way"));
+        assertEquals(List.of("n3 n2"), ends(page, "m k-Accept in-flight"));
     }
 
     private static List<String> ends(Document page, String name) {

@@ -28,17 +28,15 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "",
         sortOptions = false,
         description = {
-            "Starts a cluster of real processes on this machine, makes load, and measures it, beside the raw limits of the"
-                    + " machine: round trip, force, checksum.",
-            "A table goes to the output, and a TSV and a page with plots to files. docs/benchmarks.md says what each"
-                    + " figure means."
+            "Measures a cluster of processes on this machine, and the machine's raw limits.",
+            "Prints a table, and writes a TSV file and an HTML page. docs/benchmarks.md explains the" + " figures."
         },
         footer = {
             "",
             "Examples:",
             "  paxos-kv bench --size 256 --outstanding 1,256 --data /var/tmp",
             "  paxos-kv bench --size 256 --outstanding 1,256 --member-tls both --rounds 3",
-"  paxos-kv bench --kills 20",
+            "  paxos-kv bench --kills 20",
             "  paxos-kv bench --soak 30"
         })
 public final class BenchCommand implements Callable<Integer> {
@@ -86,7 +84,7 @@ public final class BenchCommand implements Callable<Integer> {
                 return INTERRUPTED;
             }
             leftovers.deleteCreatedParents();
-if (e instanceof FileSystemException) {
+            if (e instanceof FileSystemException) {
                 throw new IOException(e.toString(), e); // its own message is only the name of the file
             }
             throw e;
@@ -107,7 +105,7 @@ if (e instanceof FileSystemException) {
             throws IOException, InterruptedException {
         LoadPlan plan = LoadPlan.of(options);
         long limitMillis = Math.min(LIMIT_MILLIS_MAX, TimeUnit.SECONDS.toMillis(options.seconds()) / 4);
-        progress.say(announcement(options, plan, limitMillis));
+        progress.printLine(announcement(options, plan, limitMillis));
         List<String> facts = new ArrayList<>(options.facts());
         facts.addAll(Machine.facts(leftovers.home()));
         progress.begin("raw limits");
@@ -153,7 +151,8 @@ if (e instanceof FileSystemException) {
 
     /** Describes the planned run and its maximum duration. */
     static String announcement(BenchOptions options, LoadPlan plan, long limitMillis) {
-        long millis = Math.round(LIMIT_SPANS * limitMillis) + START_MILLIS * options.rounds() * options.memberTls().size();
+        long millis = Math.round(LIMIT_SPANS * limitMillis)
+                + START_MILLIS * options.rounds() * options.memberTls().size();
         String what;
         if (options.kills() > 0) {
             millis += plan.warmUpMillis() + options.kills() * KILL_MILLIS;
@@ -163,15 +162,17 @@ if (e instanceof FileSystemException) {
             what = "steady load for " + options.soakMinutes() + " min";
         } else {
             millis += plan.millisMax() * options.memberTls().size();
-            int loads = plan.loads().size() * Math.max(1, plan.prefills().size()) * options.memberTls().size();
+            int loads = plan.loads().size()
+                    * Math.max(1, plan.prefills().size())
+                    * options.memberTls().size();
             what = loads + (loads == 1 ? " load of " : " loads of ") + options.seconds() + " s"
                     + (plan.rounds() == 1 ? "" : " in " + plan.rounds() + " rounds");
         }
         String prefill = plan.prefillMax() == 0
                 ? ""
                 : ", and the time to write " + plan.prefillMax() + " commands" + (plan.rounds() == 1 ? "" : " a round");
-        return what + ", behind a warm-up of at most " + options.warmUpSeconds() + " s: " + duration(millis)
-                + " at most" + prefill;
+        return what + ", after a warm-up of at most " + options.warmUpSeconds() + " s: " + duration(millis) + " at most"
+                + prefill;
     }
 
     private static String duration(long millis) {

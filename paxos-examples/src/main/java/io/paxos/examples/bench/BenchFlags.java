@@ -30,59 +30,60 @@ final class BenchFlags {
         }
     }
 
-    @Option(names = "--nodes", paramLabel = "N", defaultValue = "3", description = "How many nodes, 1..7 (default: 3).")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "Number of nodes, 1..7 (default: 3).")
     private int nodes;
 
     @Option(
             names = "--outstanding",
             paramLabel = "N",
             split = ",",
-            description = "Operations in flight, a load each, 1..65536: each answer sends the next (default:"
-                    + " 1,16,256,4096; 16 with --kills, 256 with --soak).")
+            description = "Operations in flight, 1..65536, one load per value (default: 1,16,256,4096; 16 with"
+                    + " --kills, 256 with --soak).")
     private @Nullable List<Integer> outstanding;
 
     @Option(
             names = "--size",
             paramLabel = "BYTES",
             split = ",",
-            description =
-                    "Sizes of commands, a load each, 1..524288 (default: 16,256,4096; 256 with --kills or --soak).")
+            description = "Command sizes, 1..524288, one load per value (default: 16,256,4096; 256 with --kills or"
+                    + " --soak).")
     private @Nullable List<Integer> sizes;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             split = ",",
-            description =
-                    "Instead of --outstanding: so many operations a second, a load each, 1..10000000, whatever becomes"
-                            + " of them; latency counts from the moment at which each was to be sent.")
+            description = "Send at a fixed rate instead of --outstanding: 1..10000000 operations per second, one"
+                    + " load per value. Latency counts from the scheduled time of sending.")
     private List<Long> rates = List.of();
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "8",
-            description = "That each load is measured, 1..3600 (default: ${DEFAULT-VALUE}).")
+            description = "Measured time per load, 1..3600 (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
             defaultValue = "60",
-            description =
-                    "The nodes are warmed up until they get no faster and compile no more, but for so long at most, 0..600 (default:"
-                            + " ${DEFAULT-VALUE}).")
+            description = "Maximum warm-up time, 0..600. It ends earlier if throughput is stable and compilation"
+                    + " has finished (default: ${DEFAULT-VALUE}).")
     private int warmUp;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description =
-                    "How often everything, each time on a fresh cluster, 1..100 (default: 1). The table has medians,"
-                            + " the TSV every round.")
+            description = "Repetitions, each on a new cluster, 1..100 (default: 1). The table shows medians, and"
+                    + " the TSV every round.")
     private @Nullable Integer rounds;
 
-    @Option(names = "--reads", description = "Linearizable reads too, behind the writes.")
+    @Option(names = "--reads", description = "Also measure linearizable reads, after the writes.")
     private boolean reads;
 
     @Option(
@@ -90,64 +91,64 @@ final class BenchFlags {
             arity = "0..1",
             paramLabel = "NODE",
             fallbackValue = "leader",
-            description =
-                    "Make the load inside the JVM of the leader, or of a follower: 'leader' or 'follower' (default: a"
-                            + " remote client; without a value: leader).")
+            description = "Generate the load inside a node: 'leader' or 'follower' (without a value: leader;"
+                    + " default: a remote client).")
     private @Nullable String inProcess;
 
     @Option(
             names = "--kills",
             paramLabel = "N",
-            description =
-                    "Instead of loads: kill the leader so often, 1..1000, under 16 outstanding operations, and measure"
-                            + " how long there is no answer.")
+            description = "Measure failover instead: kill the leader N times, 1..1000, and time the gap between"
+                    + " answers.")
     private @Nullable Integer kills;
 
     @Option(
             names = "--soak",
             paramLabel = "MINUTES",
-            description =
-                    "Instead of loads: one steady load for so long, 1..10080, with a line a minute; says at the end"
-                            + " whether the heaps have grown.")
+            description = "Run a soak test instead: one steady load for 1..10080 minutes. Reports whether the heaps"
+                    + " grow.")
     private @Nullable Integer soak;
 
     @Option(
             names = "--prefill",
             paramLabel = "N",
             split = ",",
-            description = "Fill the log up to so many commands of the first size before the loads, 1..1000000000. With"
-                    + " several, in ascending order, the loads are made at each, and compared. Turns snapshots off.")
+            description = "First fill the log to N commands of the first size, 1..1000000000. With several"
+                    + " ascending values, the loads run at each length. Turns snapshots off.")
     private List<Long> prefills = List.of();
 
     @Option(
             names = "--snapshot-every",
             paramLabel = "BYTES",
-            description = "As the server's: a snapshot after so many bytes of log (default: 67108864; 0: none).")
+            description = "Bytes of log between snapshots; 0 turns them off (default: 67108864).")
     private @Nullable Long snapshotEvery;
 
-@Option(names = "--member-tls", paramLabel = "MODE", defaultValue = "off", description = "TLS between members: off, on, or both to compare them in every round (default: off)."
- + " Certificates are generated. The client always uses plain TCP.")
-private String memberTls = "off";
+    @Option(
+            names = "--member-tls",
+            paramLabel = "MODE",
+            defaultValue = "off",
+            description = "TLS between members: off, on, or both to compare them in every round (default: off)."
+                    + " Certificates are generated. The client always uses plain TCP.")
+    private String memberTls = "off";
 
     @Option(
             names = "--jvm-options",
             paramLabel = "OPTIONS",
             defaultValue = "-Xms256m -Xmx2g",
-            description = "For the JVM of each node, separated by spaces (default: '${DEFAULT-VALUE}').")
+            description = "JVM options of the nodes, separated by spaces (default: '${DEFAULT-VALUE}').")
     private String jvmOptions = "";
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description =
-                    "Where the nodes' directories are made, and deleted in the end; on the disk that is to be measured"
-                            + " (default: the system's place for temporary files).")
+            description = "A directory on the disk to measure. The nodes' data in it is deleted at the end"
+                    + " (default: the temporary directory).")
     private @Nullable Path data;
 
     @Option(
             names = "--out",
             paramLabel = "PREFIX",
-            description = "Results go to PREFIX.tsv and PREFIX.html (default: paxos-bench- and the time).")
+            description = "Write the results to PREFIX.tsv and PREFIX.html (default: paxos-bench-DATE-TIME).")
     private @Nullable Path out;
 
     BenchOptions check() throws BadFlagException {
@@ -166,7 +167,7 @@ private String memberTls = "off";
         requireEach("--size", bytes, LoadPlan.SIZE_MAX);
         requireEach("--rate", rates, 10_000_000);
         requireEach("--prefill", prefills, 1_000_000_000);
-        requireBearable(pressures, bytes);
+        requireWithinByteLimit(pressures, bytes);
         for (int i = 1; i < prefills.size(); i++) {
             if (prefills.get(i) <= prefills.get(i - 1)) {
                 throw new BadFlagException(
@@ -174,8 +175,8 @@ private String memberTls = "off";
             }
         }
         if (steady && (pressures.size() > 1 || bytes.size() > 1 || rates.size() > 1)) {
-            throw new BadFlagException((kills != null ? "--kills" : "--soak")
-                    + ": one --size and one --outstanding or --rate, for there is one load");
+            throw new BadFlagException(
+                    (kills != null ? "--kills" : "--soak") + ": use one --size, and one --outstanding or --rate");
         }
         return new BenchOptions(
                 nodes,
@@ -190,7 +191,8 @@ private String memberTls = "off";
                 checked("--kills", kills, 1_000, 0),
                 checked("--soak", soak, 10_080, 0),
                 prefills,
-                snapshots(), memberTls(),
+                snapshots(),
+                memberTls(),
                 jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.strip().split("\\s+")),
                 data,
                 out == null ? Path.of("paxos-bench-" + now()) : out);
@@ -203,7 +205,7 @@ private String memberTls = "off";
         for (String flag : List.of("--kills", "--soak")) {
             boolean given = flag.equals("--kills") ? kills != null : soak != null;
             exclusive(flag, given, "--reads", reads);
-exclusive(flag, given, "--member-tls both", memberTls.equals("both"));
+            exclusive(flag, given, "--member-tls both", memberTls.equals("both"));
             exclusive(flag, given, "--rounds", rounds != null);
             exclusive(flag, given, "--prefill", !prefills.isEmpty());
         }
@@ -211,18 +213,18 @@ exclusive(flag, given, "--member-tls both", memberTls.equals("both"));
         exclusive("--kills", kills != null, "--rate", !rates.isEmpty());
         exclusive("--prefill", !prefills.isEmpty(), "--snapshot-every", snapshotEvery != null && snapshotEvery > 0);
         if (kills != null && nodes < KILL_NODES_MIN) {
-            throw new BadFlagException("--kills: with --nodes " + nodes + " nobody is left to lead; at least "
+            throw new BadFlagException("--kills: with --nodes " + nodes + " no quorum survives a kill; at least "
                     + KILL_NODES_MIN + " are needed");
         }
     }
 
     private static void exclusive(String one, boolean isOne, String other, boolean isOther) throws BadFlagException {
         if (isOne && isOther) {
-            throw new BadFlagException(one + " and " + other + ": give one of them");
+            throw new BadFlagException(one + " and " + other + ": use only one of them");
         }
     }
 
-    private void requireBearable(List<Integer> pressures, List<Integer> bytes) throws BadFlagException {
+    private void requireWithinByteLimit(List<Integer> pressures, List<Integer> bytes) throws BadFlagException {
         for (int pressure : rates.isEmpty() ? pressures : List.<Integer>of()) {
             for (int size : bytes) {
                 long together = (long) pressure * size;
@@ -250,17 +252,20 @@ exclusive(flag, given, "--member-tls both", memberTls.equals("both"));
     }
 
     private List<Boolean> memberTls() throws BadFlagException {
-List<Boolean> clusters = switch (memberTls) {
-case "off" -> List.of(false);
-case "on" -> List.of(true);
-case "both" -> List.of(false, true);
-default -> throw new BadFlagException("--member-tls: '" + memberTls + "' is none of off, on, both");
-};
-if (clusters.contains(true) && nodes == 1) { throw new BadFlagException("--member-tls needs at least two nodes"); }
-return clusters;
-}
+        List<Boolean> clusters =
+                switch (memberTls) {
+                    case "off" -> List.of(false);
+                    case "on" -> List.of(true);
+                    case "both" -> List.of(false, true);
+                    default -> throw new BadFlagException("--member-tls: '" + memberTls + "' is none of off, on, both");
+                };
+        if (clusters.contains(true) && nodes == 1) {
+            throw new BadFlagException("--member-tls needs at least two nodes");
+        }
+        return clusters;
+    }
 
-private long snapshots() throws BadFlagException {
+    private long snapshots() throws BadFlagException {
         if (snapshotEvery != null) {
             require("--snapshot-every", snapshotEvery, 0, BYTES_LIMIT);
             return snapshotEvery;

@@ -70,14 +70,14 @@ final class BenchNode implements Callable<Integer> {
     @Option(names = "--snapshot-every", required = true)
     private long snapshotEvery;
 
-    @Option(names = "--in-flight", required = true, description = "Operations that it has to bear at a time.")
+    @Option(names = "--in-flight", required = true, description = "Maximum number of operations in flight.")
     private int inFlight;
 
-    @Option(names = "--in-flight-bytes", required = true, description = "Their size.")
+    @Option(names = "--in-flight-bytes", required = true, description = "Their total size.")
     private int inFlightBytes;
 
-@Option(names = "--tls", arity = "3", description = "Certificate, private key and CA file for member TLS.")
-private @Nullable List<Path> tls;
+    @Option(names = "--tls", arity = "3", description = "Certificate, private key and CA file for member TLS.")
+    private @Nullable List<Path> tls;
 
     private final DigestMachine machine = new DigestMachine();
     private final PrintStream out = System.out;
@@ -115,8 +115,10 @@ private @Nullable List<Path> tls;
                 builder.peer(peer, address.host(), address.port());
             }
         });
-        if (tls != null) { builder.tls(tls.get(0), tls.get(1), tls.get(2)); }
-return builder.build();
+        if (tls != null) {
+            builder.tls(tls.get(0), tls.get(1), tls.get(2));
+        }
+        return builder.build();
     }
 
     private PaxosNode start(NodeId self, ClusterOption members, NettyTransport transport) {
@@ -146,9 +148,9 @@ return builder.build();
     private void answer(PaxosNode node, String line) {
         String[] words = line.split(" ", 2);
         switch (words[0]) {
-            case STATUS -> say(status(node.status()).encode());
-            case HEAP -> say(Long.toString(usedBehindFullCollection()));
-            case COMPILED -> say(Long.toString(compiled()));
+            case STATUS -> printLine(status(node.status()).encode());
+            case HEAP -> printLine(Long.toString(usedAfterFullCollection()));
+            case COMPILED -> printLine(Long.toString(compiled()));
             case LOAD -> {
                 Thread thread = new Thread(() -> load(node, words[1]), "bench-load");
                 thread.setDaemon(true);
@@ -165,7 +167,7 @@ return builder.build();
                 status.role() == NodeStatus.Role.LEADING, status.isReady(), state.count(), state.digest());
     }
 
-    private static long usedBehindFullCollection() {
+    private static long usedAfterFullCollection() {
         System.gc();
         if (!HAS_MANAGEMENT) {
             return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
@@ -188,32 +190,32 @@ return builder.build();
 
     private void load(PaxosNode node, String spec) {
         try {
-            LoadWatcher teller = new LoadWatcher() {
+            LoadWatcher reporter = new LoadWatcher() {
                 @Override
                 public void begun() {
-                    say(BEGUN);
+                    printLine(BEGUN);
                 }
 
                 @Override
                 public void soFar(long operations, long nanos) {
-                    say(SO_FAR + " " + operations + " " + nanos);
+                    printLine(SO_FAR + " " + operations + " " + nanos);
                 }
 
                 @Override
                 public void ended() {
-                    say(ENDED);
+                    printLine(ENDED);
                 }
             };
-            say(LoadRun.run(new LocalTarget(node, machine), LoadSpec.parse(spec), teller)
+            printLine(LoadRun.run(new LocalTarget(node, machine), LoadSpec.parse(spec), reporter)
                     .encode());
         } catch (InterruptedException | RuntimeException e) {
-            System.err.println(id + " cannot make the load: " + e);
+            System.err.println(id + " cannot generate the load: " + e);
             Runtime.getRuntime().halt(1);
         }
     }
 
     /** Writes a whole line. The main thread and the load thread both call it. */
-    private void say(String line) {
+    private void printLine(String line) {
         synchronized (out) {
             out.println(OWN + line);
             out.flush();

@@ -40,7 +40,8 @@ record BenchOptions(
         int kills,
         int soakMinutes,
         List<Long> prefills,
-        long snapshotEvery, List<Boolean> memberTls,
+        long snapshotEvery,
+        List<Boolean> memberTls,
         List<String> jvmOptions,
         @Nullable Path data,
         Path out) {
@@ -60,8 +61,10 @@ record BenchOptions(
                 + " quorum before it is answered");
         facts.add("load made by " + place.description());
         facts.add("snapshots " + (snapshotEvery == 0 ? "off" : "every " + snapshotEvery + " bytes of log"));
-        if (memberTls.contains(true)) { facts.add("mutual TLS between members" + (memberTls.size() == 1 ? "" : " in the loads marked +tls")); }
-facts.add("JVM options of the nodes: " + (jvmOptions.isEmpty() ? "none" : String.join(" ", jvmOptions)));
+        if (memberTls.contains(true)) {
+            facts.add("mutual TLS between members" + (memberTls.size() == 1 ? "" : " in the loads marked +tls"));
+        }
+        facts.add("JVM options of the nodes: " + (jvmOptions.isEmpty() ? "none" : String.join(" ", jvmOptions)));
         return facts;
     }
 }

@@ -15,7 +15,7 @@ final class Chart {
     private static final double BOTTOM = HEIGHT - 44;
     private static final double MARK = 4;
     private static final int COLOURS = 6;
-    private static final double LABEL_ROOM = 42;
+    private static final double LABEL_WIDTH = 42;
 
     /** A data point. Its title is the tooltip. */
     record Point(double x, double y, String title) {}
@@ -115,7 +115,7 @@ final class Chart {
         for (double mark : x.marks()) {
             double at = width(x, mark);
             out.leaf("path", "class", "grid", "d", "M" + n(at) + " " + n(TOP) + " V" + n(BOTTOM));
-            if (at - previous >= LABEL_ROOM) {
+            if (at - previous >= LABEL_WIDTH) {
                 out.element("text", Axis.label(mark), "class", "below", "x", n(at), "y", n(BOTTOM + 17));
                 previous = at;
             }

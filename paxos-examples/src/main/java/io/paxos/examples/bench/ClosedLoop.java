@@ -18,7 +18,7 @@ final class ClosedLoop implements Loop {
     private static final long RETRY_MILLIS = 2;
 
     private final Target target;
-    private final Tally tally;
+    private final Tally counters;
     private final Commands commands;
     private final Operation operation;
     private final int outstanding;
@@ -30,9 +30,9 @@ final class ClosedLoop implements Loop {
     });
     private volatile boolean stopped;
 
-    ClosedLoop(Target target, LoadSpec spec, Tally tally) {
+    ClosedLoop(Target target, LoadSpec spec, Tally counters) {
         this.target = target;
-        this.tally = tally;
+        this.counters = counters;
         this.operation = spec.operation();
         this.outstanding = spec.outstanding();
         this.commands = new Commands(spec.sizeBytes());
@@ -93,11 +93,11 @@ final class ClosedLoop implements Loop {
         @Override
         public void done(@Nullable Object failure) {
             if (failure == null) {
-                tally.answered(sentNanos, System.nanoTime());
+                counters.answered(sentNanos, System.nanoTime());
                 next();
                 return;
             }
-            tally.failed(failure);
+            counters.failed(failure);
             var unused = timer.schedule(this::next, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

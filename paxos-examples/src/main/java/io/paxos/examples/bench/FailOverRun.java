@@ -19,7 +19,7 @@ final class FailOverRun {
     /** The pause between kills. It is no multiple of the library's intervals, so kills hit its timers at all phases. */
     private static final long STEADY_MILLIS = 1_037;
 
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     private static final double NANOS_PER_MILLI = 1e6;
 
     private final BenchOptions options;
@@ -57,7 +57,8 @@ final class FailOverRun {
                     loop.stop();
                 }
             }
-            progress.say("all nodes have applied the same " + cluster.awaitSame() + " commands in the same order");
+            progress.printLine(
+                    "all nodes have applied the same " + cluster.awaitSame() + " commands in the same order");
         }
         return all;
     }
@@ -70,10 +71,10 @@ final class FailOverRun {
         progress.now("kill " + number + " of " + options.kills() + ": " + victim.id());
         gaps.watch(System.nanoTime());
         victim.kill();
-        long waits = TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS);
+        long waits = TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS);
         while (!gaps.isOver(System.nanoTime())) {
             if (waits-- == 0) {
-                throw new IOException("kill " + number + ": no steady answers " + PATIENCE_SECONDS
+                throw new IOException("kill " + number + ": no steady answers " + TIMEOUT_SECONDS
                         + " s after the leader " + victim.id() + " was killed");
             }
             Thread.sleep(1);
@@ -84,7 +85,7 @@ final class FailOverRun {
         String successor = cluster.node(cluster.awaitLeader()).id();
         FailOver failOver = new FailOver(number, victim.id(), successor, millis);
         tsv.row(row(failOver));
-        progress.say("kill " + number + ": " + victim.id() + " led, then " + successor + "; first answer after "
+        progress.printLine("kill " + number + ": " + victim.id() + " led, then " + successor + "; first answer after "
                 + Figure.text(millis, 0, false) + " ms");
         return failOver;
     }
@@ -106,15 +107,15 @@ final class FailOverRun {
         return new Target() {
             @Override
             public void write(byte[] command, Completion completion) {
-                target.write(command, failure -> tell(failure, completion));
+                target.write(command, failure -> complete(failure, completion));
             }
 
             @Override
             public void read(Completion completion) {
-                target.read(failure -> tell(failure, completion));
+                target.read(failure -> complete(failure, completion));
             }
 
-            private void tell(@Nullable Object failure, Completion completion) {
+            private void complete(@Nullable Object failure, Completion completion) {
                 if (failure == null) {
                     gaps.answered(System.nanoTime());
                 }

@@ -35,7 +35,7 @@ final class Leftovers implements AutoCloseable {
             home = Files.createTempDirectory(parent, "paxos-bench-");
         } catch (IOException e) {
             parents.deleteEmpty();
-            throw new IOException("--data: no directory can be made in " + parent + ": " + e, e);
+            throw new IOException("--data: cannot create a directory in " + parent + ": " + e, e);
         }
         Runtime.getRuntime().addShutdownHook(hook);
     }
@@ -61,15 +61,18 @@ final class Leftovers implements AutoCloseable {
         try {
             clear();
         } catch (IOException e) {
-            System.err.println("paxos-kv bench: " + home + " is left behind: " + e);
+            System.err.println("paxos-kv bench: " + home + " cannot be deleted: " + e);
         }
     }
 
     private synchronized void clear() throws IOException {
-        clear(processes, home); }
+        clear(processes, home);
+    }
 
-/** Deletes the empty parent directories that the constructor created. Call it after {@link #close}. */
-void deleteCreatedParents() { parents.deleteEmpty(); }
+    /** Deletes the empty parent directories that the constructor created. Call it after {@link #close}. */
+    void deleteCreatedParents() {
+        parents.deleteEmpty();
+    }
 
     /** Kills the processes and deletes the directory. */
     private static void clear(List<NodeProcess> processes, Path directory) throws IOException {

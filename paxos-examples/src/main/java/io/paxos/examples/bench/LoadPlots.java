@@ -22,8 +22,8 @@ final class LoadPlots {
     }
 
     void draw(Markup out) {
-        overPressure("Operations a second", Figures.RATE).draw(out);
-        overPressure("Latency at the median, µs", Figures.P50).draw(out);
+        overPressure("Operations per second", Figures.RATE).draw(out);
+        overPressure("Median latency, µs", Figures.P50).draw(out);
         overPressure("Latency at the 99th percentile, µs", Figures.P99).draw(out);
         overPressure("CPU per operation, of all processes, µs", Figures.ALL_CPU).draw(out);
         cpu().draw(out);
@@ -44,7 +44,7 @@ final class LoadPlots {
 
     private Chart overPressure(String title, Figure figure) {
         boolean isOpen = groups.get(0).get(0).spec().isOpen();
-        Chart chart = new Chart(title, isOpen ? "operations asked for a second" : "operations in flight", true, true);
+        Chart chart = new Chart(title, isOpen ? "requested operations per second" : "operations in flight", true, true);
         families().forEach((name, members) -> {
             List<Chart.Point> points = new ArrayList<>();
             for (List<Measurement> group : members) {
@@ -62,7 +62,7 @@ final class LoadPlots {
     }
 
     private static Chart percentiles(String name, List<List<Measurement>> members) {
-        Chart chart = new Chart("Latency of " + name + ", µs", "of so many operations, one is slower", true, true);
+        Chart chart = new Chart("Latency of " + name + ", µs", "N, where 1 in N operations is slower", true, true);
         for (List<Measurement> group : members) {
             Histogram all = group.get(0).result().latencies().copy();
             for (Measurement each : group.subList(1, group.size())) {
@@ -70,10 +70,10 @@ final class LoadPlots {
             }
             List<Chart.Point> points = new ArrayList<>();
             for (double percentile : PERCENTILES) {
-                double ofSoMany = 100 / (100 - percentile);
-                if (ofSoMany <= all.getTotalCount()) {
+                double oneIn = 100 / (100 - percentile);
+                if (oneIn <= all.getTotalCount()) {
                     double micros = RawLimits.micros(all, percentile);
-                    points.add(new Chart.Point(ofSoMany, micros, percentile + " %: " + Figure.text(micros, 0, true)));
+                    points.add(new Chart.Point(oneIn, micros, percentile + " %: " + Figure.text(micros, 0, true)));
                 }
             }
             chart.add(new Chart.Line(group.get(0).spec().pressure(), points, false));
@@ -83,7 +83,7 @@ final class LoadPlots {
 
     private Bars cpu() {
         Bars bars = new Bars(
-                "Whose CPU it is, % (all together, µs per operation)", List.of("leader", "followers", "client"));
+                "CPU share by process, % (total in µs per operation)", List.of("leader", "followers", "client"));
         for (List<Measurement> group : groups) {
             LoadSpec spec = group.get(0).spec();
             double leader = Medians.of(group, Figures.LEADER_CPU.of());

@@ -50,7 +50,7 @@ record LoadResult(long nanos, long failures, String lastFailure, Histogram laten
     static LoadResult parse(String text) {
         String[] words = text.split(" ", 4);
         if (words.length != 4) {
-            throw new IllegalArgumentException("load result: '" + text + "' has not four words");
+            throw new IllegalArgumentException("load result: '" + text + "' does not have four fields");
         }
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(words[2]));

@@ -12,26 +12,26 @@ final class LoadRun {
     private LoadRun() {}
 
     static LoadResult run(Target target, LoadSpec spec, LoadWatcher watcher) throws InterruptedException {
-        Tally tally = new Tally(spec.isOpen());
-        Loop loop = spec.isOpen() ? new OpenLoop(target, spec, tally) : new ClosedLoop(target, spec, tally);
+        Tally counters = new Tally(spec.isOpen());
+        Loop loop = spec.isOpen() ? new OpenLoop(target, spec, counters) : new ClosedLoop(target, spec, counters);
         loop.start();
         try {
             Thread.sleep(spec.settleMillis());
             long span = TimeUnit.MILLISECONDS.toNanos(spec.spanMillis());
             watcher.begun();
             long begin = System.nanoTime();
-            tally.measure(begin, span);
+            counters.measure(begin, span);
             for (long left = span; left > 0; left = begin + span - System.nanoTime()) {
                 TimeUnit.NANOSECONDS.sleep(Math.min(left, TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS)));
-                watcher.soFar(tally.counted(), System.nanoTime() - begin);
+                watcher.soFar(counters.counted(), System.nanoTime() - begin);
             }
             watcher.ended();
             loop.stop();
             int lost = drain(loop);
             // An overloaded open loop receives answers after its span, so the time counts until the last one.
-            long nanos = spec.isOpen() ? Math.max(span, tally.lastAnswerNanos() - begin) : span;
-            String failure = lost > 0 ? lost + " operations without an answer" : tally.lastFailure();
-            return new LoadResult(nanos, tally.failures() + lost, failure, tally.latencies());
+            long nanos = spec.isOpen() ? Math.max(span, counters.lastAnswerNanos() - begin) : span;
+            String failure = lost > 0 ? lost + " operations without an answer" : counters.lastFailure();
+            return new LoadResult(nanos, counters.failures() + lost, failure, counters.latencies());
         } finally {
             loop.stop();
         }

@@ -17,7 +17,7 @@ record LoadSpec(
     LoadSpec {
         if ((outstanding > 0) == (ratePerSecond > 0)) {
             throw new IllegalArgumentException(
-                    "outstanding " + outstanding + " and rate " + ratePerSecond + ": exactly one of them is above 0");
+                    "outstanding " + outstanding + " and rate " + ratePerSecond + ": exactly one must be above 0");
         }
         if (sizeBytes < 1 || settleMillis < 0 || spanMillis < 1) {
             throw new IllegalArgumentException(
@@ -62,7 +62,7 @@ record LoadSpec(
     static LoadSpec parse(String text) {
         String[] fields = text.split(":", -1);
         if (fields.length != 6) {
-            throw new IllegalArgumentException("load: '" + text + "' has not six fields");
+            throw new IllegalArgumentException("load: '" + text + "' does not have six fields");
         }
         return new LoadSpec(
                 Operation.parse(fields[0]),

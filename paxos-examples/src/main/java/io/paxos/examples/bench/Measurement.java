@@ -21,7 +21,8 @@ record Measurement(
         int round,
         int number,
         LoadSpec spec,
-        LoadPlace place, boolean memberTls,
+        LoadPlace place,
+        boolean memberTls,
         long prefill,
         long inLog,
         LoadResult result,
@@ -40,8 +41,12 @@ record Measurement(
         return spec.operation() == Operation.WRITE ? result.perSecond() / rawForcesPerSecond : Double.NaN;
     }
 
-/** Returns "write" or "read", followed by "+tls" if the members used TLS. */
-String operationLabel() { return spec.operation().word() + (memberTls ? "+tls" : ""); }
+    /** Returns "write" or "read", followed by "+tls" if the members used TLS. */
+    String operationLabel() {
+        return spec.operation().word() + (memberTls ? "+tls" : "");
+    }
 
-String title() { return spec.title() + (memberTls ? " +tls" : ""); }
+    String title() {
+        return spec.title() + (memberTls ? " +tls" : "");
+    }
 }

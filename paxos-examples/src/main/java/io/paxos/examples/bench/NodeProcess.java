@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeProcess {
 
-    private static final long ANSWER_SECONDS = 20;
+    private static final long ANSWER_SECONDS = 60;
     private static final long END_SECONDS = 20;
     private static final long WAIT_MILLIS = 50;
     private static final int LAST_LINES = 3;
@@ -39,7 +39,7 @@ final class NodeProcess {
         static Status parse(String words) {
             String[] fields = words.split(" ", -1);
             if (fields.length != 4) {
-                throw new IllegalArgumentException("status: '" + words + "' has not four words");
+                throw new IllegalArgumentException("status: '" + words + "' does not have four fields");
             }
             return new Status(
                     Boolean.parseBoolean(fields[0]),
@@ -86,7 +86,7 @@ final class NodeProcess {
         try (BufferedReader lines = from.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith(BenchNode.OWN)) {
-                    hear(line.substring(BenchNode.OWN.length()), into);
+                    onLine(line.substring(BenchNode.OWN.length()), into);
                 } else {
                     keep(line);
                 }
@@ -106,7 +106,7 @@ final class NodeProcess {
         }
     }
 
-    private void hear(String line, LinkedBlockingQueue<String> into) {
+    private void onLine(String line, LinkedBlockingQueue<String> into) {
         LoadWatcher current = watcher;
         String[] words = line.split(" ", -1);
         switch (words[0]) {
@@ -145,8 +145,8 @@ final class NodeProcess {
     }
 
     /** Runs a load inside the node, to its end. */
-    synchronized LoadResult load(LoadSpec spec, LoadWatcher hears) throws IOException {
-        watcher = hears;
+    synchronized LoadResult load(LoadSpec spec, LoadWatcher listener) throws IOException {
+        watcher = listener;
         try {
             long millis = spec.settleMillis() + spec.spanMillis();
             return LoadResult.parse(ask(
@@ -174,7 +174,7 @@ final class NodeProcess {
                     return answer;
                 }
                 if (!current.isAlive() && answers.isEmpty()) {
-                    throw new IOException(lastWords());
+                    throw new IOException(describeExit());
                 }
             }
             throw new IOException(id + " does not answer '" + question + "' after " + seconds + " s");
@@ -183,7 +183,7 @@ final class NodeProcess {
             throw new IOException("interrupted while waiting for " + id, e);
         } catch (IOException e) {
             if (!current.isAlive()) {
-                throw new IOException(lastWords(), e);
+                throw new IOException(describeExit(), e);
             }
             throw e;
         }
@@ -223,7 +223,7 @@ final class NodeProcess {
         Process current = process;
         try {
             if (current != null && !current.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException(id + " (pid " + current.pid() + ") survives being killed");
+                throw new IOException(id + " (pid " + current.pid() + ") is still running after SIGKILL");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -232,7 +232,7 @@ final class NodeProcess {
     }
 
     /** Explains the end of the process with its last log lines. */
-    String lastWords() {
+    String describeExit() {
         String last;
         try {
             List<String> lines = new String(Files.readAllBytes(log), StandardCharsets.UTF_8)

@@ -17,23 +17,23 @@ final class OpenLoop implements Loop {
     private static final int IN_FLIGHT_BYTES_MAX = LoadPlan.IN_FLIGHT_BYTES_MAX;
 
     private final Target target;
-    private final Tally tally;
+    private final Tally counters;
     private final Operation operation;
     private final Commands commands;
     private final long ratePerSecond;
     private final int inFlightMax;
-    private final Semaphore room;
+    private final Semaphore permits;
     private final Thread sender = new Thread(this::send, "bench-sender");
     private volatile boolean stopped;
 
-    OpenLoop(Target target, LoadSpec spec, Tally tally) {
+    OpenLoop(Target target, LoadSpec spec, Tally counters) {
         this.target = target;
-        this.tally = tally;
+        this.counters = counters;
         this.operation = spec.operation();
         this.ratePerSecond = spec.ratePerSecond();
         this.commands = new Commands(spec.sizeBytes());
         this.inFlightMax = inFlightMax(spec.sizeBytes());
-        this.room = new Semaphore(inFlightMax);
+        this.permits = new Semaphore(inFlightMax);
         sender.setDaemon(true);
     }
 
@@ -55,7 +55,7 @@ final class OpenLoop implements Loop {
 
     @Override
     public int unanswered() {
-        return inFlightMax - room.availablePermits() + (sender.isAlive() ? 1 : 0);
+        return inFlightMax - permits.availablePermits() + (sender.isAlive() ? 1 : 0);
     }
 
     private void send() {
@@ -67,7 +67,7 @@ final class OpenLoop implements Loop {
                 for (long early = due - System.nanoTime(); early > 0 && !stopped; early = due - System.nanoTime()) {
                     LockSupport.parkNanos(early);
                 }
-                room.acquire();
+                permits.acquire();
                 sendOne(command, due);
             }
         } catch (InterruptedException e) {
@@ -93,10 +93,10 @@ final class OpenLoop implements Loop {
 
     private void completed(long due, @Nullable Object failure) {
         if (failure == null) {
-            tally.answered(due, System.nanoTime());
+            counters.answered(due, System.nanoTime());
         } else {
-            tally.failed(failure);
+            counters.failed(failure);
         }
-        room.release();
+        permits.release();
     }
 }

@@ -29,35 +29,41 @@ final class PlanRun {
         tsv.row(ResultTsv.header());
         for (int round = 1; round <= plan.rounds(); round++) {
             // Plain and TLS clusters alternate, so that a drift of the machine affects both.
-for (boolean memberTls : options.memberTls()) { measureCluster(round, memberTls); }
-}
+            for (boolean memberTls : options.memberTls()) {
+                measureCluster(round, memberTls);
+            }
+        }
         return List.copyOf(all);
     }
 
     private void measureCluster(int round, boolean memberTls) throws IOException, InterruptedException {
-String which = (plan.rounds() == 1 ? "" : "round " + round + " of " + plan.rounds() + ", ") + (memberTls ? "TLS, " : "");
-progress.begin(which + "starting " + options.nodes() + " nodes");
-try (Cluster cluster = Cluster.start(settings(options, plan, memberTls), leftovers); LoadSource source = new LoadSource(cluster, options.place())) {
-progress.begin(which + "warm-up, " + plan.warmUpMillis() / 1_000 + " s at most");
-new WarmUp(source, progress).run(plan);
-measureLoads(round, memberTls, which, cluster, source);
-progress.begin(which + "comparing the nodes");
-progress.say(which + "all nodes have applied the same " + cluster.awaitSame() + " commands in the same order");
-}
-}
+        String which = (plan.rounds() == 1 ? "" : "round " + round + " of " + plan.rounds() + ", ")
+                + (memberTls ? "TLS, " : "");
+        progress.begin(which + "starting " + options.nodes() + " nodes");
+        try (Cluster cluster = Cluster.start(settings(options, plan, memberTls), leftovers);
+                LoadSource source = new LoadSource(cluster, options.place())) {
+            progress.begin(which + "warm-up, " + plan.warmUpMillis() / 1_000 + " s at most");
+            new WarmUp(source, progress).run(plan);
+            measureLoads(round, memberTls, which, cluster, source);
+            progress.begin(which + "comparing the nodes");
+            progress.printLine(
+                    which + "all nodes have applied the same " + cluster.awaitSame() + " commands in the same order");
+        }
+    }
 
-/** Returns the settings for a run with only one cluster. */
-static Cluster.Settings settings(BenchOptions options, LoadPlan plan) {
-return settings(options, plan, options.memberTls().get(0));
-}
+    /** Returns the settings for a run with only one cluster. */
+    static Cluster.Settings settings(BenchOptions options, LoadPlan plan) {
+        return settings(options, plan, options.memberTls().get(0));
+    }
 
-private static Cluster.Settings settings(BenchOptions options, LoadPlan plan, boolean memberTls) {
+    private static Cluster.Settings settings(BenchOptions options, LoadPlan plan, boolean memberTls) {
         return new Cluster.Settings(
                 options.nodes(),
                 options.jvmOptions(),
                 options.snapshotEvery(),
                 plan.inFlightMax(),
-                plan.inFlightBytesMax(), memberTls);
+                plan.inFlightBytesMax(),
+                memberTls);
     }
 
     private void measureLoads(int round, boolean memberTls, String which, Cluster cluster, LoadSource source)
@@ -76,7 +82,8 @@ private static Cluster.Settings settings(BenchOptions options, LoadPlan plan, bo
                         round,
                         number++,
                         spec,
-                        options.place(), memberTls,
+                        options.place(),
+                        memberTls,
                         prefill,
                         inLog,
                         measured.result(),

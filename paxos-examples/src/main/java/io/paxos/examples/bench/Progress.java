@@ -63,7 +63,7 @@ final class Progress {
     }
 
     /** Prints a permanent line. */
-    synchronized void say(String line) {
+    synchronized void printLine(String line) {
         clear();
         err.println(line);
         err.flush();

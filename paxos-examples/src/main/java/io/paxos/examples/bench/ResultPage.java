@@ -31,7 +31,7 @@ final class ResultPage {
             table(out, groups);
             lines(out, ResultTable.ratios(groups, nodes));
             lines(out, ResultTable.growth(groups));
-lines(out, ResultTable.tlsCosts(groups));
+            lines(out, ResultTable.tlsCosts(groups));
             lines(out, ResultTable.warnings(all));
             out.open("div", "class", "plots");
             new LoadPlots(groups).draw(out);
@@ -60,7 +60,7 @@ lines(out, ResultTable.tlsCosts(groups));
     void soak(List<SoakMinute> all, List<String> summary) {
         content = out -> {
             lines(out, summary);
-            Chart heap = new Chart("Heap in use behind a full collection, MiB", "minute", false, false);
+            Chart heap = new Chart("Heap in use after a full collection, MiB", "minute", false, false);
             Chart resident = new Chart("Resident memory, MiB", "minute", false, false);
             int nodes = all.isEmpty() ? 0 : all.get(0).heapBytes().size();
             for (int i = 0; i < nodes; i++) {
@@ -75,7 +75,7 @@ lines(out, ResultTable.tlsCosts(groups));
             }
             List<Chart.Point> rate = new ArrayList<>();
             all.forEach(each -> rate.add(point(each.minute(), each.perSecond())));
-            Chart throughput = new Chart("Operations a second", "minute", false, false);
+            Chart throughput = new Chart("Operations per second", "minute", false, false);
             throughput.add(new Chart.Line("ops/s", rate, all.size() < 60));
             out.open("div", "class", "plots");
             throughput.draw(out);
@@ -98,9 +98,9 @@ lines(out, ResultTable.tlsCosts(groups));
         out.open("body").element("h1", "paxos-kv bench").newLine();
         lines(out, facts);
         content.accept(out);
-        out.element("h2", "What the machine can do without us");
-        out.element("pre", inGreek(String.join("\n", ResultTable.limits(raw))));
-        out.element("p", "docs/benchmarks.md says what each figure means, and what not to conclude.", "class", "hint");
+        out.element("h2", "Raw limits of the machine");
+        out.element("pre", withMicroSign(String.join("\n", ResultTable.limits(raw))));
+        out.element("p", "docs/benchmarks.md explains the figures and their limits.", "class", "hint");
         return out.close().close().finish();
     }
 
@@ -110,13 +110,13 @@ lines(out, ResultTable.tlsCosts(groups));
         }
         out.open("ul");
         for (String line : lines) {
-            out.element("li", inGreek(line.strip()));
+            out.element("li", withMicroSign(line.strip()));
         }
         out.close().newLine();
     }
 
     /** Replaces the ASCII unit "us", which exists for terminals, with "µs". */
-    private static String inGreek(String text) {
+    private static String withMicroSign(String text) {
         return text.replaceAll("\\bus\\b", "µs");
     }
 
@@ -132,7 +132,7 @@ lines(out, ResultTable.tlsCosts(groups));
             String unit = ResultTable.unit(figure);
             out.open("th").text(figure.title());
             if (!unit.isEmpty()) {
-                out.leaf("br").element("small", inGreek(unit));
+                out.leaf("br").element("small", withMicroSign(unit));
             }
             out.close();
         }

@@ -45,7 +45,7 @@ final class ResultTable {
         lines.addAll(limits(raw));
         lines.addAll(ratios(groups, nodes));
         lines.addAll(growth(groups));
-lines.addAll(tlsCosts(groups));
+        lines.addAll(tlsCosts(groups));
         lines.addAll(warnings(all));
         return lines;
     }
@@ -118,20 +118,22 @@ lines.addAll(tlsCosts(groups));
     }
 
     /** Compares each load under member TLS with the same load over plain TCP. */
-static List<String> tlsCosts(List<List<Measurement>> groups) {
-List<String> lines = new ArrayList<>();
-for (int i = 1; i < groups.size(); i++) {
-List<Measurement> plain = groups.get(i - 1);
-List<Measurement> tls = groups.get(i);
-if (plain.get(0).number() == tls.get(0).number()) {
-double ratio = Medians.of(tls, Figures.RATE.of()) / Medians.of(plain, Figures.RATE.of());
-lines.add(plain.get(0).title() + ": TLS has " + Figure.text(100 * ratio, 1, false) + " % of the plain throughput; p50 " + micros(Medians.of(tls, Figures.P50.of())) + " us instead of " + micros(Medians.of(plain, Figures.P50.of())) + " us");
-}
-}
-return lines;
-}
+    static List<String> tlsCosts(List<List<Measurement>> groups) {
+        List<String> lines = new ArrayList<>();
+        for (int i = 1; i < groups.size(); i++) {
+            List<Measurement> plain = groups.get(i - 1);
+            List<Measurement> tls = groups.get(i);
+            if (plain.get(0).number() == tls.get(0).number()) {
+                double ratio = Medians.of(tls, Figures.RATE.of()) / Medians.of(plain, Figures.RATE.of());
+                lines.add(plain.get(0).title() + ": TLS has " + Figure.text(100 * ratio, 1, false)
+                        + " % of the plain throughput; p50 " + micros(Medians.of(tls, Figures.P50.of()))
+                        + " us instead of " + micros(Medians.of(plain, Figures.P50.of())) + " us");
+            }
+        }
+        return lines;
+    }
 
-/** Lists the disturbances that make results unreliable. */
+    /** Lists the disturbances that make results unreliable. */
     static List<String> warnings(List<Measurement> all) {
         List<String> lines = new ArrayList<>();
         for (Measurement each : all) {
@@ -151,7 +153,7 @@ return lines;
                 .orElse(0);
         if (others > 0) {
             lines.add("up to " + Math.round(others)
-                    + " % of the machine's CPU went to something else than these processes:"
+                    + " % of the machine's CPU went to other processes:"
                     + " see other_cpu_pct in the TSV");
         }
         return lines;

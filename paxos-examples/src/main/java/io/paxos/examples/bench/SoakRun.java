@@ -42,7 +42,8 @@ final class SoakRun {
                 LoadSource.Measured measured = source.measure(spec, title, progress);
                 add(minute, measured.result(), cluster);
             }
-            progress.say("all nodes have applied the same " + cluster.awaitSame() + " commands in the same order");
+            progress.printLine(
+                    "all nodes have applied the same " + cluster.awaitSame() + " commands in the same order");
         }
         return List.copyOf(all);
     }
@@ -65,7 +66,7 @@ final class SoakRun {
                 resident);
         all.add(minute);
         tsv.row(row(minute));
-        progress.say(line(minute));
+        progress.printLine(line(minute));
     }
 
     static List<String> header(int nodes) {

@@ -16,9 +16,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "acquire",
         sortOptions = false,
-        description =
-                "Gets a lock and prints its fencing token; the lock is held until the lease is over, or 'release'.",
-        footer = {"", "Exit code: 0 held; 3 somebody else has it; 1 nobody can tell; 2 a flag is wrong."})
+        description = "Acquires a lock until its lease ends, and prints its fencing token.",
+        footer = {"", "Exit code: 0 acquired; 1 failed or unknown; 2 invalid flags; 3 already held."})
 final class AcquireCommand implements Callable<Integer> {
 
     private static final int HELD_BY_ANOTHER = 3;
@@ -41,14 +40,14 @@ final class AcquireCommand implements Callable<Integer> {
             names = "--lease-millis",
             paramLabel = "N",
             defaultValue = "30000",
-            description = "How long it is held if it is not released (default: ${DEFAULT-VALUE}).")
+            description = "Duration of the lease, 100..86400000 (default: ${DEFAULT-VALUE}).")
     private long leaseMillis;
 
     @Option(
             names = "--wait-millis",
             paramLabel = "N",
             defaultValue = "0",
-            description = "How long to wait while somebody else has it (default: ${DEFAULT-VALUE}).")
+            description = "Maximum time to wait while the lock is held (default: ${DEFAULT-VALUE}).")
     private long waitMillis;
 
     @Spec

@@ -43,7 +43,7 @@ record LockAnswer(Kind kind, String owner, FencingToken token, long leftMillis) 
                     return kind;
                 }
             }
-            throw new IllegalArgumentException("an answer of kind " + code + " is not one of a lock service");
+            throw new IllegalArgumentException("an answer of kind " + code + " does not come from a lock service");
         }
     }
 
@@ -76,7 +76,7 @@ record LockAnswer(Kind kind, String owner, FencingToken token, long leftMillis) 
             return new LockAnswer(kind, in.readUTF(), new FencingToken(in.readLong(), in.readInt()), in.readLong());
         } catch (IOException tooShort) {
             throw new IllegalArgumentException(
-                    "an answer of " + bytes.length + " bytes is not one of a lock service", tooShort);
+                    "an answer of " + bytes.length + " bytes does not come from a lock service", tooShort);
         }
     }
 }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
         subcommands = {ServeCommand.class, AcquireCommand.class, ReleaseCommand.class, WatchCommand.class},
         description = {
             "A lock service with leases and fencing tokens.",
-            "The lock keeps nobody out by itself: send the token along with what you do, and have it checked there."
+            "A holder can outlive its lease. Send the token with each write, and let the storage" + " check it."
         },
         footer = {
             "",

@@ -111,7 +111,7 @@ record LockCommand(Kind kind, String name, String owner, long leaseMillis, Fenci
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             byte version = in.readByte();
             if (version != VERSION) {
-                throw new IllegalArgumentException("lock command of version " + version + ", this is " + VERSION);
+                throw new IllegalArgumentException("lock command of version " + version + "; expected " + VERSION);
             }
             LockCommand command = new LockCommand(
                     Kind.ofCode(in.readByte()),
@@ -124,7 +124,8 @@ record LockCommand(Kind kind, String name, String owner, long leaseMillis, Fenci
             }
             return command;
         } catch (IOException tooShort) {
-            throw new IllegalArgumentException("lock command: " + bytes.length + " bytes are no command", tooShort);
+            throw new IllegalArgumentException(
+                    "lock command: " + bytes.length + " bytes are truncated or malformed", tooShort);
         }
     }
 }

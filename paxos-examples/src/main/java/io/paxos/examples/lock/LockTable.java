@@ -33,7 +33,7 @@ public final class LockTable implements StateMachine {
     /** Creates a table in which every lock is free. */
     public LockTable() {}
 
-    /** Keeps malformed commands out of the log. {@link #apply} tolerates them too, because an older log may have some. */
+    /** Keeps malformed commands out of the log. {@link #apply} tolerates them too, because an old log may have some. */
     @Override
     public void validate(byte[] command) {
         LockCommand.decode(command);
@@ -148,7 +148,7 @@ public final class LockTable implements StateMachine {
     public void restore(DataInput in) throws IOException {
         byte version = in.readByte();
         if (version != SNAPSHOT_VERSION) {
-            throw new IOException("snapshot version " + version + " is unknown, this is " + SNAPSHOT_VERSION);
+            throw new IOException("snapshot version " + version + " is unknown; expected " + SNAPSHOT_VERSION);
         }
         locks.clear();
         nowMillis = in.readLong();

@@ -15,9 +15,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "release",
         sortOptions = false,
-        description = "Gives a lock back before its lease is over.",
-        footer = {"", "Exit code: 0 released; 3 it was not held under that token; 1 nobody can tell; 2 a flag is wrong."
-        })
+        description = "Releases a lock before its lease ends.",
+        footer = {"", "Exit code: 0 released; 1 failed or unknown; 2 invalid flags; 3 not held with this token."})
 final class ReleaseCommand implements Callable<Integer> {
 
     private static final int NOT_HELD = 3;
@@ -26,7 +25,7 @@ final class ReleaseCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "LOCK", description = "The lock's name.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "TOKEN", description = "What 'acquire' printed.")
+    @Parameters(index = "1", paramLabel = "TOKEN", description = "The token that 'acquire' printed.")
     private String token = "";
 
     @Mixin

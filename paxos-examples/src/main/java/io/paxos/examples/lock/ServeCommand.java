@@ -16,18 +16,17 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "serve",
         sortOptions = false,
-        description = "Runs one node of a lock service. The very first start of a cluster needs all of its nodes once.")
+        description = "Runs one node of a lock service. The first start of a cluster needs all nodes.")
 final class ServeCommand implements Callable<Integer> {
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "This node, one of the cluster: n1, ...")
+    @Option(names = "--id", required = true, paramLabel = "ID", description = "This node's id, such as n1.")
     private String id = "";
 
     @Option(
             names = "--cluster",
             required = true,
             paramLabel = "MEMBERS",
-            description =
-                    "Where the nodes listen for each other: n1=host:port,n2=host:port,... The same on every node.")
+            description = "Member addresses, equal on all nodes: n1=host:port,n2=host:port,...")
     private String cluster = "";
 
     @Option(

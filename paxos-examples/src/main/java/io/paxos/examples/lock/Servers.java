@@ -16,7 +16,7 @@ final class Servers {
             required = true,
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "Where nodes of the lock service listen for clients; as many of them as are known.")
+            description = "Client addresses of one or more nodes.")
     private List<String> servers = new ArrayList<>();
 
     @Option(

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "watch",
         sortOptions = false,
-        description = "Prints who has a lock, and again whenever that changes, until it is interrupted.")
+        description = "Prints the holder of a lock, and each change of the holder.")
 final class WatchCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "LOCK", description = "The lock's name.")
@@ -29,14 +29,14 @@ final class WatchCommand implements Callable<Integer> {
             names = "--every-millis",
             paramLabel = "N",
             defaultValue = "200",
-            description = "How often to ask (default: ${DEFAULT-VALUE}).")
+            description = "Polling interval (default: ${DEFAULT-VALUE}).")
     private long everyMillis;
 
     @Option(
             names = "--changes",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Ends after so many lines (default: ${DEFAULT-VALUE}, never).")
+            description = "Exit after N lines; 0 runs until interrupted (default: ${DEFAULT-VALUE}).")
     private long changes;
 
     @Spec

@@ -119,7 +119,7 @@ final class OneSeed {
                 output.err()
                         .printf(
                                 Locale.ROOT,
-                                "%.1f s of %.1f s of virtual time%n",
+                                "%.1f s of virtual time (faults end at %.1f s)%n",
                                 event.atMicros() / 1e6,
                                 safetyMillis / 1e3);
                 output.err().flush();

@@ -34,7 +34,7 @@ final class RunOptions {
     @Option(
             names = "--nodes",
             paramLabel = "N[-M]",
-            description = "How many nodes, 1..7, or from how many to how many the seed may draw (default: 1-7).")
+            description = "Number of voters, 1..7, or a range from which the seed draws it (default: 1-7).")
     private @Nullable String nodes;
 
     @Option(
@@ -47,46 +47,46 @@ final class RunOptions {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description =
-                    "Operations per virtual second, about, of all clients together (default: 200 operations in all).")
+            description = "Approximate operations per virtual second, over all clients.")
     private @Nullable Integer rate;
 
-    @Option(names = "--operations", paramLabel = "N", description = "How many operations in all, instead of a rate.")
+    @Option(
+            names = "--operations",
+            paramLabel = "N",
+            description = "Total number of operations, instead of --rate (default: 200).")
     private @Nullable Integer operations;
 
     @Option(
             names = "--faults",
             paramLabel = "LIST",
-            description =
-                    "'drawn': the seed decides; 'none'; or a list such as PAUSES,KILLS,LOSS? where ? leaves it to the"
-                            + " seed (default: drawn; none if --drop or --partition is given). All: ${COMPLETION-CANDIDATES}",
+            description = "'drawn' lets the seed decide, and 'none' injects no faults. In a list such as"
+                    + " PAUSES,KILLS,LOSS? the seed decides on classes with a question mark (default: drawn;"
+                    + " none with --drop or --partition). Classes: ${COMPLETION-CANDIDATES}",
             completionCandidates = FaultNames.class)
     private @Nullable String faults;
 
-    @Option(
-            names = "--drop",
-            paramLabel = "P",
-            description = "This share of the frames is lost, 0..1, as long as the faults last.")
+    @Option(names = "--drop", paramLabel = "P", description = "Share of frames to lose while the faults last, 0..1.")
     private @Nullable Double drop;
 
     @Option(
             names = "--partition",
             paramLabel = "TIME-TIME:NODES/NODES",
-            description =
-                    "Parts that do not hear each other for a while, such as 1s-2s:n1,n2/n3,n4,n5. May be repeated.")
+            description = "Partition the cluster for a period, such as 1s-2s:n1,n2/n3,n4,n5. Unlisted nodes reach"
+                    + " all parts. May be repeated.")
     private List<String> partitions = new ArrayList<>();
 
     @Option(
             names = "--keys",
             paramLabel = "N",
-            description = "How many keys the kv workload has, 1..1000 (default: 4). The fewer, the more clients meet.")
+            description =
+                    "Number of keys in the kv workload, 1..1000 (default: 4). Fewer keys cause more" + " conflicts.")
     private @Nullable Integer keys;
 
     @Option(
             names = "--check-steps",
             paramLabel = "N",
-            description = "Steps that the check of what clients saw may take for one key; a run that needs more is"
-                    + " undecided (default: 20000000).")
+            description = "Step limit of the linearizability check per key. Beyond it, the run is undecided"
+                    + " (default: 20000000).")
     private @Nullable Long checkSteps;
 
     @Option(names = "--workload", paramLabel = "NAME", description = "kv, register or counter (default: kv).")
@@ -138,7 +138,7 @@ final class RunOptions {
 
     private int load(int otherwise, long millis) throws BadFlagException {
         if (rate != null && operations != null) {
-            throw new BadFlagException("--rate and --operations: give one of them");
+            throw new BadFlagException("--rate and --operations: use only one of them");
         }
         if (rate != null) {
             if (rate < 1 || rate > 1_000_000) {

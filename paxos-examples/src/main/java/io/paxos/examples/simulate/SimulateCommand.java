@@ -20,27 +20,25 @@ import picocli.CommandLine.Spec;
         name = "simulate",
         sortOptions = false,
         description = {
-            "Runs whole clusters in virtual time, each from one seed, under faults, and judges what they did.",
-            "One seed shows its four figures and can write a report to look at; many seeds look for one that fails."
-        })
+            "Runs clusters in virtual time under faults, and checks their safety and liveness.",
+            "One seed prints its figures and its verdict. Many seeds search for a failure."
+        },
+        footer = {"", "Exit code: 0 passed; 1 violation or unwritable report; 2 invalid flags; 3 undecided."})
 public final class SimulateCommand implements Callable<Integer> {
 
     @Option(names = "--seed", paramLabel = "SEED", description = "Run this seed (default: 1).")
     private @Nullable Long seed;
 
-    @Option(
-            names = "--seeds",
-            paramLabel = "COUNT",
-            description = "Run so many seeds, and stop at the first that fails.")
+    @Option(names = "--seeds", paramLabel = "COUNT", description = "Run COUNT seeds, and stop at the first failure.")
     private @Nullable Long seeds;
 
-    @Option(names = "--from", paramLabel = "SEED", description = "First of --seeds (default: 1).")
+    @Option(names = "--from", paramLabel = "SEED", description = "First seed of --seeds (default: 1).")
     private @Nullable Long from;
 
     @Option(
             names = "--threads",
             paramLabel = "N",
-            description = "Threads for --seeds, 1..256 (default: one a processor).")
+            description = "Threads for --seeds, 1..256 (default: one per processor).")
     private @Nullable Integer threads;
 
     @Mixin
@@ -49,21 +47,22 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = "--report",
             paramLabel = "FILE",
-            description = "Write an HTML report (default: only of a failure, to simulation-SEED.html).")
+            description = "Write an HTML report; with --seeds, only for a failure (default: simulation-SEED.html"
+                    + " after a failure).")
     private @Nullable Path report;
 
     @Option(
             names = "--events",
             paramLabel = "N",
             defaultValue = "" + Recording.EVENTS_MAX_DEFAULT,
-            description = "Draw at most so many events in the report, 1..1000000 (default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of events in the report, 1..1000000 (default: ${DEFAULT-VALUE}).")
     private int events;
 
     @Option(
             names = "--part",
             paramLabel = "PART",
-            description = "Draw the beginning or the end, if not everything fits (default: the end of a failure, the"
-                    + " beginning of a good run).")
+            description = "The part to draw if there are more events: 'beginning' or 'end' (default: the end of a"
+                    + " failure, the beginning of a good run).")
     private @Nullable String part;
 
     @Option(
@@ -106,7 +105,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private Finding runMany(Output output) throws RunOptions.BadFlagException, InterruptedException {
         if (seed != null) {
-            throw new ParameterException(spec.commandLine(), "--seed and --seeds: give one of them");
+            throw new ParameterException(spec.commandLine(), "--seed and --seeds: use only one of them");
         }
         long count = seeds == null ? 0 : seeds;
         require("--seeds", count, 1, Long.MAX_VALUE / 2);

@@ -118,12 +118,12 @@ class BenchFlagsTest {
                 "--snapshot-every -1 | --snapshot-every: -1 is outside the allowed range 0..1125899906842624",
                 "--in-process both | --in-process: 'both' is none of leader, follower",
                 "--in-process follower --nodes 1 | --in-process: 'follower', but --nodes 1 has none",
-                "--rate 1 --outstanding 1 | --outstanding and --rate: give one of them",
-                "--kills 1 --soak 1 | --kills and --soak: give one of them",
-                "--kills 1 --in-process | --kills and --in-process: give one of them",
-                "--soak 1 --reads | --soak and --reads: give one of them",
-                "--soak 1 --size 1,2 | --soak: one --size and one --outstanding or --rate, for there is one load",
-                "--kills 1 --nodes 2 | --kills: with --nodes 2 nobody is left to lead; at least 3 are needed",
+                "--rate 1 --outstanding 1 | --outstanding and --rate: use only one of them",
+                "--kills 1 --soak 1 | --kills and --soak: use only one of them",
+                "--kills 1 --in-process | --kills and --in-process: use only one of them",
+                "--soak 1 --reads | --soak and --reads: use only one of them",
+                "--soak 1 --size 1,2 | --soak: use one --size, and one --outstanding or --rate",
+                "--kills 1 --nodes 2 | --kills: with --nodes 2 no quorum survives a kill; at least 3 are needed",
                 "--outstanding 4096 --size 16385 | --outstanding: 4096 commands of 16385 bytes are 67112960 bytes in"
                         + " flight, more than 67108864",
             })
@@ -137,30 +137,31 @@ class BenchFlagsTest {
     void howLongItTakesIsSaidBefore() throws Exception {
         BenchOptions all = options();
         assertEquals(
-                "12 loads of 8 s, behind a warm-up of at most 60 s: 3 min 13 s at most",
+                "12 loads of 8 s, after a warm-up of at most 60 s: 3 min 13 s at most",
                 BenchCommand.announcement(all, LoadPlan.of(all), 1_000));
         BenchOptions filled = options("--prefill", "10,20", "--rounds", "2", "--size", "16", "--outstanding", "1");
         assertEquals(
-                "2 loads of 8 s in 2 rounds, behind a warm-up of at most 60 s: 2 min 57 s at most, and the time to write 20"
+                "2 loads of 8 s in 2 rounds, after a warm-up of at most 60 s: 2 min 57 s at most, and the time to write 20"
                         + " commands a round",
                 BenchCommand.announcement(filled, LoadPlan.of(filled), 1_000));
         BenchOptions kills = options("--kills", "1");
         assertEquals(
-                "1 kill of the leader, behind a warm-up of at most 60 s: 1 min 18 s at most",
+                "1 kill of the leader, after a warm-up of at most 60 s: 1 min 18 s at most",
                 BenchCommand.announcement(kills, LoadPlan.of(kills), 1_000));
         BenchOptions soak = options("--soak", "30");
         assertEquals(
-                "steady load for 30 min, behind a warm-up of at most 60 s: 31 min 13 s at most",
+                "steady load for 30 min, after a warm-up of at most 60 s: 31 min 13 s at most",
                 BenchCommand.announcement(soak, LoadPlan.of(soak), 1_000));
     }
 
-@Test
-void memberTlsChoosesTheClustersOfARound() throws Exception {
-assertEquals(List.of(false), options().memberTls());
-assertEquals(List.of(true), options("--member-tls", "on", "--kills", "1").memberTls());
-assertEquals(List.of(false, true), options("--member-tls", "both").memberTls());
-for (String flags : List.of("yes", "both --soak 1", "on --nodes 1")) {
-assertThrows(BenchFlags.BadFlagException.class, () -> options(("--member-tls " + flags).split(" ", -1)));
-}
-}
+    @Test
+    void memberTlsChoosesTheClustersOfARound() throws Exception {
+        assertEquals(List.of(false), options().memberTls());
+        assertEquals(
+                List.of(true), options("--member-tls", "on", "--kills", "1").memberTls());
+        assertEquals(List.of(false, true), options("--member-tls", "both").memberTls());
+        for (String flags : List.of("yes", "both --soak 1", "on --nodes 1")) {
+            assertThrows(BenchFlags.BadFlagException.class, () -> options(("--member-tls " + flags).split(" ", -1)));
+        }
+    }
 }

@@ -81,15 +81,16 @@ class BenchIT {
     }
 
     @Test
-@Tag("thorough")
-void memberTlsIsMeasuredNextToPlainTcp() throws Exception {
-String out = run("tls", "--member-tls=both", "--nodes=2", "--seconds=1", "--warm-up=0", "--size=64", "--outstanding=4");
+    @Tag("thorough")
+    void memberTlsIsMeasuredNextToPlainTcp() throws Exception {
+        String out = run(
+                "tls", "--member-tls=both", "--nodes=2", "--seconds=1", "--warm-up=0", "--size=64", "--outstanding=4");
 
-assertTrue(out.contains("write+tls") && out.contains("% of the plain throughput"), out);
-assertEquals(3, tsv("tls").size());
-}
+        assertTrue(out.contains("write+tls") && out.contains("% of the plain throughput"), out);
+        assertEquals(3, tsv("tls").size());
+    }
 
-@Test
+    @Test
     void killedLeaderIsReplacedAndItIsSaidHowLongThatTook() throws Exception {
         String out = run("kills", "--kills", "1", "--warm-up", "1");
         assertTrue(out.contains("fail-over, 1 kill: from kill -9 of the leader to the first answer, median "), out);

@@ -67,15 +67,15 @@ class LoadRunTest {
 
     @Test
     void closedLoopCountsWhatIsAnsweredInTheSpan() {
-        Tally tally = new Tally(false);
-        tally.answered(0, 5);
-        tally.measure(1_000, 500);
-        tally.answered(900, 999);
-        tally.answered(900, 1_000);
-        tally.answered(1_400, 1_499);
-        tally.answered(1_400, 1_500);
-        assertEquals(2, tally.counted());
-        Histogram latencies = tally.latencies();
+        Tally counters = new Tally(false);
+        counters.answered(0, 5);
+        counters.measure(1_000, 500);
+        counters.answered(900, 999);
+        counters.answered(900, 1_000);
+        counters.answered(1_400, 1_499);
+        counters.answered(1_400, 1_500);
+        assertEquals(2, counters.counted());
+        Histogram latencies = counters.latencies();
         assertEquals(2, latencies.getTotalCount());
         assertEquals(99, latencies.getMinNonZeroValue());
         assertEquals(100, latencies.getMaxValue());
@@ -83,13 +83,13 @@ class LoadRunTest {
 
     @Test
     void openLoopCountsWhatWasDueInTheSpanHoweverLateItsAnswerIs() {
-        Tally tally = new Tally(true);
-        tally.measure(1_000, 500);
-        tally.answered(999, 1_200);
-        tally.answered(1_000, 1_200);
-        tally.answered(1_499, 3_499);
-        tally.answered(1_500, 1_501);
-        Histogram latencies = tally.latencies();
+        Tally counters = new Tally(true);
+        counters.measure(1_000, 500);
+        counters.answered(999, 1_200);
+        counters.answered(1_000, 1_200);
+        counters.answered(1_499, 3_499);
+        counters.answered(1_500, 1_501);
+        Histogram latencies = counters.latencies();
         assertEquals(2, latencies.getTotalCount());
         assertEquals(200, latencies.getMinNonZeroValue());
         assertTrue(latencies.valuesAreEquivalent(2_000, latencies.getMaxValue()));
@@ -97,13 +97,13 @@ class LoadRunTest {
 
     @Test
     void failuresBeforeTheSpanAreForgotten() {
-        Tally tally = new Tally(false);
-        tally.failed("before");
-        tally.measure(1_000, 500);
-        assertEquals(0, tally.failures());
-        tally.failed("in the span");
-        assertEquals(1, tally.failures());
-        assertEquals("in the span", tally.lastFailure());
+        Tally counters = new Tally(false);
+        counters.failed("before");
+        counters.measure(1_000, 500);
+        assertEquals(0, counters.failures());
+        counters.failed("in the span");
+        assertEquals(1, counters.failures());
+        assertEquals("in the span", counters.lastFailure());
     }
 
     @Test

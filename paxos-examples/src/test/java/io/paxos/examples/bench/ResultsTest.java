@@ -57,20 +57,20 @@ class ResultsTest {
         Costs noisy = new Costs(10, 5, 2, 22, 31.7, 1, 1, 1);
         LoadResult failing =
                 new LoadResult(1, 3, "Refused: overloaded", fine.result().latencies());
-        Measurement doubtful = new Measurement(2, 0, ALONE, LoadPlace.CLIENT, false, 0, 0, failing, noisy, true, 190, 6_000);
+        Measurement doubtful =
+                new Measurement(2, 0, ALONE, LoadPlace.CLIENT, false, 0, 0, failing, noisy, true, 190, 6_000);
         assertEquals(
                 List.of(
                         "round 2, write 256 B 1 outstanding: 3 operations failed, the last one: Refused: overloaded",
                         "round 2, write 256 B 1 outstanding: the leader changed meanwhile",
-                        "up to 32 % of the machine's CPU went to something else than these processes: see"
-                                + " other_cpu_pct in the TSV"),
+                        "up to 32 % of the machine's CPU went to other processes: see" + " other_cpu_pct in the TSV"),
                 ResultTable.warnings(List.of(fine, doubtful)));
     }
 
     @Test
     void tsvHasEveryRoundInFull() {
         List<String> header = ResultTsv.header();
-        assertEquals(27, header.size());
+        assertEquals(28, header.size());
         for (Measurement each : rounds()) {
             assertEquals(header.size(), ResultTsv.row(each).size());
         }
@@ -145,7 +145,8 @@ class ResultsTest {
                 1,
                 2,
                 MANY,
-                LoadPlace.CLIENT, false,
+                LoadPlace.CLIENT,
+                false,
                 10_000_000,
                 10_000_123,
                 Samples.measurement(1, 2, MANY, 9_700, 3_000).result(),
@@ -223,24 +224,28 @@ class ResultsTest {
                 new MachineUsage(10 * cpu, 3 * written / 4));
     }
 
-@Test
-void tlsIsComparedWithPlainTcpInEveryLocale() {
-List<Measurement> all = List.of(Samples.measurement(1, 0, ALONE, 4_000, 200, false), Samples.measurement(1, 0, ALONE, 3_000, 300, true));
-Locale original = Locale.getDefault();
-Set<String> outputs = new HashSet<>();
-try {
-for (String tag : List.of("en-US", "tr-TR", "ar-EG")) {
-Locale.setDefault(Locale.forLanguageTag(tag));
-ResultPage page = new ResultPage(List.of(), Samples.limits());
-page.loads(all, 3);
-outputs.add(ResultTable.lines(all, 3, Samples.limits()) + page.html() + ResultTsv.row(all.get(1)));
-}
-} finally { Locale.setDefault(original); }
+    @Test
+    void tlsIsComparedWithPlainTcpInEveryLocale() {
+        List<Measurement> all = List.of(
+                Samples.measurement(1, 0, ALONE, 4_000, 200, false),
+                Samples.measurement(1, 0, ALONE, 3_000, 300, true));
+        Locale original = Locale.getDefault();
+        Set<String> outputs = new HashSet<>();
+        try {
+            for (String tag : List.of("en-US", "tr-TR", "ar-EG")) {
+                Locale.setDefault(Locale.forLanguageTag(tag));
+                ResultPage page = new ResultPage(List.of(), Samples.limits());
+                page.loads(all, 3);
+                outputs.add(ResultTable.lines(all, 3, Samples.limits()) + page.html() + ResultTsv.row(all.get(1)));
+            }
+        } finally {
+            Locale.setDefault(original);
+        }
 
-assertEquals(1, outputs.size());
-String output = outputs.iterator().next();
-assertTrue(output.contains("write+tls"), output);
-assertTrue(output.contains("TLS has 75.0 % of the plain throughput; p50 300 us instead of 200 us"), output);
-assertEquals(List.of(), ResultTable.growth(Medians.groups(all)));
-}
+        assertEquals(1, outputs.size());
+        String output = outputs.iterator().next();
+        assertTrue(output.contains("write+tls"), output);
+        assertTrue(output.contains("TLS has 75.0 % of the plain throughput; p50 300 us instead of 200 us"), output);
+        assertEquals(List.of(), ResultTable.growth(Medians.groups(all)));
+    }
 }

@@ -21,15 +21,18 @@ final class Samples {
     }
 
     /** So many operations in a second, all of that latency, of a client; CPU of 10, 5 and 2 us. */
-    static Measurement measurement(int round, int number, LoadSpec spec, long perSecond, long micros) { return measurement(round, number, spec, perSecond, micros, false); }
+    static Measurement measurement(int round, int number, LoadSpec spec, long perSecond, long micros) {
+        return measurement(round, number, spec, perSecond, micros, false);
+    }
 
-static Measurement measurement(int round, int number, LoadSpec spec, long perSecond, long micros, boolean tls) {
+    static Measurement measurement(int round, int number, LoadSpec spec, long perSecond, long micros, boolean tls) {
         Costs costs = new Costs(10, 5, 2, 22, 3, 1.25, 2.5, 100 * Figure.MIB);
         return new Measurement(
                 round,
                 number,
                 spec,
-                LoadPlace.CLIENT, tls,
+                LoadPlace.CLIENT,
+                tls,
                 0,
                 1_000,
                 new LoadResult(

@@ -8,13 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.NodeStartException;
 import io.paxos.examples.kv.ClusterOption;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,19 +59,11 @@ class LockServiceTest {
 
     private void startAll() throws IOException {
         Path directories = Files.createTempDirectory(home, "attempt");
-        int[] ports = freePorts();
+        int[] ports = {Ports.free(), Ports.free(), Ports.free()};
         ClusterOption cluster = ClusterOption.parse(
                 "n1=127.0.0.1:" + ports[0] + ",n2=127.0.0.1:" + ports[1] + ",n3=127.0.0.1:" + ports[2]);
         for (int i = 1; i <= 3; i++) {
             servers.add(LockServer.start(new NodeId(i), cluster, directories.resolve("n" + i), "127.0.0.1", 0));
-        }
-    }
-
-    private static int[] freePorts() throws IOException {
-        try (ServerSocket a = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket b = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket c = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new int[] {a.getLocalPort(), b.getLocalPort(), c.getLocalPort()};
         }
     }
 

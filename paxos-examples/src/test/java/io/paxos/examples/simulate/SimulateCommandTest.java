@@ -267,7 +267,7 @@ class SimulateCommandTest {
         assertRefused("--duration: 25h is outside the allowed range 0ms..24h", "--duration", "25h");
         assertRefused("--rate: 0 is outside the allowed range 1..1000000", "--rate", "0");
         assertRefused("more than 1000000", "--rate", "1000000", "--duration", "2s");
-        assertRefused("--rate and --operations: give one of them", "--rate", "5", "--operations", "5");
+        assertRefused("--rate and --operations: use only one of them", "--rate", "5", "--operations", "5");
         assertRefused("--operations: 0 is outside the allowed range", "--operations", "0");
         assertRefused("--partition: '1s' is not of the form", "--partition", "1s");
         assertRefused("--partition: n6 is not among n1..n5", "--nodes", "5", "--partition", "1s-2s:n1/n6");
@@ -276,7 +276,7 @@ class SimulateCommandTest {
         assertRefused("--keys: 0 is outside the allowed range 1..1000", "--keys", "0");
         assertRefused("--check-steps: 0 is outside the allowed range 1..", "--check-steps", "0");
         assertRefused("--workload: 'x' is none of kv, register, counter", "--workload", "x");
-        assertRefused("--seed and --seeds: give one of them", "--seed", "1", "--seeds", "2");
+        assertRefused("--seed and --seeds: use only one of them", "--seed", "1", "--seeds", "2");
         assertRefused("--from: only with --seeds", "--from", "1");
         assertRefused("--threads: only with --seeds", "--threads", "1");
         assertRefused("--threads: 0 is outside the allowed range 1..256", "--seeds", "1", "--threads", "0");
