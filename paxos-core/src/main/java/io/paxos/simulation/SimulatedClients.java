@@ -14,20 +14,20 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for operations at random nodes, and writes down what was answered. In a closed loop each client waits for an answer
- * before it asks again; in an open loop they ask at a rate, however slow the answers are.
+ * Submits operations at random nodes, and records their outcomes. In a closed loop, each client waits for an outcome
+ * before its next operation. In an open loop, clients submit at a fixed average rate.
  *
- * <p>An operation of unknown outcome is left open: it may still take effect. Only one that was refused for certain is
- * asked for again, as an operation of its own.
+ * <p>An operation with an unknown outcome stays open in the history, because it may still take effect. A refused
+ * operation is replaced by a new one.
  */
 final class SimulatedClients<I, O> {
 
     private static final int IN_FLIGHT_MAX = 1_000_000;
-    private static final long RETRY_MOST_MICROS = 50_000;
+    private static final long RETRY_MICROS_MAX = 50_000;
     private static final long IDLE_MICROS = 20_000;
 
-    /** Who asks after the faults waits for so many election timeouts: ten are allowed, and giving up shows nothing. */
-    private static final int PATIENT_TIMEOUTS = 20;
+    /** The timeout of operations after the faults, in election timeouts. It is twice the time allowed for progress. */
+    private static final int FINAL_TIMEOUTS = 20;
 
     private final Cluster cluster;
     private final World world;
@@ -39,7 +39,7 @@ final class SimulatedClients<I, O> {
     private final Map<Integer, SimulatedSession> remote = new TreeMap<>();
     private final Map<Integer, @Nullable O> lastAnswers = new TreeMap<>();
     private LongConsumer answeredSlots = slot -> {};
-    private long thinkMostMicros;
+    private long pauseMicrosMax;
     private long lastOperation;
     private int openOperations;
     private int left;
@@ -54,34 +54,34 @@ final class SimulatedClients<I, O> {
         this.workload = workload;
         this.random = world.newRandom();
         this.left = config.operations();
-        // So that the operations last for most of the phase with faults, were each answered at once.
-        this.thinkMostMicros = Math.max(1, 2 * config.safetyMicros() * config.clients() / config.operations());
+        // Spreads the operations over the phase with faults, if each one is answered at once.
+        this.pauseMicrosMax = Math.max(1, 2 * config.safetyMicros() * config.clients() / config.operations());
     }
 
     void start() {
         for (int client = 1; client <= config.clients(); client++) {
             int each = client;
-            world.after(random.nextLong(1, thinkMostMicros + 1), () -> next(each));
+            world.after(random.nextLong(1, pauseMicrosMax + 1), () -> next(each));
         }
     }
 
-    /** No faults from now on: the rest is asked for without thinking, and something new must be answered. */
+    /** Begins the phase without faults. Clients submit the remaining operations with only short pauses. */
     void hurry() {
         faultsEnded = true;
         remote.values().forEach(SimulatedSession::endFaults);
-        thinkMostMicros = Math.min(thinkMostMicros, 5_000);
+        pauseMicrosMax = Math.min(pauseMicrosMax, 5_000);
         left = Math.max(left, config.clients());
     }
 
-    /** Nothing is asked for any more. */
+    /** Stops submitting operations. */
     void stop() {
         stopped = true;
         remote.values().forEach(SimulatedSession::stop);
     }
 
     /**
-     * After the faults nobody asks a node that takes no part any more, such as one put back to before its founding: it is up,
-     * everybody refuses it, and what is asked of it waits until the caller gives up. That says nothing about the others.
+     * Submits the client's next operation. After the faults, clients avoid nodes that the cluster has excluded, such as
+     * one restored from an old backup. A timeout there would prove nothing about the other nodes.
      */
     private void next(int client) {
         if (stopped) {
@@ -93,43 +93,43 @@ final class SimulatedClients<I, O> {
         }
         SimulatedNode node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
         if (!node.isUp() || (faultsEnded && node.isLostForGood())) {
-            world.after(random.nextLong(1, RETRY_MOST_MICROS), () -> next(client));
+            world.after(random.nextLong(1, RETRY_MICROS_MAX), () -> next(client));
             return;
         }
         left--;
-        ask(client, node);
+        submit(client, node);
         if (config.opensLoop()) {
-            think(client);
+            scheduleNext(client);
         }
     }
 
-    private void think(int client) {
-        world.after(random.nextLong(1, thinkMostMicros + 1), () -> next(client));
+    private void scheduleNext(int client) {
+        world.after(random.nextLong(1, pauseMicrosMax + 1), () -> next(client));
     }
 
-    private void ask(int client, SimulatedNode node) {
+    private void submit(int client, SimulatedNode node) {
         long operation = ++lastOperation;
-        boolean fresh = faultsEnded;
+        boolean afterFaults = faultsEnded;
         I input = workload.nextInput(random, operation, lastAnswers.get(client));
         int recorded = history.invoke(client, input, world.nowMicros());
         long invokedMicros = world.nowMicros();
         cluster.recorder().record(new TraceEvent.ClientInvoked(invokedMicros, operation, client, node.id(), input));
         openOperations++;
         tally.asked++;
-        long timeoutMillis = fresh
-                ? PATIENT_TIMEOUTS * config.electionTimeoutMaxMillis()
+        long timeoutMillis = afterFaults
+                ? FINAL_TIMEOUTS * config.electionTimeoutMaxMillis()
                 : random.nextLong(100, 8 * config.electionTimeoutMaxMillis());
         byte[] payload = Payload.of(operation, workload.encode(input));
         cluster.recorder().seal(Payload.checksumOf(payload));
         Consumer<CommandOutcome> completion = outcome -> {
             openOperations--;
-            end(client, node, operation, input, recorded, outcome);
+            recordOutcome(client, node, operation, input, recorded, outcome);
             if (outcome instanceof CommandOutcome.Applied) {
                 tally.answered(world.nowMicros() - invokedMicros);
-                progressed |= fresh;
+                progressed |= afterFaults;
             }
             if (!config.opensLoop()) {
-                think(client);
+                scheduleNext(client);
             }
         };
         if (config.hasRemoteClients() && client % 2 == 0) {
@@ -167,9 +167,10 @@ final class SimulatedClients<I, O> {
         return session;
     }
 
-    private void end(int client, SimulatedNode node, long operation, I input, int recorded, CommandOutcome outcome) {
+    private void recordOutcome(
+            int client, SimulatedNode node, long operation, I input, int recorded, CommandOutcome outcome) {
         Answer answer;
-        Object said;
+        Object shown;
         if (outcome instanceof CommandOutcome.Applied applied) {
             cluster.recorder().seal(Payload.checksumOf(applied.result()));
             O output = workload.decode(input, applied.result());
@@ -178,48 +179,48 @@ final class SimulatedClients<I, O> {
             answeredSlots.accept(applied.position().slot());
             if (output == null) {
                 history.acknowledge(recorded, world.nowMicros());
-                said = "done";
+                shown = "done";
             } else {
                 history.respond(recorded, output, world.nowMicros());
-                said = output;
+                shown = output;
             }
         } else if (outcome instanceof CommandOutcome.Unknown
                 || outcome instanceof CommandOutcome.ResultGone
                 || outcome instanceof CommandOutcome.Failed) {
             history.leaveOpen(recorded);
             answer = Answer.UNKNOWN;
-            said = outcome.getClass().getSimpleName();
+            shown = outcome.getClass().getSimpleName();
             tally.unknown++;
-            // A snapshot took the place of the result, perhaps: something else must be answered.
+            // A snapshot may have hidden the result. Another operation must then show progress.
             left += faultsEnded && !progressed ? 1 : 0;
         } else {
             history.neverTookEffect(recorded);
             answer = Answer.REFUSED;
-            said = ((CommandOutcome.Refused) outcome).reason().name();
+            shown = ((CommandOutcome.Refused) outcome).reason().name();
             tally.refused++;
-            // The one case in which asking again is safe.
+            // A refused operation does not count towards the total.
             left++;
         }
         cluster.recorder()
-                .record(new TraceEvent.ClientAnswered(world.nowMicros(), operation, client, node.id(), answer, said));
+                .record(new TraceEvent.ClientAnswered(world.nowMicros(), operation, client, node.id(), answer, shown));
     }
 
-    /** Whether everything was asked for that will be, and every answer is there that will ever come. */
+    /** Returns whether all operations have been submitted, and have their outcomes. */
     boolean isDone() {
         return (left == 0 || stopped) && openOperations == 0;
     }
 
-    /** Whether something that was asked for after the faults ended has been answered. */
+    /** Returns whether an operation that was submitted after the faults has succeeded. */
     boolean hasProgressed() {
         return progressed;
     }
 
-    /** Where those who only read note what they see, so that all is judged together. */
+    /** Returns the history under construction. Readers add to it, so that one check covers reads and writes. */
     History.Builder<I, O> historySoFar() {
         return history;
     }
 
-    /** Hears the slot of every operation that was answered. */
+    /** Sets the listener that receives the slot of each successful operation. */
     void tell(LongConsumer slots) {
         answeredSlots = slots;
     }
@@ -232,7 +233,7 @@ final class SimulatedClients<I, O> {
         return tally;
     }
 
-    /** The sums of a run. */
+    /** The counters and latencies of a run. */
     static final class Tally {
         long asked;
         long refused;

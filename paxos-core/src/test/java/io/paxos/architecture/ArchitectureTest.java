@@ -17,51 +17,51 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Holds the house to its plan: see docs/architecture.md for the rooms, and {@link Rooms} and {@link Words} for the rules. */
+/** Checks the main code against {@link Rooms} and {@link Words}. docs/architecture.md describes the layers. */
 class ArchitectureTest {
-    private static JavaClasses house;
+    private static JavaClasses library;
 
     private final HouseRules rules = new HouseRules("io.paxos");
 
     @BeforeAll
-    static void readTheHouse() {
-        house = new ClassFileImporter()
+    static void importClasses() {
+        library = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
                 .importPackages("io.paxos");
-        assertTrue(house.contain(Ballot.class), "the rules hold for an empty house too, so it must not be one");
+        assertTrue(library.contain(Ballot.class), "the classes were not found");
     }
 
     @Test
-    void arrowsBetweenRoomsPointDownwards() {
-        rules.arrowsPointDownwards().check(house);
+    void dependenciesPointDownwards() {
+        rules.dependenciesPointDownwards().check(library);
     }
 
     @Test
-    void pureRoomsKnowNoClockThreadFileSocketLoggerChanceOrHashOrder() {
-        rules.pureRoomsArePure().check(house);
+    void pureLayersUseNoBannedApi() {
+        rules.pureLayersArePure().check(library);
     }
 
     @Test
     void theDriverHasNoThreadClockFileOrSocket() {
-        rules.theDriverIsTurnedByOthers().check(house);
+        rules.driverUsesNoThreadClockOrIo().check(library);
     }
 
     @Test
     void onlyTheRuntimeMakesThreadsAndReadsTheClock() {
-        rules.onlyTheRuntimeHasThreadsAndAClock().check(house);
+        rules.onlyTheRuntimeHasThreadsAndAClock().check(library);
     }
 
     @Test
     void hostApplicationsSeeNoTypeOfOurDependencies() {
-        rules.hostApplicationsSeeNoTypeOfOurDependencies().check(house);
+        rules.hostApplicationsSeeNoTypeOfOurDependencies().check(library);
     }
 
     /**
-     * Hazard S15: an interrupt closes the channel the thread is in, and a closed channel is a failed write, which stops the
-     * node. A thread may note its own interrupt again; another one's is nobody's business.
+     * An interrupt closes the file channel that the thread is using, and the failed write stops the node. A thread may
+     * only restore its own interrupt status.
      */
     @Test
-    void nobodyInterruptsAnotherThread() throws IOException {
+    void noCodeInterruptsAnotherThread() throws IOException {
         Pattern interrupt = Pattern.compile("(?<!Thread\\.currentThread\\(\\))\\.interrupt\\(\\)|\\.shutdownNow\\(");
         try (Stream<Path> sources = Files.walk(Path.of("src", "main", "java"))) {
             List<Path> files =

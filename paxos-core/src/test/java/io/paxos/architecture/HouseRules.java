@@ -17,25 +17,25 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The rules of a house, for any root package: the one we live in, and the fixtures that break each of them. */
+/** The architecture rules. They apply to the library's root package, and to the fixtures that violate them. */
 final class HouseRules {
-    private final Rooms rooms;
+    private final Rooms layers;
 
     HouseRules(String root) {
-        this.rooms = new Rooms(root);
+        this.layers = new Rooms(root);
     }
 
-    ArchRule arrowsPointDownwards() {
+    ArchRule dependenciesPointDownwards() {
         return classes()
-                .that(areIn("the house", Set.of()))
-                .should(rooms.followTheArrows())
+                .that(areIn("the library", Set.of()))
+                .should(layers.followTheTable())
                 .allowEmptyShould(true);
     }
 
-    ArchRule pureRoomsArePure() {
+    ArchRule pureLayersArePure() {
         return classes()
-                .that(areIn("a pure room", Rooms.PURE))
-                .should(Words.sayNone(
+                .that(areIn("a pure layer", Rooms.PURE))
+                .should(Words.useNone(
                         Words.THREADS,
                         Words.CLOCKS,
                         Words.FILES,
@@ -47,10 +47,10 @@ final class HouseRules {
                 .allowEmptyShould(true);
     }
 
-    ArchRule theDriverIsTurnedByOthers() {
+    ArchRule driverUsesNoThreadClockOrIo() {
         return classes()
                 .that(areIn("the driver", Set.of("driver")))
-                .should(Words.sayNone(
+                .should(Words.useNone(
                         Words.THREADS_BUT_FUTURES,
                         Words.CLOCKS,
                         Words.FILES,
@@ -63,7 +63,7 @@ final class HouseRules {
     ArchRule onlyTheRuntimeHasThreadsAndAClock() {
         return classes()
                 .that(areOutside("the runtime", Set.of("runtime", "callback")))
-                .should(Words.sayNone(Words.NEW_THREADS, Words.CLOCKS))
+                .should(Words.useNone(Words.NEW_THREADS, Words.CLOCKS))
                 .allowEmptyShould(true);
     }
 
@@ -76,12 +76,12 @@ final class HouseRules {
 
     private DescribedPredicate<JavaClass> areIn(String name, Set<String> some) {
         return DescribedPredicate.describe(
-                "are in " + name, type -> some.isEmpty() ? rooms.contains(type) : rooms.isIn(type, some));
+                "are in " + name, type -> some.isEmpty() ? layers.contains(type) : layers.isIn(type, some));
     }
 
-    private DescribedPredicate<JavaClass> areOutside(String name, Set<String> layers) {
+    private DescribedPredicate<JavaClass> areOutside(String name, Set<String> excluded) {
         return DescribedPredicate.describe(
-                "are outside " + name, type -> rooms.contains(type) && !rooms.isIn(type, layers));
+                "are outside " + name, type -> layers.contains(type) && !layers.isIn(type, excluded));
     }
 
     private static ArchCondition<JavaClass> mentionNoDependencyInSignatures() {
@@ -124,7 +124,7 @@ final class HouseRules {
         return types;
     }
 
-    /** Names of the types that come neither from the JDK nor from us, in order, so that a report reads the same twice. */
+    /** Returns the sorted names of the types that belong neither to the JDK nor to this library. */
     private static Set<String> foreign(Set<JavaClass> types) {
         Set<String> names = new TreeSet<>();
         for (JavaClass type : types) {

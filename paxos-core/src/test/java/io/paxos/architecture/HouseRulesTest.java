@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A rule that nothing can break keeps nothing: each one is shown to refuse a class made to break it. */
+/** Shows that each rule detects a class that violates it. */
 class HouseRulesTest {
     private static final String FIXTURE = "io.paxos.architecture.fixture";
 
@@ -26,57 +26,62 @@ class HouseRulesTest {
     @Test
     void nothingButTheRootTouchesTheRuntime() {
         assertEquals(
-                List.of("protocol must not touch runtime"),
-                reasons(rules.arrowsPointDownwards(), io.paxos.architecture.fixture.protocol.TouchesTheRuntime.class));
-        assertEquals(
-                List.of("simulation must not touch runtime"),
+                List.of("protocol must not use runtime"),
                 reasons(
-                        rules.arrowsPointDownwards(),
+                        rules.dependenciesPointDownwards(),
+                        io.paxos.architecture.fixture.protocol.TouchesTheRuntime.class));
+        assertEquals(
+                List.of("simulation must not use runtime"),
+                reasons(
+                        rules.dependenciesPointDownwards(),
                         io.paxos.architecture.fixture.simulation.TouchesTheRuntime.class));
-        assertEquals(List.of(), reasons(rules.arrowsPointDownwards(), HouseOfCards.class));
+        assertEquals(List.of(), reasons(rules.dependenciesPointDownwards(), HouseOfCards.class));
     }
 
     @Test
-    void anArrowHiddenInATypeArgumentIsSeen() {
+    void dependencyInATypeArgumentIsDetected() {
         assertEquals(
-                List.of("journal must not touch protocol"),
-                reasons(rules.arrowsPointDownwards(), io.paxos.architecture.fixture.journal.TouchesTheProtocol.class));
+                List.of("journal must not use protocol"),
+                reasons(
+                        rules.dependenciesPointDownwards(),
+                        io.paxos.architecture.fixture.journal.TouchesTheProtocol.class));
     }
 
     @Test
     void aValueDoesNotKnowTheHostsApi() {
         assertEquals(
-                List.of("model must not touch (root)"),
-                reasons(rules.arrowsPointDownwards(), io.paxos.architecture.fixture.model.TouchesTheRoot.class));
+                List.of("model must not use (root)"),
+                reasons(rules.dependenciesPointDownwards(), io.paxos.architecture.fixture.model.TouchesTheRoot.class));
     }
 
     @Test
-    void aRoomThatIsNotInTheTableIsRefused() {
+    void layerOutsideTheTableIsRefused() {
         EvaluationResult result =
-                evaluate(rules.arrowsPointDownwards(), io.paxos.architecture.fixture.elsewhere.InNoRoom.class);
+                evaluate(rules.dependenciesPointDownwards(), io.paxos.architecture.fixture.elsewhere.InNoRoom.class);
         assertEquals(
-                List.of(FIXTURE + ".elsewhere.InNoRoom is in the room elsewhere, which is not in the table"),
+                List.of(FIXTURE + ".elsewhere.InNoRoom is in the layer elsewhere, which is not in the table"),
                 result.getFailureReport().getDetails());
     }
 
     @Test
-    void everyWordBannedInThePureRoomsIsHeard() throws ClassNotFoundException {
-        assertEachMethodIsRefused(rules.pureRoomsArePure(), FIXTURE + ".protocol.EveryBannedWord");
+    void everyBannedApiIsDetectedInPureLayers() throws ClassNotFoundException {
+        assertEachMethodIsRefused(rules.pureLayersArePure(), FIXTURE + ".protocol.EveryBannedWord");
+        assertEachMethodIsRefused(rules.pureLayersArePure(), FIXTURE + ".session.client.ReadsTheClock");
     }
 
     @Test
-    void seedsAndOrderedCollectionsAreAllowedInThePureRooms() throws ClassNotFoundException {
-        assertAccepted(rules.pureRoomsArePure(), Class.forName(FIXTURE + ".protocol.SeeminglyBanned"));
+    void pureLayersMayUseSeedsAndOrderedCollections() throws ClassNotFoundException {
+        assertAccepted(rules.pureLayersArePure(), Class.forName(FIXTURE + ".protocol.SeeminglyBanned"));
     }
 
     @Test
-    void everyWordBannedInTheDriverIsHeard() throws ClassNotFoundException {
-        assertEachMethodIsRefused(rules.theDriverIsTurnedByOthers(), FIXTURE + ".driver.EveryBannedWord");
+    void everyBannedApiIsDetectedInTheDriver() throws ClassNotFoundException {
+        assertEachMethodIsRefused(rules.driverUsesNoThreadClockOrIo(), FIXTURE + ".driver.EveryBannedWord");
     }
 
     @Test
     void theDriverMayHandOutFutures() throws ClassNotFoundException {
-        assertAccepted(rules.theDriverIsTurnedByOthers(), Class.forName(FIXTURE + ".driver.HandsOutFutures"));
+        assertAccepted(rules.driverUsesNoThreadClockOrIo(), Class.forName(FIXTURE + ".driver.HandsOutFutures"));
     }
 
     @Test
@@ -105,7 +110,7 @@ class HouseRulesTest {
         assertAccepted(rules.hostApplicationsSeeNoTypeOfOurDependencies(), HouseOfCards.class);
     }
 
-    /** What stands before the colon of each violation, each once. */
+    /** Returns the distinct texts before the colon of the violations. */
     private static List<String> reasons(ArchRule rule, Class<?> type) {
         return evaluate(rule, type).getFailureReport().getDetails().stream()
                 .map(detail -> detail.substring(0, detail.indexOf(':')))
@@ -116,16 +121,16 @@ class HouseRulesTest {
     private static void assertEachMethodIsRefused(ArchRule rule, String name) throws ClassNotFoundException {
         Class<?> type = Class.forName(name);
         List<String> details = evaluate(rule, type).getFailureReport().getDetails();
-        Set<String> unheard = new TreeSet<>();
+        Set<String> undetected = new TreeSet<>();
         for (Method method : type.getDeclaredMethods()) {
             if (!method.isSynthetic()
                     && details.stream().noneMatch(detail -> detail.contains(name + "." + method.getName() + "("))) {
-                unheard.add(method.getName());
+                undetected.add(method.getName());
             }
         }
         assertEquals(
                 Set.of(),
-                unheard,
+                undetected,
                 () -> "methods that break the rule unnoticed; noticed were:\n" + String.join("\n", details));
         assertFalse(details.isEmpty());
     }

@@ -13,43 +13,43 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The house: which room (the package below the root, and whatever is nested in it) may touch which. The table of the
- * architecture page as code; who needs another arrow changes both, and says why in docs/decisions.
+ * The allowed dependencies between layers. A layer is a package below the root, with its subpackages. Keep this table
+ * equal to the one in docs/architecture.md, and explain a new dependency in docs/decisions.
  */
 final class Rooms {
-    /** The root package itself: what a host application sees. */
+    /** The root package, which is the API for applications. */
     static final String HOST = "(root)";
 
-    /** The rooms that know no clock, thread, file, socket, logger, global randomness or hash order. */
-    static final Set<String> PURE = Set.of("model", "message", "protocol", "synod");
+    /** The packages that use no clock, thread, file, socket, logger, global randomness or hash order. */
+    static final Set<String> PURE = Set.of("model", "message", "protocol", "synod", "session.client");
 
-    private static final Map<String, Set<String>> MAY_TOUCH = new LinkedHashMap<>();
+    private static final Map<String, Set<String>> MAY_USE = new LinkedHashMap<>();
 
     static {
-        MAY_TOUCH.put("model", Set.of());
-        MAY_TOUCH.put("message", Set.of("model"));
-        MAY_TOUCH.put("protocol", Set.of("model", "message"));
-        MAY_TOUCH.put("synod", Set.of("model", "message"));
-        MAY_TOUCH.put("journal", Set.of("model"));
-        MAY_TOUCH.put("snapshot", Set.of("model", "journal")); // Its Storage: one directory, one abstraction of a disk.
-        MAY_TOUCH.put("session", Set.of("model"));
-        MAY_TOUCH.put("transport", Set.of("model", "message"));
-        Set<String> above = new HashSet<>(MAY_TOUCH.keySet());
+        MAY_USE.put("model", Set.of());
+        MAY_USE.put("message", Set.of("model"));
+        MAY_USE.put("protocol", Set.of("model", "message"));
+        MAY_USE.put("synod", Set.of("model", "message"));
+        MAY_USE.put("journal", Set.of("model"));
+        MAY_USE.put("snapshot", Set.of("model", "journal")); // for Storage
+        MAY_USE.put("session", Set.of("model"));
+        MAY_USE.put("transport", Set.of("model", "message"));
+        Set<String> above = new HashSet<>(MAY_USE.keySet());
         above.add(HOST);
-        MAY_TOUCH.put("driver", Set.copyOf(above));
+        MAY_USE.put("driver", Set.copyOf(above));
         above.add("driver");
         // The simulator and the runtime both run the driver, and do not know each other.
-        MAY_TOUCH.put("simulation", Set.copyOf(above));
-        MAY_TOUCH.put("callback", Set.of());
+        MAY_USE.put("simulation", Set.copyOf(above));
+        MAY_USE.put("callback", Set.of());
         above.add("callback");
-        MAY_TOUCH.put("runtime", Set.copyOf(above));
-        Set<String> all = new HashSet<>(MAY_TOUCH.keySet());
-        MAY_TOUCH.put(HOST, Set.copyOf(all));
+        MAY_USE.put("runtime", Set.copyOf(above));
+        Set<String> all = new HashSet<>(MAY_USE.keySet());
+        MAY_USE.put(HOST, Set.copyOf(all));
     }
 
     private final String root;
 
-    /** The house whose root package this is: {@code io.paxos}, or the deliberately bad one of the fixtures. */
+    /** Creates the table for a root package: {@code io.paxos}, or that of the fixtures. */
     Rooms(String root) {
         this.root = root;
     }
@@ -63,27 +63,30 @@ final class Rooms {
         return name.equals(root) || name.startsWith(root + ".");
     }
 
-    boolean isIn(JavaClass type, Set<String> rooms) {
-        return contains(type) && rooms.contains(roomOf(type));
+    boolean isIn(JavaClass type, Set<String> layers) {
+        return contains(type)
+                && (layers.contains(layerOf(type))
+                        || layers.stream()
+                                .anyMatch(name -> type.getPackageName().equals(root + "." + name)));
     }
 
-    String roomOf(JavaClass type) {
+    String layerOf(JavaClass type) {
         String name = type.getPackageName();
         return name.equals(root)
                 ? HOST
                 : List.of(name.substring(root.length() + 1).split("\\.", -1)).get(0);
     }
 
-    /** Every dependency that leads from one room to another has its arrow in the table, and every room stands in it. */
-    ArchCondition<JavaClass> followTheArrows() {
-        return new ArchCondition<>("touch only the rooms that the table allows theirs") {
+    /** Requires that the table contains every layer, and every dependency between layers. */
+    ArchCondition<JavaClass> followTheTable() {
+        return new ArchCondition<>("use only the layers that the table allows") {
             @Override
             public void check(JavaClass type, ConditionEvents events) {
-                String from = roomOf(type);
-                Set<String> allowed = MAY_TOUCH.get(from);
+                String from = layerOf(type);
+                Set<String> allowed = MAY_USE.get(from);
                 if (allowed == null) {
                     events.add(SimpleConditionEvent.violated(
-                            type, type.getName() + " is in the room " + from + ", which is not in the table"));
+                            type, type.getName() + " is in the layer " + from + ", which is not in the table"));
                     return;
                 }
                 for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
@@ -91,10 +94,10 @@ final class Rooms {
                     if (!contains(target)) {
                         continue;
                     }
-                    String to = roomOf(target);
+                    String to = layerOf(target);
                     if (!to.equals(from) && !allowed.contains(to)) {
                         events.add(SimpleConditionEvent.violated(
-                                type, from + " must not touch " + to + ": " + dependency.getDescription()));
+                                type, from + " must not use " + to + ": " + dependency.getDescription()));
                     }
                 }
             }

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** The words that some rooms must not say, each family with the reason why. */
+/** Groups of APIs that some layers must not use. */
 @SuppressWarnings("ImmutableEnumChecker") // Predicates without state.
 enum Words {
-    /** The same events must give the same effects: nobody else may run in between. */
+    /** Concurrency would let the same events produce different effects. */
     THREADS(
             type -> isOneOf(
                             type,
@@ -28,7 +28,7 @@ enum Words {
                     || isIn(type, "java.util.concurrent"),
             call -> isCalled(call, "parallelStream") || isCalled(call, "parallel")),
 
-    /** As {@link #THREADS}, for a room that hands out futures which others complete. */
+    /** Like {@link #THREADS}, but allows futures that other code completes. */
     THREADS_BUT_FUTURES(
             type -> THREADS.types.test(type)
                     && !isOneOf(
@@ -42,7 +42,7 @@ enum Words {
                             "java.util.concurrent.TimeUnit"),
             call -> THREADS.calls.test(call) || Words.runsInTheCommonPool(call)),
 
-    /** Who makes a thread must name it, bound it and stop it: only the runtime can. */
+    /** Threads need names, limits and a shutdown, which only the runtime and the callback layer provide. */
     NEW_THREADS(
             type -> false,
             call -> (isConstructor(call)
@@ -58,7 +58,7 @@ enum Words {
                     || isCalled(call, "parallelStream")
                     || Words.runsInTheCommonPool(call)),
 
-    /** Time comes with the events; who reads a clock cannot be replayed. */
+    /** Events carry the time. Code that reads a clock cannot be replayed. */
     CLOCKS(
             type -> isOneOf(type, "java.time.Clock", "java.time.InstantSource"),
             call -> isOneOf(call, "java.lang.System", "nanoTime", "currentTimeMillis")
@@ -67,7 +67,7 @@ enum Words {
                             && isOwnedBy(call, "java.util.Date")
                             && parameters(call).isEmpty())),
 
-    /** What is durable is decided by what is written, not by who writes. */
+    /** Pure code returns the records to write. The caller writes them. */
     FILES(
             type -> isOneOf(
                             type,
@@ -84,7 +84,7 @@ enum Words {
 
     SOCKETS(type -> isIn(type, "java.net") || isIn(type, "java.nio.channels") || isIn(type, "io.netty"), call -> false),
 
-    /** A pure step tells what happened in its effects; who drives it may log them. */
+    /** A pure step returns its effects. The caller may log them. */
     LOGGERS(
             type -> isIn(type, "org.slf4j")
                     || isIn(type, "java.util.logging")
@@ -92,7 +92,7 @@ enum Words {
             call -> isOneOf(call, "java.lang.Throwable", "printStackTrace")
                     || isOneOf(call, "java.lang.System", "out", "err")),
 
-    /** Chance comes from one seed, handed in. */
+    /** All randomness comes from a seed that the caller passes. */
     GLOBAL_RANDOMNESS(
             type -> isOneOf(type, "java.security.SecureRandom", "java.util.concurrent.ThreadLocalRandom"),
             call -> isOneOf(call, "java.lang.Math", "random")
@@ -105,7 +105,7 @@ enum Words {
                             && (isOwnedBy(call, "java.util.Random") || isOwnedBy(call, "java.util.SplittableRandom"))
                             && parameters(call).isEmpty())),
 
-    /** Their order differs between two JVMs, or between two keys that are equal. */
+    /** The iteration order of these collections can differ between JVMs. */
     HASH_ORDER(
             type -> isOneOf(
                     type,
@@ -128,7 +128,7 @@ enum Words {
                                     "groupingBy")
                             && parameters(call).stream().noneMatch(type -> type.isEquivalentTo(Supplier.class)))),
 
-    /** The surroundings of the process are none of an algorithm's business. */
+    /** An algorithm must not depend on the environment of its process. */
     PROCESS(
             type -> isOneOf(type, "java.lang.Process", "java.lang.ProcessBuilder", "java.lang.Runtime"),
             call -> isOneOf(
@@ -142,9 +142,9 @@ enum Words {
         this.calls = calls;
     }
 
-    /** Fails for each place where one of these families is used: as a type, by a call or by a method reference. */
-    static ArchCondition<JavaClass> sayNone(Words... families) {
-        return new ArchCondition<>("say none of " + Arrays.toString(families)) {
+    /** Fails for each use of these groups: as a type, in a call, or in a method reference. */
+    static ArchCondition<JavaClass> useNone(Words... families) {
+        return new ArchCondition<>("use none of " + Arrays.toString(families)) {
             @Override
             public void check(JavaClass type, ConditionEvents events) {
                 for (Words family : families) {

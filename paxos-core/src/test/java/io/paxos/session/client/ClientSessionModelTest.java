@@ -22,10 +22,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * A client's rules against a log with replicas of a dumb session table, under everything that can happen between them: nodes
- * that lag, refuse, lose, duplicate and delay commands; connections that break, with what is on them; sessions that expire
- * while the client is away. Whatever happens: nothing takes effect twice, what was said to be done was, what was said to be
- * refused was not, effects are in the order in which the commands were given, and in the end everybody was told.
+ * Runs a session against a model of the log. Nodes lag, and they refuse, lose, duplicate and delay commands.
+ * Connections break, and sessions expire. Commands must take effect at most once and in order, and each caller must
+ * receive a true outcome.
  */
 class ClientSessionModelTest {
     private static final int RUNS = Effort.of(500, 2_000);

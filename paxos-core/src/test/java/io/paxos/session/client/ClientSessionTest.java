@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Step by step: what the client says, and when. Times are in milliseconds from 0. */
+/** What the session sends, step by step. "3/2" is sequence 3, acknowledged below 2. Times are in milliseconds. */
 class ClientSessionTest {
     private static final NodeLimits LIMITS = new NodeLimits(100, 10_000, 10, 1_000, 4_096);
     private static final SessionSettings SETTINGS = new SessionSettings(4, 10_000, 9_000, 300);
@@ -144,7 +144,7 @@ class ClientSessionTest {
         client.flush(now);
     }
 
-    /** An open session with two commands of one and two bytes on their way, at time 10. */
+    /** An open session with two commands of one and two bytes in flight, at time 10. */
     private void open() {
         submit(1, 5_000);
         submit(2, 5_000);
@@ -212,10 +212,7 @@ class ClientSessionTest {
         assertTrue(Arrays.equals(openings.get(0), openings.get(1)), "another one could open it twice");
     }
 
-    /**
-     * The home followed A when it took them, and passed them on to A, which was gone. Then the home leads itself, so that
-     * nobody moves.
-     */
+    /** The home forwarded the commands to a leader that failed. The session stays at that home. */
     @Test
     void windowIsResentAfterALeaderChange() {
         open();
@@ -325,11 +322,7 @@ class ClientSessionTest {
         assertSent("5/2");
     }
 
-    /**
-     * A cluster without a quorum for half a minute, and a client with 3,000 commands under way. All of them sent again at each
-     * silence would have used up the budget of twice as many within a second and a half, and each answer would then have
-     * brought the next command but a fifth of the way: 24 seconds for what takes no time.
-     */
+    /** Resending 3,000 commands at each timeout would use up the budget, and recovery would take 24 seconds. */
     @Test
     void onlyAFewCommandsAreResentUntilAResultArrives() {
         int many = 3_000;

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A log of commands, and replicas of a dumb session table that apply it, each at its own pace: what a client's rules are
- * compared with. A payload's result is the payload. One thread at a time.
+ * A log of commands, with replicas of a simplified session table that apply it at their own pace. The result of a
+ * command is its payload. Not thread-safe.
  */
 public final class ModelLog {
     private static final byte[] NOTHING = {};

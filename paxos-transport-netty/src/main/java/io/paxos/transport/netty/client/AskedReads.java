@@ -7,77 +7,72 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads of which a node was asked, by a number that is given once: a table whose places are used again, and whose size is
- * that of the most reads that were ever open. A number says the place, in its low bits, and how many were given before.
- * One thread at a time.
+ * The reads in flight, by request id. The low bits of an id are an index into a table whose entries are reused. The
+ * high bits are a counter, so no id occurs twice. Not thread-safe.
  */
 final class AskedReads {
-    private static final int PLACE_BITS = 20;
-    private static final int PLACES_MAX = 1 << PLACE_BITS;
-    private static final int PLACES_MIN = 64;
+    private static final int INDEX_BITS = 20;
+    private static final int CAPACITY_MAX = 1 << INDEX_BITS;
+    private static final int CAPACITY_MIN = 64;
 
-    private @Nullable PendingRead[] reads = new PendingRead[PLACES_MIN];
-    private long[] numbers = new long[PLACES_MIN];
+    private @Nullable PendingRead[] reads = new PendingRead[CAPACITY_MIN];
+    private long[] ids = new long[CAPACITY_MIN];
 
-    /** The places that are free, as a stack. */
-    private int[] free = new int[PLACES_MIN];
+    /** A stack of the unused indexes. */
+    private int[] free = new int[CAPACITY_MIN];
 
     private int used;
-    private int placesFree;
-    private long given;
+    private int freeCount;
+    private long issued;
 
-    /**
-     * Takes one in.
-     *
-     * @return its number, above zero
-     */
+    /** Adds a read, and returns its id, which is positive. */
     long add(PendingRead read) {
-        int place = placesFree > 0 ? free[--placesFree] : newPlace();
-        long number = ++given << PLACE_BITS | place;
-        reads[place] = read;
-        numbers[place] = number;
-        return number;
+        int index = freeCount > 0 ? free[--freeCount] : newIndex();
+        long id = ++issued << INDEX_BITS | index;
+        reads[index] = read;
+        ids[index] = id;
+        return id;
     }
 
-    private int newPlace() {
+    private int newIndex() {
         if (used == reads.length) {
-            if (used == PLACES_MAX) {
-                throw new IllegalStateException("more than " + PLACES_MAX + " reads are open");
+            if (used == CAPACITY_MAX) {
+                throw new IllegalStateException("more than " + CAPACITY_MAX + " reads are open");
             }
             reads = Arrays.copyOf(reads, 2 * used);
-            numbers = Arrays.copyOf(numbers, 2 * used);
+            ids = Arrays.copyOf(ids, 2 * used);
             free = Arrays.copyOf(free, 2 * used);
         }
         return used++;
     }
 
-    /** Takes out the read of that number; null if there is none any more, or never was. */
+    /** Removes and returns the read with this id. Returns null if there is none. */
     @Nullable
-    PendingRead remove(long number) {
-        int place = (int) (number & PLACES_MAX - 1);
-        return place < used && numbers[place] == number ? removeAt(place) : null;
+    PendingRead remove(long id) {
+        int index = (int) (id & CAPACITY_MAX - 1);
+        return index < used && ids[index] == id ? removeAt(index) : null;
     }
 
-    private @Nullable PendingRead removeAt(int place) {
-        PendingRead read = reads[place];
-        reads[place] = null;
-        numbers[place] = 0;
-        free[placesFree++] = place;
+    private @Nullable PendingRead removeAt(int index) {
+        PendingRead read = reads[index];
+        reads[index] = null;
+        ids[index] = 0;
+        free[freeCount++] = index;
         return read;
     }
 
-    /** Takes out those of which that is true, and hands them on. */
+    /** Removes the matching reads, and passes each one to the consumer. */
     void removeIf(Predicate<PendingRead> which, Consumer<PendingRead> to) {
-        for (int place = 0; place < used; place++) {
-            PendingRead read = reads[place];
+        for (int index = 0; index < used; index++) {
+            PendingRead read = reads[index];
             if (read != null && which.test(read)) {
-                removeAt(place);
+                removeAt(index);
                 to.accept(read);
             }
         }
     }
 
     boolean isEmpty() {
-        return placesFree == used;
+        return freeCount == used;
     }
 }

@@ -35,9 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries what {@link ClientSession}, {@link OpenReads} and {@link HomeChoice} decide: one event loop on which all of them and
- * all connections live. A turn of it: what arrived, what was submitted, what time it is; then everything goes out with one
- * flush a connection, and all callers are told with one task.
+ * The event loop of a client, which owns its session, reads and connections. Each iteration handles received messages,
+ * new requests and timers. It then flushes each connection once, and dispatches all completed futures together.
  */
 final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLoop.class);
@@ -49,7 +48,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     private static final int IDLE_TICK_MILLIS = 50;
     private static final int RESOLVERS_MAX = 4;
 
-    /** Addresses that nodes completer, beside those of the application. */
+    /** Maximum number of leader addresses that the client learns from nodes. */
     private static final int DISCOVERED_MAX = 16;
 
     private static final ReadAnswer CLOSED =
@@ -63,13 +62,13 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     private final Told completer;
     private final InFlightRoom room;
 
-    // Any thread.
+    // Shared with other threads.
     private final Queue<Object> submitted = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean woken = new AtomicBoolean();
     private volatile Optional<NodeId> leader = Optional.empty();
     private volatile boolean ended;
 
-    // The event loop's.
+    // Used only by the event loop.
     private final ClientSession session;
     private final OpenReads reads;
     private final HomeChoice selector;
@@ -116,21 +115,21 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
         reads.addNode();
     }
 
-    // ---- any thread ----------------------------------------------------------------------------------------------
+    // ---- any thread -------------------------------------------------------------------------------------------------
 
-    /** To be taken before something is submitted; given back here. */
+    /** Returns the limiter. A caller reserves capacity before it submits a request, and the loop releases it. */
     InFlightRoom room() {
         return room;
     }
 
-    /** A {@link PendingCommand}, {@link OutcomeQuery} or {@link PendingRead} for which room was taken. */
+    /** Queues a {@link PendingCommand}, {@link OutcomeQuery}, {@link PendingRead} or {@link ReadyWaiter}. */
     void submit(Object request) {
         submitted.add(request);
         if (woken.compareAndSet(false, true)) {
             wake();
         }
         if (ended) {
-            refuseSubmitted(); // nobody else would, if the loop had ended before it came
+            refuseSubmitted(); // the event loop no longer reads the queue
         }
     }
 
@@ -162,7 +161,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
             } else if (next instanceof OutcomeQuery query) {
                 query.completeAsUnknown();
             } else if (next instanceof PendingRead read) {
-                settle(read, CLOSED);
+                complete(read, CLOSED);
             } else if (next instanceof ReadyWaiter waiter) {
                 waiter.onClosed();
             }
@@ -177,7 +176,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
         return settings.nowMillis();
     }
 
-    /** Sends what was taken, for so long at most, and ends; completes on the event loop. */
+    /** Waits up to the timeout for open commands, and then stops. The future completes on the event loop. */
     CompletableFuture<Void> close(Duration timeout) {
         try {
             loop.execute(() -> {
@@ -192,19 +191,19 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
         return closed;
     }
 
-    /** Whether the caller is on the event loop, and so must not wait for it. */
+    /** Returns whether the caller runs on the event loop, and therefore must not wait for it. */
     boolean isCurrent() {
         return loop.inEventLoop();
     }
 
-    /** Gives the threads back; once {@link #close} is complete. */
+    /** Ends the threads. Call it after {@link #close} has completed. */
     void shutDown() {
         EventLoops.shutDown(group, CLOSE_SECONDS_MAX);
         resolver.shutdown();
         handshakes.shutDown();
     }
 
-    // ---- the event loop ------------------------------------------------------------------------------------------
+    // ---- the event loop ---------------------------------------------------------------------------------------------
 
     private void drain() {
         woken.set(false);
@@ -235,9 +234,9 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
             }
             session.tick(now);
             reads.tick(now);
-            drain(); // a turn that threw may have left something
+            drain(); // a failed iteration may have left requests in the queue
             turn();
-        } catch (Throwable thrown) { // no memory, say: time goes on all the same, or no caller would ever be told
+        } catch (Throwable thrown) { // even after an OutOfMemoryError, deadlines must still be checked
             LOG.warn("{}: unexpected error in the event loop; continuing", settings.name(), thrown);
         }
         if (!ended) {
@@ -246,7 +245,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
         }
     }
 
-    /** The end of each turn: what was decided goes out. */
+    /** Sends all pending messages, and dispatches the completed futures. */
     private void turn() {
         if (ended) {
             refuseSubmitted();
@@ -254,7 +253,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
         }
         long now = settings.nowMillis();
         router.flush(now);
-        reads.pump(now);
+        reads.flush(now);
         if (!readyWaiters.isEmpty()) {
             completeReadyWaiters(now);
         }
@@ -299,17 +298,17 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
         FramePacking.reads(all, links.get(link).limits().frameBytesMax(), links.get(link)::send);
     }
 
-    // ---- what the links tell -------------------------------------------------------------------------------------
+    // ---- events of the connections ----------------------------------------------------------------------------------
 
     @Override
-    public void opened(int link, ClientMessage.Welcome welcome) {
+    public void onOpened(int link, ClientMessage.Welcome welcome) {
         selector.opened(link, welcome.node(), welcome.leader().node());
         reads.opened(link, welcome.readsMax(), FramePacking.queryBytesMax(welcome.frameBytesMax()));
         learn(welcome.leader());
     }
 
     @Override
-    public void closed(int link) {
+    public void onClosed(int link) {
         selector.closed(link);
         reads.closed(link, settings.nowMillis());
         readsOut.get(link).clear();
@@ -318,12 +317,12 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     }
 
     @Override
-    public void received(int link, ClientMessage message) {
+    public void onMessage(int link, ClientMessage message) {
         long now = settings.nowMillis();
         if (message instanceof ClientMessage.Answers answers) {
             answers.answers().forEach(answer -> reads.answered(answer, now));
         } else if (message instanceof ClientMessage.Leader changed) {
-            selector.leaderSaid(link, changed.leader().node());
+            selector.onLeaderReported(link, changed.leader().node());
             learn(changed.leader());
             router.onLeaderChanged(link, changed.leader().node(), now);
         } else {
@@ -332,9 +331,9 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     }
 
     @Override
-    public void readComplete() {
-        // Callers are told before more is sent: where they are told on this thread, what they ask for next goes out in
-        // this very turn, and needs no task of its own.
+    public void onReadComplete() {
+        // Complete the futures first. Requests from inline callbacks are then sent in this iteration, without a
+        // wake-up.
         woken.set(true);
         completer.flush();
         drain();
@@ -355,14 +354,14 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     }
 
     private void updateLeader() {
-        int leading = selector.leading();
-        reads.leading(leading);
+        int leading = selector.leader();
+        reads.leader(leading);
         leader = leading == NONE
                 ? Optional.empty()
                 : Optional.of(links.get(leading).node());
     }
 
-    // ---- what the session and the reads want ---------------------------------------------------------------------
+    // ---- requests of the reads --------------------------------------------------------------------------------------
 
     @Override
     public void send(int node, ReadRequest read) {
@@ -370,9 +369,9 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     }
 
     @Override
-    public void settle(PendingRead read, ReadAnswer answer) {
-        room.giveRead();
-        completer.add(read.settled(answer.equals(PendingRead.UNANSWERED) ? unanswered() : answer));
+    public void complete(PendingRead read, ReadAnswer answer) {
+        room.releaseRead();
+        completer.add(read.withAnswer(answer.equals(PendingRead.UNANSWERED) ? unanswered() : answer));
     }
 
     private ReadAnswer unanswered() {

@@ -16,12 +16,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link PaxosClientBuilder} was told; it says what each is for.
+ * The checked settings of a client. {@link PaxosClientBuilder} documents them.
  *
- * @param cluster empty for whichever is there
+ * @param cluster empty to accept any cluster
  * @param tls null for plain TCP
- * @param sockets of every connection
- * @param executor null for a thread of the client's own
+ * @param executor null to use the client's own threads
  */
 record ClientSettings(
         List<Address> addresses,
@@ -44,7 +43,7 @@ record ClientSettings(
         int retryMillisMax,
         int retriesPerSecond) {
 
-    /** What an answer is worth in retries. */
+    /** The tokens that each answer adds to the retry budget. */
     private static final double RETRIES_PER_ANSWER = 0.2;
 
     private static final int HOUR_MILLIS = 3_600_000;
@@ -66,7 +65,7 @@ record ClientSettings(
         SettingRange.require("retriesPerSecond", retriesPerSecond, 1, 1_000_000);
     }
 
-    /** The clock of everything in the client: monotonic. */
+    /** Returns the time of the client's monotonic clock. */
     long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }

@@ -29,7 +29,7 @@ final class CommandCompletion implements Consumer<CommandOutcome>, Runnable {
     @Override
     public void accept(CommandOutcome result) {
         outcome = Outcomes.of(result);
-        limiter.giveCommand(bytes);
+        limiter.releaseCommand(bytes);
         completer.add(this);
     }
 

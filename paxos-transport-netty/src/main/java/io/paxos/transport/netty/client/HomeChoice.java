@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 /**
- * At which of the nodes a client has its session. That is where a command needs the fewest hops: at the leader, as soon as a
- * node says of itself that it leads; until then at any that is there. What others say about a leader moves nobody: else two
- * nodes that each take the other one for the leader would send a client to and fro. One thread at a time.
+ * Selects the node to which the client attaches its session. The leader is best, because it saves a network hop.
+ * Without a leader, any connected node is used. Not thread-safe.
+ *
+ * <p>Only a node's claim about itself counts. Otherwise the client would alternate between two nodes that each report
+ * the other one as leader.
  */
 final class HomeChoice {
-    /** No node. */
+    /** The index that means "no node". */
     static final int NONE = -1;
 
     private static final class Candidate {
@@ -20,7 +22,7 @@ final class HomeChoice {
         private NodeId node = NodeId.NONE;
         private NodeId leader = NodeId.NONE;
 
-        /** When it said last that it leads; the latest one is right. */
+        /** The order of this node's last claim to lead. The latest claim wins. */
         private long leadsSince;
 
         private long avoidedUntilMillis = Long.MIN_VALUE;
@@ -40,19 +42,21 @@ final class HomeChoice {
     private long claims;
 
     /**
-     * @param avoidMillis for how long a node that was left is not chosen again
+     * Creates a selector without nodes.
+     *
+     * @param avoidMillis how long a node is avoided after the session has left it
      */
     HomeChoice(int avoidMillis, LongUnaryOperator randomBelow) {
         this.avoidMillis = avoidMillis;
         this.randomBelow = randomBelow;
     }
 
-    /** One more node; its number is how many there were before. */
+    /** Adds a node under the next index. */
     void add() {
         candidates.add(new Candidate());
     }
 
-    /** There is a connection to that node. */
+    /** Records that the node is connected. */
     void opened(int index, NodeId node, NodeId leader) {
         Candidate candidate = candidates.get(index);
         candidate.open = true;
@@ -66,8 +70,8 @@ final class HomeChoice {
         candidate.leader = NodeId.NONE;
     }
 
-    /** Whom that node takes for the leader from now on. If it begins to lead, it is of use again. */
-    void leaderSaid(int index, NodeId leader) {
+    /** Records the leader that a node reports. A node that becomes leader is no longer avoided. */
+    void onLeaderReported(int index, NodeId leader) {
         Candidate candidate = candidates.get(index);
         boolean led = candidate.leads();
         said(candidate, leader);
@@ -83,12 +87,12 @@ final class HomeChoice {
         }
     }
 
-    /** That node was of no use. */
+    /** Avoids the node for a while. */
     void left(int index, long nowMillis) {
         candidates.get(index).avoidedUntilMillis = nowMillis + avoidMillis;
     }
 
-    /** Whether there is a connection to that node. */
+    /** Returns whether the node is connected. */
     boolean isOpenTo(NodeId node) {
         return candidates.stream().anyMatch(candidate -> candidate.open && candidate.node.equals(node));
     }
@@ -98,8 +102,8 @@ final class HomeChoice {
         return candidates.stream().anyMatch(candidate -> candidate.open && !candidate.leader.isNone());
     }
 
-    /** Which one says that it leads; {@link #NONE} if none does. */
-    int leading() {
+    /** Returns the index of the node that claims to lead, or {@link #NONE}. */
+    int leader() {
         int best = NONE;
         for (int i = 0; i < candidates.size(); i++) {
             boolean later = best == NONE || candidates.get(i).leadsSince > candidates.get(best).leadsSince;
@@ -109,30 +113,29 @@ final class HomeChoice {
     }
 
     /**
-     * The home to have now.
+     * Returns the index of the best node for the session, or {@link #NONE} if no node is usable.
      *
-     * @param current the one it is, or {@link #NONE}
-     * @return {@link #NONE} if there is none to be had now
+     * @param current the index of the session's node, or {@link #NONE}
      */
     int choose(int current, long nowMillis) {
-        int leading = leading();
+        int leading = leader();
         if (leading != NONE && !candidates.get(leading).isAvoided(nowMillis)) {
             return leading;
         }
         if (current != NONE && candidates.get(current).open) {
             return current;
         }
-        return anyOf(nowMillis);
+        return randomUsable(nowMillis);
     }
 
-    private int anyOf(long nowMillis) {
-        List<Integer> fit = new ArrayList<>();
+    private int randomUsable(long nowMillis) {
+        List<Integer> usable = new ArrayList<>();
         for (int i = 0; i < candidates.size(); i++) {
             Candidate candidate = candidates.get(i);
             if (candidate.open && !candidate.isAvoided(nowMillis)) {
-                fit.add(i);
+                usable.add(i);
             }
         }
-        return fit.isEmpty() ? NONE : fit.get((int) randomBelow.applyAsLong(fit.size()));
+        return usable.isEmpty() ? NONE : usable.get((int) randomBelow.applyAsLong(usable.size()));
     }
 }

@@ -4,7 +4,7 @@ package io.paxos.transport.netty.client;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** How much more the application may have in flight: commands, their bytes, and reads. Any thread. */
+/** Limits the commands, command bytes and reads that the application has in flight. Thread-safe. */
 final class InFlightRoom {
     private final Semaphore commands;
     private final Semaphore commandBytes;
@@ -16,8 +16,8 @@ final class InFlightRoom {
         this.reads = new Semaphore(settings.readsMax());
     }
 
-    /** Takes the room of one command; false if there is none. */
-    boolean takeCommand(int bytes) {
+    /** Reserves capacity for a command. Returns false if there is none. */
+    boolean reserveCommand(int bytes) {
         if (!commands.tryAcquire()) {
             return false;
         }
@@ -28,8 +28,8 @@ final class InFlightRoom {
         return true;
     }
 
-    /** The same, and waits so long for it. */
-    boolean takeCommand(int bytes, long nanos) throws InterruptedException {
+    /** Waits for capacity for a command, and reserves it. Returns false after the timeout. */
+    boolean reserveCommand(int bytes, long nanos) throws InterruptedException {
         long deadline = System.nanoTime() + nanos;
         if (!commands.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
             return false;
@@ -45,24 +45,24 @@ final class InFlightRoom {
         }
     }
 
-    /** Gives back the room of one that has its outcome. */
-    void giveCommand(int bytes) {
+    /** Releases the capacity of a command. */
+    void releaseCommand(int bytes) {
         commandBytes.release(bytes);
         commands.release();
     }
 
-    /** Takes the room of one read; false if there is none. */
-    boolean takeRead() {
+    /** Reserves capacity for a read. Returns false if there is none. */
+    boolean reserveRead() {
         return reads.tryAcquire();
     }
 
-    /** The same, and waits so long for it. */
-    boolean takeRead(long nanos) throws InterruptedException {
+    /** Waits for capacity for a read, and reserves it. Returns false after the timeout. */
+    boolean reserveRead(long nanos) throws InterruptedException {
         return reads.tryAcquire(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Gives back the room of one read. */
-    void giveRead() {
+    /** Releases the capacity of a read. */
+    void releaseRead() {
         reads.release();
     }
 }

@@ -39,8 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves remote clients of one node, on a port of its own:
- *
+ * Serves the remote clients of one node, on a port of its own.
  * <pre>{@code
  * NettyClientEndpoint endpoint = NettyClientEndpoint.on("0.0.0.0", 7400)
  *         .gateway(node.clients())
@@ -48,8 +47,8 @@ import org.slf4j.LoggerFactory;
  *         .start();
  * }</pre>
  *
- * <p>A client is a {@link PaxosClient}, or anything that speaks {@code docs/client-protocol.md}. Every method may be called from
- * any thread. Close it before the node, so that clients hear that they must go elsewhere.
+ * <p>A client is a {@link PaxosClient}, or any program that implements {@code docs/client-protocol.md}. Close the
+ * endpoint before the node, so that clients move to another node at once. Thread-safe.
  */
 public final class NettyClientEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NettyClientEndpoint.class);
@@ -58,10 +57,10 @@ public final class NettyClientEndpoint implements AutoCloseable {
     private static final int CLOSE_SECONDS_MAX = 5;
     private static final int SERVER_BACKLOG = 1_024;
 
-    /** What may wait to be written before a connection is read no longer. */
+    /** The endpoint stops reading from a connection above 4 MiB of unsent answers, and resumes below 1 MiB. */
     private static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(1 << 20, 4 << 20);
 
-    private final Served served;
+    private final Served context;
     private final @Nullable EventLoopGroup ownGroup;
     private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final HandshakeExecutor handshakes;
@@ -79,7 +78,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
             @Nullable EventLoopGroup sharedGroup)
             throws IOException {
         String threadName = "paxos-" + gateway.node() + "-clients";
-        served = new Served(gateway, limits, new TreeMap<>(addresses), new Complaints(LOG, System::nanoTime));
+        context = new Served(gateway, limits, new TreeMap<>(addresses), new Complaints(LOG, System::nanoTime));
         handshakes = new HandshakeExecutor(threadName);
         EventLoopGroup group =
                 sharedGroup != null ? sharedGroup : EventLoops.of(limits.ioThreads(), threadName, sockets.ioHandlers());
@@ -92,18 +91,19 @@ public final class NettyClientEndpoint implements AutoCloseable {
             }
             throw failed;
         }
-        warnIfOpenToOthers(served, localAddress(), tls);
-        stopWatchingLeader = gateway.watchLeader(leader -> served.tellLeader(leader.orElse(null)));
+        warnIfOpenToOthers(context, localAddress(), tls);
+        stopWatchingLeader = gateway.watchLeader(leader -> context.announceLeader(leader.orElse(null)));
         int seconds = EndpointLimits.STALL_CHECK_SECONDS;
         stallChecks = server.eventLoop()
-                .scheduleWithFixedDelay(served::closeStalledConnections, seconds, seconds, TimeUnit.SECONDS);
+                .scheduleWithFixedDelay(context::closeStalledConnections, seconds, seconds, TimeUnit.SECONDS);
     }
 
     /**
-     * Begins to say how an endpoint is to be.
+     * Returns a builder for an endpoint.
      *
-     * @param host where to listen
-     * @param port 0 takes any free one
+     * @param host the name or IP address to listen on
+     * @param port the port, or 0 for any free one
+     * @throws IllegalArgumentException if the host is blank, or the port is out of range
      */
     public static NettyClientEndpointBuilder on(String host, int port) {
         return new NettyClientEndpointBuilder(Address.checked("bind", host, port, 0));
@@ -122,9 +122,8 @@ public final class NettyClientEndpoint implements AutoCloseable {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         accepted.add(channel);
-                        if (served.isClosed() || channel.eventLoop().isShuttingDown()) {
-                            // Accepted by one thread and registered by another, it came behind whoever closes the
-                            // others.
+                        if (context.isClosed() || channel.eventLoop().isShuttingDown()) {
+                            // The endpoint was closed between accepting this connection and registering it.
                             ChannelFuture unused = channel.close();
                             return;
                         }
@@ -133,7 +132,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
                             channel.pipeline()
                                     .addLast(handshakes.newHandler(channel, tls.newEngine(channel.alloc(), "", 0)));
                         }
-                        channel.pipeline().addLast(new ClientConnection(served));
+                        channel.pipeline().addLast(new ClientConnection(context));
                     }
                 })
                 .bind(address.resolveForBind());
@@ -147,31 +146,34 @@ public final class NettyClientEndpoint implements AutoCloseable {
         return bound.channel();
     }
 
-    private static void warnIfOpenToOthers(Served served, InetSocketAddress address, @Nullable Tls tls) {
+    private static void warnIfOpenToOthers(Served context, InetSocketAddress address, @Nullable Tls tls) {
         if (tls == null && !address.getAddress().isLoopbackAddress()) {
             LOG.warn(
-                    "{}: listening on {} in plain TCP: who can reach it can read what clients say, and can change the state;"
-                            + " use tls, or keep it on a trusted network",
-                    served.name(),
+                    "{}: listening on {} without TLS: any host that reaches this port can read and change"
+                            + " the state; call tls(...), or use a trusted network",
+                    context.name(),
                     address);
         }
     }
 
-    /** Where it listens, with the real port if 0 was asked for. */
+    /** Returns the address that the endpoint listens on, with the actual port. */
     public InetSocketAddress localAddress() {
         return (InetSocketAddress) server.localAddress();
     }
 
-    /** How many clients are connected now. */
+    /** Returns the number of connected clients. */
     public int connections() {
-        return served.connections();
+        return context.connections();
     }
 
-    /** Tells the clients, closes their connections, and gives the port back. Returns when that is done, within ten seconds. */
+    /**
+     * Notifies the clients, closes their connections and releases the port. Waits for that, at most five seconds for
+     * each step. Idempotent.
+     */
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // what closes is waited for
+    @SuppressWarnings("FutureReturnValueIgnored") // the method waits for the channels instead
     public void close() {
-        if (!served.close()) {
+        if (!context.close()) {
             return;
         }
         stopWatchingLeader.run();
@@ -192,7 +194,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         }
     }
 
-    /** On its loop, for there its pipeline is whole: it may have been accepted just now. */
+    /** Runs on the channel's event loop, because another thread could see the pipeline before it is initialized. */
     private static void farewell(Channel channel) {
         try {
             channel.eventLoop().execute(() -> {
@@ -204,12 +206,13 @@ public final class NettyClientEndpoint implements AutoCloseable {
                 }
             });
         } catch (RejectedExecutionException shutDown) {
-            LOG.debug("the event loop of {} is shut down, and closes it", channel);
+            LOG.debug("the event loop of {} has shut down, which closes the connection", channel);
         }
     }
 
     @Override
     public String toString() {
-        return "endpoint for clients of " + served.gateway().node() + " on " + localAddress() + ", " + served.limits();
+        return "endpoint for clients of " + context.gateway().node() + " on " + localAddress() + ", "
+                + context.limits();
     }
 }

@@ -18,8 +18,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how a {@link NettyClientEndpoint} is to be. Only {@link #gateway} is required. What is out of range is an {@link
- * IllegalArgumentException} that names field, value and allowed range.
+ * Configures a {@link NettyClientEndpoint}. Only {@link #gateway} is required. A value out of range causes an
+ * {@link IllegalArgumentException}, at the latest in {@link #start}. Not thread-safe.
  */
 public final class NettyClientEndpointBuilder {
     private final Address bind;
@@ -42,15 +42,15 @@ public final class NettyClientEndpointBuilder {
         this.bind = bind;
     }
 
-    /** The node behind it: {@code node.clients()}. */
-    public NettyClientEndpointBuilder gateway(ClientGateway given) {
-        gateway = given;
+    /** Sets the node to serve. Pass {@code node.clients()}. */
+    public NettyClientEndpointBuilder gateway(ClientGateway gateway) {
+        this.gateway = gateway;
         return this;
     }
 
     /**
-     * Where another node serves clients: with it a client finds a leader that is not among its own addresses. An entry for the
-     * node itself does no harm, so that all nodes can be given the same list.
+     * Adds the address at which another node serves clients. A client can then find a leader that is missing from its
+     * own list. An entry for this node is allowed, so all nodes can share one list.
      */
     public NettyClientEndpointBuilder clientAddress(NodeId node, String host, int port) {
         addresses.put(node, Address.checked("client address of " + node, host, port, 1));
@@ -63,55 +63,78 @@ public final class NettyClientEndpointBuilder {
         return this;
     }
 
-    /** TLS, with a certificate chain and a private key (PKCS #8) in PEM files, which are read now. */
+    /**
+     * Enables TLS with a certificate chain and a PKCS #8 private key. Reads both PEM files at once.
+     *
+     * @throws IllegalArgumentException if a file is missing or invalid
+     */
     public NettyClientEndpointBuilder tls(Path certificateChain, Path privateKey) {
-        tls = Tls.accepting(certificateChain, privateKey);
+        tls = Tls.forServer(certificateChain, privateKey);
         return this;
     }
 
-    /** TLS, from the context's key managers; with {@code clientCertificates} its trust managers say which clients may come. */
+    /**
+     * Enables TLS with the key managers of a context.
+     *
+     * @param clientCertificates whether clients need a certificate that the context's trust managers accept
+     */
     public NettyClientEndpointBuilder tls(SSLContext context, boolean clientCertificates) {
-        tls = Tls.accepting(context, clientCertificates);
+        tls = Tls.forServer(context, clientCertificates);
         return this;
     }
 
-    /** Most clients at a time; 1 to 1,000,000, 1,024 by default. One more is refused. */
+    /** Sets the maximum number of clients. Further ones are refused. Range: 1 to 1,000,000. Default: 1,024. */
     public NettyClientEndpointBuilder connectionsMax(int connections) {
         connectionsMax = connections;
         return this;
     }
 
-    /** Most sessions attached by one connection; 1 to 65,536, 16 by default. */
+    /** Sets the maximum number of sessions of one connection. Range: 1 to 65,536. Default: 16. */
     public NettyClientEndpointBuilder sessionsMax(int sessions) {
         sessionsMax = sessions;
         return this;
     }
 
-    /** Most commands of one connection on their way; 1 to 1,000,000, 4,096 by default. More are not read. */
+    /**
+     * Sets how many commands a connection may have in flight before the endpoint stops reading from it. Range: 1 to
+     * 1,000,000. Default: 4,096.
+     */
     public NettyClientEndpointBuilder commandsMax(int commands) {
         commandsMax = commands;
         return this;
     }
 
-    /** Most payload bytes of one connection's commands on their way; 1 to 1 GiB, 16 MiB by default. More are not read. */
+    /**
+     * Sets how many payload bytes a connection may have in flight before the endpoint stops reading from it. Range: 1
+     * byte to 1 GiB. Default: 16 MiB.
+     */
     public NettyClientEndpointBuilder commandBytesMax(int bytes) {
         commandBytesMax = bytes;
         return this;
     }
 
-    /** Most reads of one connection on their way; 1 to 1,000,000, 1,024 by default. More are not read. */
+    /**
+     * Sets how many reads a connection may have in flight before the endpoint stops reading from it. Range: 1 to
+     * 1,000,000. Default: 1,024.
+     */
     public NettyClientEndpointBuilder readsMax(int reads) {
         readsMax = reads;
         return this;
     }
 
-    /** Longest frame that is taken, in bytes; 4 KiB to 256 MiB, 4 MiB by default. Commands that it does not hold are too large. */
+    /**
+     * Sets the maximum length of a frame from a client. Each command and query must fit into one frame. Range: 4 KiB to
+     * 256 MiB. Default: 4 MiB.
+     */
     public NettyClientEndpointBuilder frameBytesMax(int bytes) {
         frameBytesMax = bytes;
         return this;
     }
 
-    /** A client that leaves more bytes of answers unread is disconnected; from the longest frame to 1 GiB, 64 MiB by default. */
+    /**
+     * Sets how many bytes of answers a client may leave unread before it is disconnected. Range: {@link #frameBytesMax}
+     * to 1 GiB. Default: 64 MiB.
+     */
     public NettyClientEndpointBuilder answerBytesMax(int bytes) {
         answerBytesMax = bytes;
         return this;
@@ -129,41 +152,40 @@ public final class NettyClientEndpointBuilder {
         return this;
     }
 
-    /** I/O threads; 1 to 64, 1 by default. */
+    /** Sets the number of I/O threads. Range: 1 to 64. Default: 1. */
     public NettyClientEndpointBuilder ioThreads(int threads) {
         ioThreads = threads;
         return this;
     }
 
-    /**
-     * The kind of TCP sockets; {@link Sockets#NIO} by default. A host that hands in its own event loops, too, says of which kind
-     * they are.
-     */
-    public NettyClientEndpointBuilder sockets(Sockets given) {
-        sockets = given;
+    /** Sets the socket implementation, which must match the {@link #eventLoopGroup}. Default: {@link Sockets#NIO}. */
+    public NettyClientEndpointBuilder sockets(Sockets sockets) {
+        this.sockets = sockets;
         return this;
     }
 
     /**
-     * Event loops to serve on, made for that kind of {@link #sockets}, which the endpoint does not shut down: those of the
-     * node's transport, say, which saves a hand-over between threads each way. Without it the endpoint has I/O threads of its
-     * own.
+     * Runs the endpoint on existing event loops, which it does not shut down. By default, it has its own I/O threads.
+     *
+     * <p>Sharing the loops of the node's transport saves a thread switch in each direction. But client traffic and
+     * {@code StateMachine.validate} can then delay heartbeats. Keep the default if there are many clients. TLS
+     * handshakes always run on separate threads.
      */
-    public NettyClientEndpointBuilder eventLoopGroup(EventLoopGroup given) {
-        eventLoopGroup = given;
+    public NettyClientEndpointBuilder eventLoopGroup(EventLoopGroup eventLoopGroup) {
+        this.eventLoopGroup = eventLoopGroup;
         return this;
     }
 
     /**
-     * Binds and serves.
+     * Binds the port, and starts to serve clients.
      *
      * @throws IOException if the address cannot be bound
-     * @throws IllegalArgumentException if there is no gateway, or a number is out of range
+     * @throws IllegalArgumentException if the gateway is missing, or a value is out of range
      */
     public NettyClientEndpoint start() throws IOException {
         ClientGateway node = gateway;
         if (node == null) {
-            throw new IllegalArgumentException("gateway: missing, say which node is to be served, with node.clients()");
+            throw new IllegalArgumentException("gateway: missing; call gateway(node.clients())");
         }
         EndpointLimits limits = new EndpointLimits(
                 connectionsMax,

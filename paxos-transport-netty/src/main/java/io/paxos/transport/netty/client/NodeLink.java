@@ -39,37 +39,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection to one address: dials it, says hello, dials again when it is lost, and notices when the other end is
- * silent though it was asked. On the client's event loop.
- *
+ * A client's connection to one host and port. It sends the hello, pings an idle node, and reconnects after a failure.
+ * Runs on the client's event loop.
  * <pre>
- * WAITING --pause over--> DIALLING --connected, hello--> GREETING --welcomed--> OPEN
- *    ^                        |                              |                   |
- *    +----- no address, no connection, refused, silent, connection lost ---------+     any --close()--> CLOSED
+ * WAITING ── pause over ──▶ CONNECTING ── hello sent ──▶ GREETING ── welcome received ──▶ OPEN
+ *
+ * any state ── failure, refusal or timeout ──▶ WAITING
+ * any state ── close() ──────────────────────▶ CLOSED
  * </pre>
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close ends in channelInactive, which is heard
+@SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class NodeLink {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLink.class);
 
     private static final String PORT_HINT =
             "check that this is the port for PaxosClient, and that the TLS settings match";
 
-    /** What a link tells the client. */
+    /** Receives the events of a connection. */
     interface Owner {
-        void opened(int link, ClientMessage.Welcome welcome);
+        void onOpened(int link, ClientMessage.Welcome welcome);
 
-        void closed(int link);
+        void onClosed(int link);
 
-        void received(int link, ClientMessage message);
+        void onMessage(int link, ClientMessage message);
 
-        /** All that had arrived was told. */
-        void readComplete();
+        /** Called after each batch of received messages. */
+        void onReadComplete();
     }
 
     private enum State {
         WAITING,
-        DIALLING,
+        CONNECTING,
         GREETING,
         OPEN,
         CLOSED
@@ -94,10 +94,10 @@ final class NodeLink {
     /** Why the session has left this connection, or null if it has not. */
     private @Nullable String leaveReason;
 
-    private long nextDialMillis = Long.MIN_VALUE;
-    private long sinceMillis;
-    private long heardMillis;
-    private long pingedMillis;
+    private long nextAttemptMillis = Long.MIN_VALUE;
+    private long attemptStartMillis;
+    private long lastReceivedMillis;
+    private long lastPingMillis;
     private long pings;
     private boolean outageTold;
 
@@ -163,59 +163,59 @@ final class NodeLink {
         frames.add(message);
     }
 
-    /** Writes what was sent in this turn. */
+    /** Writes the queued messages to the socket. */
     void flush() {
-        Channel now = channel;
-        if (state == State.OPEN && now != null) {
-            frames.flush(now);
+        Channel current = channel;
+        if (state == State.OPEN && current != null) {
+            frames.flush(current);
         }
     }
 
-    /** Does what is due: dials, pings, gives up on the silent. */
+    /** Reconnects, sends pings and checks timeouts. */
     void tick(long nowMillis) {
         switch (state) {
             case WAITING -> {
-                if (nowMillis >= nextDialMillis) {
-                    dial(nowMillis);
+                if (nowMillis >= nextAttemptMillis) {
+                    beginAttempt(nowMillis);
                 }
             }
-            case DIALLING, GREETING -> {
-                if (nowMillis - sinceMillis >= settings.connectTimeoutMillis()) {
+            case CONNECTING, GREETING -> {
+                if (nowMillis - attemptStartMillis >= settings.connectTimeoutMillis()) {
                     String within = " within " + settings.connectTimeoutMillis() + " ms";
-                    lost(
+                    onLost(
                             state == State.GREETING
                                     ? "no welcome" + within + "; " + PORT_HINT
                                     : "no connection" + within,
                             nowMillis);
                 }
             }
-            case OPEN -> listen(nowMillis);
+            case OPEN -> checkOpenConnection(nowMillis);
             case CLOSED -> {}
         }
     }
 
-    private void listen(long nowMillis) {
+    private void checkOpenConnection(long nowMillis) {
         if (leaveReason != null && hostAddresses.hasSeveral()) {
-            lost(leaveReason, nowMillis);
-        } else if (nowMillis - heardMillis >= settings.silenceMillis()) {
-            lost("nothing received for " + (nowMillis - heardMillis) + " ms", nowMillis);
-        } else if (nowMillis - Math.max(heardMillis, pingedMillis) >= settings.silenceMillis() / 4) {
-            pingedMillis = nowMillis;
+            onLost(leaveReason, nowMillis);
+        } else if (nowMillis - lastReceivedMillis >= settings.silenceMillis()) {
+            onLost("nothing received for " + (nowMillis - lastReceivedMillis) + " ms", nowMillis);
+        } else if (nowMillis - Math.max(lastReceivedMillis, lastPingMillis) >= settings.silenceMillis() / 4) {
+            lastPingMillis = nowMillis;
             send(new ClientMessage.Ping(++pings));
         }
     }
 
-    // ---- dialling ------------------------------------------------------------------------------------------------
+    // ---- connecting -------------------------------------------------------------------------------------------------
 
-    private void dial(long nowMillis) {
-        state = State.DIALLING;
-        sinceMillis = nowMillis;
+    private void beginAttempt(long nowMillis) {
+        state = State.CONNECTING;
+        attemptStartMillis = nowMillis;
         long attempt = nowMillis;
         try {
-            // A name server that is slow must not hold up the connections that work.
+            // A slow name server must not delay the other connections.
             resolver.execute(() -> resolveAndConnect(attempt));
         } catch (RejectedExecutionException closing) {
-            LOG.debug("the client closes");
+            LOG.debug("not connecting, because the client is closing");
         }
     }
 
@@ -224,7 +224,7 @@ final class NodeLink {
         try {
             loop.execute(() -> connect(resolved, attempt));
         } catch (RejectedExecutionException closed) {
-            LOG.debug("the client has closed meanwhile");
+            LOG.debug("the client was closed during a name lookup");
         }
     }
 
@@ -237,11 +237,11 @@ final class NodeLink {
     }
 
     private void connect(List<InetAddress> resolved, long attempt) {
-        if (state != State.DIALLING || attempt != sinceMillis) {
+        if (state != State.CONNECTING || attempt != attemptStartMillis) {
             return;
         }
         if (resolved.isEmpty()) {
-            lost("unknown host", settings.nowMillis());
+            onLost("unknown host", settings.nowMillis());
             return;
         }
         Tls tls = settings.tls();
@@ -265,21 +265,21 @@ final class NodeLink {
                 connection,
                 loop,
                 new InetSocketAddress(hostAddresses.select(resolved), address.port()),
-                failure -> failed(attempt, FailureText.of(failure)));
+                failure -> onConnectFailed(attempt, FailureText.of(failure)));
     }
 
-    private void failed(long attempt, String why) {
-        if (state == State.DIALLING && attempt == sinceMillis) {
-            lost(why, settings.nowMillis());
+    private void onConnectFailed(long attempt, String why) {
+        if (state == State.CONNECTING && attempt == attemptStartMillis) {
+            onLost(why, settings.nowMillis());
         }
     }
 
-    private void lost(String why, long nowMillis) {
+    private void onLost(String why, long nowMillis) {
         boolean wasOpen = state == State.OPEN;
         state = State.WAITING;
         leaveReason = null;
         hostAddresses.onFailure(why);
-        nextDialMillis = nowMillis + (hostAddresses.hasUntried() ? 0 : pause.nextMillis());
+        nextAttemptMillis = nowMillis + (hostAddresses.hasUntried() ? 0 : pause.nextMillis());
         frames.clear();
         Channel old = channel;
         channel = null;
@@ -291,7 +291,7 @@ final class NodeLink {
             LOG.info("{}: no connection to {}: {}; retrying", settings.name(), address, why);
         }
         if (wasOpen) {
-            owner.closed(index);
+            owner.onClosed(index);
         }
     }
 
@@ -305,7 +305,7 @@ final class NodeLink {
         }
     }
 
-    // ---- the connection ------------------------------------------------------------------------------------------
+    // ---- the connection ---------------------------------------------------------------------------------------------
 
     private final class Connection extends ByteToMessageDecoder {
         private int arrivingLength;
@@ -357,9 +357,9 @@ final class NodeLink {
         private void receive(ClientMessage message) {
             if (message instanceof ClientMessage.Refusal refusal) {
                 LOG.debug("{}: refused by {}: {}", settings.name(), address, refusal);
-                lost("refused, " + refusal.reason() + ": " + refusal.text(), settings.nowMillis());
+                onLost("refused, " + refusal.reason() + ": " + refusal.text(), settings.nowMillis());
             } else if (state == State.OPEN) {
-                owner.received(index, message);
+                owner.onMessage(index, message);
             } else if (message instanceof ClientMessage.Welcome welcome) {
                 state = State.OPEN;
                 node = welcome.node();
@@ -372,7 +372,7 @@ final class NodeLink {
                 pause.reset();
                 outageTold = false;
                 LOG.debug("{}: {} is {}", settings.name(), address, welcome.node());
-                owner.opened(index, welcome);
+                owner.onOpened(index, welcome);
             } else {
                 throw new MalformedFrameException(
                         "client message: " + ClientMessageKind.of(message) + " came before the welcome");
@@ -382,7 +382,7 @@ final class NodeLink {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
             if (isCurrent(ctx)) {
-                heardMillis = settings.nowMillis();
+                lastReceivedMillis = settings.nowMillis();
             }
             super.channelRead(ctx, message);
         }
@@ -390,13 +390,13 @@ final class NodeLink {
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
             super.channelReadComplete(ctx);
-            owner.readComplete();
+            owner.onReadComplete();
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             if (isCurrent(ctx)) {
-                lost(describeFailure(FailureText.unwrap(cause)), settings.nowMillis());
+                onLost(describeFailure(FailureText.unwrap(cause)), settings.nowMillis());
             } else {
                 ctx.close();
             }
@@ -418,12 +418,12 @@ final class NodeLink {
         public void channelInactive(ChannelHandlerContext ctx) throws Exception {
             super.channelInactive(ctx);
             if (isCurrent(ctx)) {
-                lost(
+                onLost(
                         state == State.OPEN
                                 ? "the node closed the connection"
                                 : "closed before the welcome; " + PORT_HINT,
                         settings.nowMillis());
-                owner.readComplete();
+                owner.onReadComplete();
             }
         }
     }

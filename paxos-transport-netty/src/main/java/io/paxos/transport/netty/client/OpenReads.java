@@ -15,30 +15,28 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The reads that have no answer: which node each was asked of, and when it is asked of another one. A read has no effect, so
- * it may be asked as often as the budget allows; the first answer ends it.
+ * Sends reads to nodes, and retries them at other nodes. A read has no effect, so only the budget limits its retries.
  *
- * <p>What the leader has to confirm is asked of the leader: any other node would have to ask it in turn, which costs the leader
- * as much as an answer of its own ({@code docs/decisions/0021-clients-ask-the-leader.md}). It is spared when it does not keep
- * up, that is when {@link #AT_LEADER_MAX} of ours wait for it. All other reads are spread: to the node with the fewest of
- * ours, {@link #TOGETHER_MAX} of one turn to the same, since many that come to a node together cost it little more than one.
+ * <p>Reads that the leader must confirm go to the leader. Another node would have to ask the leader, which costs the
+ * leader as much as answering. Other reads go to the node with the fewest reads in flight. They go in groups, because a
+ * node serves a group almost as fast as one read.
  *
- * <p>Without socket, thread and clock: the time in milliseconds comes with each call. One thread at a time.
+ * <p>Not thread-safe. The caller passes the time in milliseconds.
  */
 final class OpenReads {
 
-    /** What is to be done with a read. Called back during calls, never between. */
+    /** Sends and completes reads. Only methods of the enclosing class call it. */
     interface Port {
         void send(int node, ReadRequest read);
 
-        void settle(PendingRead read, ReadAnswer answer);
+        void complete(PendingRead read, ReadAnswer answer);
     }
 
-    /** From so many of ours on, the leader is asked no more than anybody else. */
+    /** With this many reads in flight, the leader is no longer preferred. */
     static final int AT_LEADER_MAX = 512;
 
-    /** So many go the same way before another node is looked for. */
-    static final int TOGETHER_MAX = 64;
+    /** Maximum number of consecutive reads that go to one node. */
+    static final int GROUP_MAX = 64;
 
     private static final int NONE = HomeChoice.NONE;
 
@@ -54,23 +52,25 @@ final class OpenReads {
     private final int pauseMillis;
     private final List<Node> nodes = new ArrayList<>();
 
-    private final AskedReads asked = new AskedReads();
+    private final AskedReads inFlight = new AskedReads();
 
     private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
     private int leading = NONE;
     private int lastChosen;
 
-    /** That any node takes, of those that have said so; 0 while none has. */
+    /** The longest query that any node accepts, in bytes. It is 0 until the first node has connected. */
     private int longestQuery;
 
-    private boolean allSaid;
+    private boolean allLimitsKnown;
 
-    /** How many more go there in this turn. */
-    private int together;
+    /** How many more reads of this iteration may go to the node that was chosen last. */
+    private int groupLeft;
 
     /**
-     * @param answerMillis a read without an answer for this long is asked of another node
-     * @param pauseMillis how long a read rests that was refused
+     * Creates an instance without nodes.
+     *
+     * @param answerMillis how long a read waits for an answer before it goes to another node
+     * @param pauseMillis the pause before a refused read is retried
      */
     OpenReads(Port port, RetryBudget budget, int answerMillis, int pauseMillis) {
         this.port = port;
@@ -81,7 +81,7 @@ final class OpenReads {
 
     void addNode() {
         nodes.add(new Node());
-        allSaid = false;
+        allLimitsKnown = false;
     }
 
     void offer(PendingRead read) {
@@ -92,45 +92,45 @@ final class OpenReads {
         nodes.get(node).readsMax = readsMax;
         nodes.get(node).queryBytesMax = queryBytesMax;
         longestQuery = nodes.stream().mapToInt(each -> each.queryBytesMax).max().orElse(0);
-        allSaid = nodes.stream().allMatch(each -> each.queryBytesMax > 0);
+        allLimitsKnown = nodes.stream().allMatch(each -> each.queryBytesMax > 0);
     }
 
-    /** Which node says that it leads, or {@link HomeChoice#NONE}. */
-    void leading(int node) {
+    /** Sets the index of the leader, or {@link HomeChoice#NONE}. */
+    void leader(int node) {
         leading = node;
     }
 
-    /** Its reads are asked of others. */
+    /** Moves the reads of a disconnected node to other nodes. */
     void closed(int node, long nowMillis) {
         nodes.get(node).readsMax = 0;
-        takeBack(read -> read.node() == node, nowMillis);
+        requeue(read -> read.node() == node, nowMillis);
     }
 
-    /** An answer of any node to any attempt; one that comes too late changes nothing. */
+    /** Handles an answer. An answer to an attempt that has timed out is ignored. */
     void answered(ReadAnswer answer, long nowMillis) {
-        PendingRead read = asked.remove(answer.id());
+        PendingRead read = inFlight.remove(answer.id());
         if (read == null) {
             return;
         }
         nodes.get(read.node()).open--;
         ReadRefusal refusal = answer.status().refusal();
-        boolean elsewhere = refusal != null && refusal != ReadRefusal.THREW && refusal != ReadRefusal.TOO_LARGE;
-        if (elsewhere && nowMillis < read.deadlineMillis()) {
+        boolean retryable = refusal != null && refusal != ReadRefusal.THREW && refusal != ReadRefusal.TOO_LARGE;
+        if (retryable && nowMillis < read.deadlineMillis()) {
             read.failed(answer, nowMillis + pauseMillis);
             waiting.add(read);
             return;
         }
         budget.onAnswer();
-        port.settle(read, answer);
+        port.complete(read, answer);
     }
 
-    /** Sends what may be sent now. */
-    void pump(long nowMillis) {
-        together = 0;
+    /** Sends all reads that the limits allow. */
+    void flush(long nowMillis) {
+        groupLeft = 0;
         for (int left = waiting.size(); left > 0; left--) {
             PendingRead read = waiting.remove();
-            if (allSaid && isTooLarge(read)) {
-                port.settle(read, tooLarge(read));
+            if (allLimitsKnown && isTooLarge(read)) {
+                port.complete(read, tooLarge(read));
                 continue;
             }
             int node = nowMillis < read.notBeforeMillis() ? NONE : choose(read);
@@ -139,7 +139,7 @@ final class OpenReads {
                 continue;
             }
             nodes.get(node).open++;
-            long id = asked.add(read);
+            long id = inFlight.add(read);
             read.sent(node, nowMillis);
             int timeoutMillis = (int) Math.max(1, Math.min(Integer.MAX_VALUE, read.deadlineMillis() - nowMillis));
             port.send(node, new ReadRequest(id, read.level(), timeoutMillis, read.query()));
@@ -159,25 +159,25 @@ final class OpenReads {
         if (isConfirmedByLeader(read.level().kind())
                 && leading != NONE
                 && nodes.get(leading).open < AT_LEADER_MAX
-                && isFit(leading, read)) {
+                && isCandidate(leading, read)) {
             return leading;
         }
-        if (together > 0 && isFit(lastChosen, read)) {
-            together--;
+        if (groupLeft > 0 && isCandidate(lastChosen, read)) {
+            groupLeft--;
             return lastChosen;
         }
         int best = NONE;
         for (int i = 1; i <= nodes.size(); i++) {
             int node = (lastChosen + i) % nodes.size();
-            if (isFit(node, read) && (best == NONE || nodes.get(node).open < nodes.get(best).open)) {
+            if (isCandidate(node, read) && (best == NONE || nodes.get(node).open < nodes.get(best).open)) {
                 best = node;
             }
         }
         if (best == NONE) {
-            return ifRoom(read.lastFailed(), read);
+            return ifAvailable(read.lastFailed(), read);
         }
         lastChosen = best;
-        together = TOGETHER_MAX - 1;
+        groupLeft = GROUP_MAX - 1;
         return best;
     }
 
@@ -188,11 +188,11 @@ final class OpenReads {
         };
     }
 
-    private boolean isFit(int node, PendingRead read) {
-        return node != read.lastFailed() && ifRoom(node, read) != NONE;
+    private boolean isCandidate(int node, PendingRead read) {
+        return node != read.lastFailed() && ifAvailable(node, read) != NONE;
     }
 
-    private int ifRoom(int node, PendingRead read) {
+    private int ifAvailable(int node, PendingRead read) {
         if (node == NONE) {
             return NONE;
         }
@@ -200,10 +200,10 @@ final class OpenReads {
         return at.open < at.readsMax && read.query().length <= at.queryBytesMax ? node : NONE;
     }
 
-    /** Does what is due by now. */
+    /** Checks timeouts and deadlines. */
     void tick(long nowMillis) {
-        if (!asked.isEmpty()) {
-            takeBack(
+        if (!inFlight.isEmpty()) {
+            requeue(
                     read -> read.sentMillis() <= nowMillis - answerMillis || read.deadlineMillis() <= nowMillis,
                     nowMillis);
         }
@@ -212,30 +212,30 @@ final class OpenReads {
             PendingRead read = each.next();
             if (read.deadlineMillis() <= nowMillis) {
                 each.remove();
-                port.settle(read, isTooLarge(read) ? tooLarge(read) : read.lastAnswer());
+                port.complete(read, isTooLarge(read) ? tooLarge(read) : read.lastAnswer());
             }
         }
     }
 
-    /** Takes back some of those that were asked. */
-    private void takeBack(Predicate<PendingRead> which, long nowMillis) {
-        asked.removeIf(which, read -> {
+    /** Queues the matching reads in flight for another attempt. */
+    private void requeue(Predicate<PendingRead> which, long nowMillis) {
+        inFlight.removeIf(which, read -> {
             nodes.get(read.node()).open--;
             read.failed(null, nowMillis);
             waiting.add(read);
         });
     }
 
-    /** Tells everybody that the client is closed. */
+    /** Completes all reads with this answer. */
     void abandon(ReadAnswer answer) {
-        asked.removeIf(read -> true, read -> port.settle(read, answer));
+        inFlight.removeIf(read -> true, read -> port.complete(read, answer));
         for (PendingRead read : waiting) {
-            port.settle(read, answer);
+            port.complete(read, answer);
         }
         waiting.clear();
     }
 
     boolean isBusy() {
-        return !waiting.isEmpty() || !asked.isEmpty();
+        return !waiting.isEmpty() || !inFlight.isEmpty();
     }
 }

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client of a replicated log in another process.
- *
+ * A client of a replicated log in other processes. Its methods for commands and queries match those of
+ * {@link io.paxos.PaxosNode}.
  * <pre>{@code
  * PaxosClient client = PaxosClient.builder()
  *         .address("a.example", 7400).address("b.example", 7400).address("c.example", 7400)
@@ -35,14 +35,16 @@ import org.slf4j.LoggerFactory;
  * Outcome outcome = client.executeAndWait(command, Duration.ofSeconds(5));
  * }</pre>
  *
- * <p>It keeps a session in the cluster: each command takes effect at most once, in the order in which {@link #execute} was
- * called, whatever becomes of connections, leaders and nodes in the meantime; it sends again, and finds another node, until
- * the command's deadline, and each caller hears how it ended, or that nobody knows. It keeps a connection to every node it
- * knows, sends commands to the leader, and reads that the leader must confirm, too, while it keeps up; other reads are spread
- * over all.
+ * <p>Each command takes effect at most once, and in the order of the calls. If a connection, a node or the leader
+ * fails, the client retries until the command's deadline. If its session expires, it repeats the commands that
+ * certainly had no effect in a new session. It reports the others as unknown.
  *
- * <p>Every method may be called from any thread; one client is meant for many. Futures complete on the {@link
- * PaxosClientBuilder#executor}, never on an I/O thread. What is refused at once is complete when the method returns.
+ * <p>The client connects to every node that it knows. It prefers the leader for commands and for reads that the leader
+ * must confirm. It spreads other reads over all nodes.
+ *
+ * <p>Thread-safe: share one client in the whole application. Futures complete on the
+ * {@link PaxosClientBuilder#executor}. Their callbacks may block, and may call the client. A timeout outside the range
+ * of 1 ms to 1 day causes an {@link IllegalArgumentException}.
  */
 public final class PaxosClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosClient.class);
@@ -63,24 +65,41 @@ public final class PaxosClient implements AutoCloseable {
         loop.start();
     }
 
-    /** Begins to say how a client is to be. */
+    /** Returns a builder for a client. */
     public static PaxosClientBuilder builder() {
         return new PaxosClientBuilder();
     }
 
-    // ---- commands ------------------------------------------------------------------------------------------------
+    // ---- commands ---------------------------------------------------------------------------------------------------
 
-    /** {@link #execute(byte[], Duration)} with the configured {@link PaxosClientBuilder#timeout}. */
+    /** Same as {@link #execute(byte[], Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
     public CompletableFuture<Outcome> execute(byte[] command) {
         return execute(command, defaultTimeout);
     }
 
     /**
-     * Has a command applied, once, behind those given before. If as much is in flight as may be, it is refused at once.
+     * Submits a command, and returns its outcome. Never blocks.
+     *
+     * <p>Beyond {@link PaxosClientBuilder#inFlightCommandsMax} or {@link PaxosClientBuilder#inFlightBytesMax}, the
+     * client refuses a command at once as {@code OVERLOADED}. Limit a loop over many commands with a semaphore:
+     *
+     * <pre>{@code
+     * Semaphore inFlight = new Semaphore(1_000);
+     * for (byte[] command : commands) {
+     *     inFlight.acquire();
+     *     client.execute(command).thenAccept(outcome -> {
+     *         inFlight.release();
+     *         handle(outcome);
+     *     });
+     * }
+     * }</pre>
+     *
+     * <p>A command that {@link io.paxos.StateMachine#validate} rejects is refused as {@code INVALID}. If the client has
+     * sent it over more than one connection, its outcome is unknown instead.
      *
      * @param command copied before the method returns
-     * @param timeout above zero, up to a day; when it has passed, the future completes with what is known then
-     * @return never fails
+     * @param timeout from 1 ms to 1 day. After it, a queued command is refused, and a sent one is reported as unknown
+     * @return never completes exceptionally. Cancelling it does not withdraw the command
      */
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
         long timeoutMillis = requireTimeout(timeout);
@@ -88,16 +107,16 @@ public final class PaxosClient implements AutoCloseable {
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
-        if (!loop.room().takeCommand(command.length)) {
+        if (!loop.room().reserveCommand(command.length)) {
             return CompletableFuture.completedFuture(Outcomes.tooMany());
         }
         return enqueue(command, loop.nowMillis() + timeoutMillis);
     }
 
     /**
-     * Has a command applied, and waits for its outcome; first for room, if as much is in flight as may be.
+     * Submits a command, and waits for its outcome. If too many commands are in flight, it first waits for capacity.
      *
-     * @throws InterruptedException if the caller was interrupted; the command may take effect all the same
+     * @throws InterruptedException if the caller was interrupted. The command may still take effect
      */
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
         long deadlineMillis = loop.nowMillis() + requireTimeout(timeout);
@@ -106,7 +125,7 @@ public final class PaxosClient implements AutoCloseable {
             return refusal;
         }
         beforeWaiting();
-        if (!loop.room().takeCommand(command.length, timeout.toNanos())) {
+        if (!loop.room().reserveCommand(command.length, timeout.toNanos())) {
             return Outcomes.tooMany();
         }
         try {
@@ -172,15 +191,15 @@ public final class PaxosClient implements AutoCloseable {
     }
 
     /**
-     * Asks again what became of a command of this client that ended as unknown: a client goes on sending it, and remembers
-     * for a while how it ended.
+     * Asks for the outcome of a command that this client reported as unknown. The client keeps sending such commands,
+     * and stores the last 1,024 late outcomes.
      *
-     * @param token as {@link Outcome.Unknown} gave it
-     * @return never fails; {@link Outcome.Unknown} again if nothing more is known in time, or ever will be
+     * @param token from {@link Outcome.Unknown}
+     * @return never completes exceptionally. It is {@link Outcome.Unknown} again if the client learns nothing in time
      */
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         long timeoutMillis = requireTimeout(timeout);
-        if (loop.isSaturated() || !loop.room().takeCommand(0)) {
+        if (loop.isSaturated() || !loop.room().reserveCommand(0)) {
             return CompletableFuture.completedFuture(Outcomes.unknown(token));
         }
         CommandCompletion completion = loop.newCompletion(0);
@@ -201,31 +220,31 @@ public final class PaxosClient implements AutoCloseable {
         CallbackDispatcher.beforeBlocking();
     }
 
-    // ---- reads ---------------------------------------------------------------------------------------------------
+    // ---- reads ------------------------------------------------------------------------------------------------------
 
-    /** {@link #query(ReadLevel, byte[], Duration)} with the configured {@link PaxosClientBuilder#timeout}. */
+    /** Same as {@link #query(ReadLevel, byte[], Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
         return query(level, query, defaultTimeout);
     }
 
     /**
-     * Asks the state machine of some node, without a write to the log. Not ordered with this client's commands in flight: to see
-     * one of them, wait for its outcome, or ask for {@code ReadLevel.atLeast} its position.
+     * Queries the state machine of a node, without writing to the log. A query can overtake commands in flight. To see
+     * the effect of a command, wait for its outcome, and then read linearizably or {@code atLeast} its position.
      *
-     * @param query copied before the method returns; as long as the frame that a node takes, which is 4 MiB by default, or it fails
-     *     as {@code TOO_LARGE}
-     * @return fails with a {@link RemoteReadException}
+     * @param query copied before the method returns. It must fit into a frame of the node, 4 MiB by default
+     * @return fails with a {@link RemoteReadException} if there is no answer
      */
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         long timeoutMillis = requireTimeout(timeout);
-        if (loop.isSaturated() || !loop.room().takeRead()) {
+        if (loop.isSaturated() || !loop.room().reserveRead()) {
             return CompletableFuture.failedFuture(tooManyReads());
         }
         return enqueueRead(level, query, loop.nowMillis() + timeoutMillis);
     }
 
     /**
-     * Asks the state machine of some node, and waits for the answer; first for room, if as many reads are in flight as may be.
+     * Queries the state machine, and waits for the answer. If too many reads are in flight, it first waits for
+     * capacity.
      *
      * @throws RemoteReadException if there is no answer
      * @throws InterruptedException if the caller was interrupted
@@ -237,7 +256,7 @@ public final class PaxosClient implements AutoCloseable {
             throw tooManyReads();
         }
         beforeWaiting();
-        if (!loop.room().takeRead(timeout.toNanos())) {
+        if (!loop.room().reserveRead(timeout.toNanos())) {
             throw tooManyReads();
         }
         try {
@@ -262,7 +281,7 @@ public final class PaxosClient implements AutoCloseable {
         return future;
     }
 
-    // ---- the rest ------------------------------------------------------------------------------------------------
+    // ---- status and lifecycle ---------------------------------------------------------------------------------------
 
     /**
      * Waits until the client is connected to a node that knows a leader. Commands and reads wait for that anyway. Call
@@ -280,21 +299,22 @@ public final class PaxosClient implements AutoCloseable {
         waiter.await();
     }
 
-    /** The node that says of itself that it leads, as far as this client has heard. */
+    /** Returns the connected node that reports itself as leader. The information can be out of date. */
     public Optional<NodeId> leader() {
         return loop.leader();
     }
 
-    /** {@link #close(Duration)} with five seconds. */
+    /** Same as {@link #close(Duration)}, with a timeout of five seconds. */
     @Override
     public void close() {
         close(CLOSE_TIMEOUT);
     }
 
     /**
-     * Takes no more, waits for what was taken, closes the session and the connections. What has no answer when the time is over
-     * is settled with what is known then. Idempotent. Called by a continuation on the client's I/O thread, where an executor ran
-     * it, it ends without waiting, and the client soon after.
+     * Refuses new commands, waits for the open ones, and closes the session and the connections. After the timeout,
+     * queued commands are refused, and sent ones are reported as unknown. Open reads fail. Idempotent.
+     *
+     * <p>On the client's I/O thread, the method returns at once, and the client closes in the background.
      */
     public void close(Duration timeout) {
         CompletableFuture<Void> closed = loop.close(timeout);

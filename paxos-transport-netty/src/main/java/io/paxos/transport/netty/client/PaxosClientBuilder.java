@@ -18,9 +18,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how a {@link PaxosClient} is to be. At least one {@link #address} is required. What is out of range is an {@link
- * IllegalArgumentException} that names field, value and allowed range; addresses are checked at once, numbers when it is
- * {@linkplain #connect connected}.
+ * Configures a {@link PaxosClient}. At least one {@link #address} is required. A value out of range causes an
+ * {@link IllegalArgumentException}, at the latest in {@link #connect}. Not thread-safe.
  */
 public final class PaxosClientBuilder {
     private static final AtomicInteger CLIENTS = new AtomicInteger();
@@ -49,7 +48,10 @@ public final class PaxosClientBuilder {
 
     PaxosClientBuilder() {}
 
-    /** Where a node serves clients; to be called for each. One is enough if the nodes know each other's client addresses. */
+    /**
+     * Adds the address of a node's {@link NettyClientEndpoint}. Add all nodes, so that the client can start while one
+     * is down. If the host has several IP addresses, the client tries them in turn.
+     */
     public PaxosClientBuilder address(String host, int port) {
         addresses.add(Address.checked("address", host, port, 1));
         return this;
@@ -61,43 +63,58 @@ public final class PaxosClientBuilder {
         return this;
     }
 
-    /** The cluster it wants; a node of another one refuses it. Whichever is there by default. */
+    /** Sets the expected cluster. Nodes of other clusters refuse the client. By default, any cluster is accepted. */
     public PaxosClientBuilder cluster(String cluster) {
         this.cluster = new ClusterId(cluster).name();
         return this;
     }
 
-    /** What it is called in logs and thread names; {@code paxos-client-1}, … by default. */
+    /** Sets the name for log lines and threads. Default: {@code paxos-client-1}, {@code paxos-client-2} and so on. */
     public PaxosClientBuilder name(String name) {
         this.name = name;
         return this;
     }
 
-    /** TLS; trusts the certificates in that PEM file, which is read now, for nodes that have the name that was dialled. */
+    /**
+     * Enables TLS, and trusts the certificates in a PEM file, which it reads at once. A node's certificate must match
+     * the host of its {@link #address}.
+     *
+     * @throws IllegalArgumentException if the file is missing or invalid
+     */
     public PaxosClientBuilder tls(Path trustedCertificates) {
-        tls = Tls.dialling(trustedCertificates);
+        tls = Tls.forClient(trustedCertificates);
         return this;
     }
 
-    /** TLS as that context says; a node must have a certificate for the name that was dialled, all the same. */
+    /** Enables TLS with a context. A node's certificate must match the host of its {@link #address}. */
     public PaxosClientBuilder tls(SSLContext context) {
-        tls = Tls.dialling(context);
+        tls = Tls.forClient(context);
         return this;
     }
 
-    /** The kind of TCP sockets; {@link Sockets#NIO} by default. */
-    public PaxosClientBuilder sockets(Sockets given) {
-        sockets = given;
+    /** Sets the socket implementation. Default: {@link Sockets#NIO}. */
+    public PaxosClientBuilder sockets(Sockets sockets) {
+        this.sockets = sockets;
         return this;
     }
 
-    /** Where futures complete; a thread of the client's own by default. */
+    /**
+     * Sets the executor that completes futures. By default, a thread of the client completes them in order. While a
+     * callback blocks, another thread takes over. The client's threads also replace an executor that rejects tasks or
+     * stalls.
+     *
+     * <p>The I/O thread never calls the executor, not even {@code Runnable::run}. See {@link #completeInline}.
+     */
     public PaxosClientBuilder executor(Executor executor) {
         this.executor = executor;
         return this;
     }
 
-    /** x */
+    /**
+     * Completes futures on the I/O thread instead of an {@link #executor}, which saves a thread switch. Callbacks must
+     * then never block, because that stops the whole client. In a callback, the methods that wait for a result throw an
+     * {@link IllegalStateException}.
+     */
     public PaxosClientBuilder completeInline() {
         return executor(CallbackDispatcher.INLINE);
     }
@@ -108,46 +125,52 @@ public final class PaxosClientBuilder {
         return this;
     }
 
-    /** Most commands without an answer; 1 to 1,000,000, 4,096 by default. */
+    /** Sets the maximum number of commands without an outcome. Range: 1 to 1,000,000. Default: 4,096. */
     public PaxosClientBuilder inFlightCommandsMax(int commands) {
         inFlightCommandsMax = commands;
         return this;
     }
 
-    /** Most bytes of commands without an answer; 1 to 1 GiB, 16 MiB by default. It bounds the longest command, too. */
+    /**
+     * Sets the maximum total size of commands without an outcome. This also limits a single command. Range: 1 byte to 1
+     * GiB. Default: 16 MiB.
+     */
     public PaxosClientBuilder inFlightBytesMax(int bytes) {
         inFlightBytesMax = bytes;
         return this;
     }
 
-    /** Most reads without an answer; 1 to 1,000,000, 4,096 by default. */
+    /** Sets the maximum number of reads without an answer. Range: 1 to 1,000,000. Default: 4,096. */
     public PaxosClientBuilder inFlightReadsMax(int reads) {
         inFlightReadsMax = reads;
         return this;
     }
 
-    /** Longest frame that is taken from a node, in bytes; 4 KiB to 256 MiB, 4 MiB by default. It must hold any result. */
+    /**
+     * Sets the maximum length of a frame from a node. Each result must fit into one frame. Range: 4 KiB to 256 MiB.
+     * Default: 4 MiB.
+     */
     public PaxosClientBuilder frameBytesMax(int bytes) {
         frameBytesMax = bytes;
         return this;
     }
 
-    /** How long a command or read may take where its call does not say; up to a day, 10 seconds by default. */
+    /** Sets the timeout of calls that have no timeout parameter. Range: 1 ms to 1 day. Default: 10 s. */
     public PaxosClientBuilder timeout(Duration timeout) {
         this.timeout = timeout;
         return this;
     }
 
     /**
-     * How long the cluster remembers this client's session when nothing is heard of it; a second to a day, 2 minutes by default.
-     * A client that comes back later is told that it does not know what became of what it had sent.
+     * Sets how long the cluster keeps the session of a disconnected client. After a longer outage, the outcomes of
+     * commands in flight are unknown. Range: 1 s to 1 day. Default: 2 minutes.
      */
     public PaxosClientBuilder sessionTimeout(Duration timeout) {
         this.sessionTimeout = timeout;
         return this;
     }
 
-    /** x */
+    /** Sets how long a connection attempt may take, including TLS. Range: 10 ms to 1 hour. Default: 2 s. */
     public PaxosClientBuilder connectTimeout(Duration timeout) {
         return connectTimeoutMillis(SettingRange.requireMillis("connectTimeout", timeout, Duration.ofMillis(10), HOUR));
     }
@@ -158,7 +181,10 @@ public final class PaxosClientBuilder {
         return this;
     }
 
-    /** x */
+    /**
+     * Sets how long the client waits for an answer before it retries. Reads then go to another node, and commands do so
+     * after the second timeout. It should be longer than an election. Range: 10 ms to 1 hour. Default: 1 s.
+     */
     public PaxosClientBuilder answerTimeout(Duration timeout) {
         return answerMillis(SettingRange.requireMillis("answerTimeout", timeout, Duration.ofMillis(10), HOUR));
     }
@@ -169,7 +195,10 @@ public final class PaxosClientBuilder {
         return this;
     }
 
-    /** x */
+    /**
+     * Sets how long a node may send nothing, despite pings, before the client reconnects. Range: 40 ms to 1 hour.
+     * Default: 2 s.
+     */
     public PaxosClientBuilder silenceTimeout(Duration timeout) {
         return silenceMillis(SettingRange.requireMillis("silenceTimeout", timeout, Duration.ofMillis(40), HOUR));
     }
@@ -180,7 +209,10 @@ public final class PaxosClientBuilder {
         return this;
     }
 
-    /** x */
+    /**
+     * Sets the first and the longest pause before a retry. The pause doubles each time, and is shortened by up to a
+     * half at random. Range: 1 ms to 1 hour. Defaults: 10 ms and 1 s.
+     */
     public PaxosClientBuilder retry(Duration min, Duration max) {
         return retryMillis(
                 SettingRange.requireMillis("retry min", min, Duration.ofMillis(1), HOUR),
@@ -195,9 +227,9 @@ public final class PaxosClientBuilder {
     }
 
     /**
-     * How many commands and reads a second may be sent again while nothing is answered; 1 to 1,000,000, 100 by default. Each
-     * answer allows for a fifth of one more, and twice what may be in flight can be saved up. While nothing is answered only a few
-     * of the commands are tried.
+     * Sets how many commands, and how many reads, the client may resend per second while nothing is answered. Five
+     * answers earn one additional retry. Unused retries accumulate up to twice the in-flight limit. Range: 1 to
+     * 1,000,000. Default: 100.
      */
     public PaxosClientBuilder retriesPerSecond(int retries) {
         retriesPerSecond = retries;
@@ -205,9 +237,9 @@ public final class PaxosClientBuilder {
     }
 
     /**
-     * A client as described so far; it begins to look for the nodes, and the method returns at once.
+     * Creates the client, which connects in the background. {@link PaxosClient#awaitReady} waits for a connection.
      *
-     * @throws IllegalArgumentException if there is no address, or a number is out of range
+     * @throws IllegalArgumentException if there is no address, or a value is out of range
      */
     public PaxosClient connect() {
         ClientSettings settings = new ClientSettings(

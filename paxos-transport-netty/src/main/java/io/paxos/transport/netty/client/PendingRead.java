@@ -11,12 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One read of the application on its way; the I/O thread's, but for what is final. To run it, once it is settled, is to tell
- * the caller.
- */
+/** A read without a final answer. The I/O thread owns it. Once it has its answer, {@link #run} completes its future. */
 final class PendingRead implements Runnable {
-    private static final Optional<Duration> NOT_OLD = Optional.of(Duration.ZERO);
+    private static final Optional<Duration> ZERO_AGE = Optional.of(Duration.ZERO);
 
     /** The last answer of a read that no node has answered. */
     static final ReadAnswer UNANSWERED = new ReadAnswer(
@@ -56,35 +53,35 @@ final class PendingRead implements Runnable {
         return sent;
     }
 
-    /** That node is asked. */
+    /** Records an attempt. */
     void sent(int toNode, long nowMillis) {
         sent = true;
         node = toNode;
         sentMillis = nowMillis;
     }
 
-    /** Which node was asked last. */
+    /** Returns the node of the last attempt. */
     int node() {
         return node;
     }
 
-    /** When that was. */
+    /** Returns the time of the last attempt. */
     long sentMillis() {
         return sentMillis;
     }
 
-    /** The node that was asked did not answer, or not with a result. */
-    void failed(@Nullable ReadAnswer answer, long restUntilMillis) {
+    /** Records that the last attempt failed. The answer is null if the node sent none. */
+    void failed(@Nullable ReadAnswer answer, long retryAtMillis) {
         lastFailed = node;
         lastAnswer = answer == null ? lastAnswer : answer;
-        notBeforeMillis = restUntilMillis;
+        notBeforeMillis = retryAtMillis;
     }
 
     int lastFailed() {
         return lastFailed;
     }
 
-    /** What the last node said that gave no result. */
+    /** Returns the last refusal, or {@link #UNANSWERED}. */
     ReadAnswer lastAnswer() {
         return lastAnswer;
     }
@@ -93,8 +90,8 @@ final class PendingRead implements Runnable {
         return notBeforeMillis;
     }
 
-    /** That is what the caller is told. */
-    PendingRead settled(ReadAnswer answer) {
+    /** Sets the final answer, and returns this read. */
+    PendingRead withAnswer(ReadAnswer answer) {
         lastAnswer = answer;
         return this;
     }
@@ -112,7 +109,7 @@ final class PendingRead implements Runnable {
 
     private static Optional<Duration> ageOf(ReadAnswer answer) {
         if (answer.ageMillis() == 0) {
-            return NOT_OLD;
+            return ZERO_AGE;
         }
         return answer.ageMillis() < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(answer.ageMillis()));
     }

@@ -5,7 +5,7 @@ import io.paxos.PaxosException;
 import io.paxos.ReadRefusal;
 import org.jspecify.annotations.Nullable;
 
-/** A read got no answer. It had no effect, and may be asked for again. */
+/** A read of a {@link PaxosClient} failed. It had no effect, and can be repeated. */
 public final class RemoteReadException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
@@ -17,7 +17,7 @@ public final class RemoteReadException extends PaxosException {
         this.reason = reason == null ? ReadRefusal.FAILED : reason;
     }
 
-    /** Why. */
+    /** Returns why the read failed. */
     public ReadRefusal reason() {
         return reason;
     }

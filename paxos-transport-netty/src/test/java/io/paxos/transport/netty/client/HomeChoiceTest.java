@@ -40,10 +40,10 @@ class HomeChoiceTest {
         assertEquals(0, choice.choose(NONE, 0));
         choice.opened(1, B, C);
         assertEquals(0, choice.choose(0, 0));
-        assertEquals(NONE, choice.leading());
+        assertEquals(NONE, choice.leader());
         choice.opened(2, C, C);
         assertEquals(2, choice.choose(0, 0));
-        assertEquals(2, choice.leading());
+        assertEquals(2, choice.leader());
     }
 
     @Test
@@ -51,9 +51,9 @@ class HomeChoiceTest {
         choice.opened(0, A, A);
         choice.opened(1, B, B);
         assertEquals(1, choice.choose(0, 0));
-        choice.leaderSaid(0, A);
+        choice.onLeaderReported(0, A);
         assertEquals(0, choice.choose(1, 0));
-        choice.leaderSaid(0, NodeId.NONE);
+        choice.onLeaderReported(0, NodeId.NONE);
         assertEquals(1, choice.choose(0, 0));
     }
 
@@ -62,7 +62,7 @@ class HomeChoiceTest {
         choice.opened(0, A, A);
         choice.opened(1, B, A);
         choice.opened(2, C, A);
-        choice.leaderSaid(0, NodeId.NONE);
+        choice.onLeaderReported(0, NodeId.NONE);
         assertEquals(0, choice.choose(0, 0));
     }
 
@@ -84,10 +84,10 @@ class HomeChoiceTest {
         choice.opened(0, A, NodeId.NONE);
         choice.left(0, 1_000);
         assertEquals(NONE, choice.choose(NONE, 1_010));
-        choice.leaderSaid(0, A);
+        choice.onLeaderReported(0, A);
         assertEquals(0, choice.choose(NONE, 1_010));
         choice.left(0, 1_020);
-        choice.leaderSaid(0, A);
+        choice.onLeaderReported(0, A);
         assertEquals(NONE, choice.choose(NONE, 1_030)); // it led already, and was of no use
         choice.closed(0);
         choice.opened(0, A, A);

@@ -34,7 +34,7 @@ class OpenReadsTest {
         }
 
         @Override
-        public void settle(PendingRead read, ReadAnswer answer) {
+        public void complete(PendingRead read, ReadAnswer answer) {
             told.add(read.query().length + " " + answer.status());
             said = new String(answer.bytes(), StandardCharsets.US_ASCII);
         }
@@ -50,7 +50,7 @@ class OpenReadsTest {
 
     private void give(ReadLevel level, int length, long now) {
         reads.offer(new PendingRead(level, new byte[length], 1_000, new CompletableFuture<>()));
-        reads.pump(now);
+        reads.flush(now);
     }
 
     private static int nodeOf(String line) {
@@ -71,7 +71,7 @@ class OpenReadsTest {
     /** To the attempt that was sent as so many. */
     private void answer(int attempt, ReadStatus status, long now) {
         reads.answered(new ReadAnswer(numbers.get(attempt - 1), status, 1, 0, new byte[0]), now);
-        reads.pump(now);
+        reads.flush(now);
     }
 
     @Test
@@ -93,7 +93,7 @@ class OpenReadsTest {
 
     @Test
     void whatTheLeaderConfirmsIsAskedOfItWhileItHasRoom() {
-        reads.leading(2);
+        reads.leader(2);
         give(ReadLevel.LEASED, 1, 0);
         give(ReadLevel.LINEARIZABLE, 2, 0);
         give(ReadLevel.LEASED, 3, 0);
@@ -113,7 +113,7 @@ class OpenReadsTest {
         reads.opened(0, 2, 10);
         reads.opened(1, 2, 30);
         reads.opened(2, 2, 20);
-        reads.leading(2);
+        reads.leader(2);
         give(ReadLevel.LINEARIZABLE, 30, 0);
         give(ReadLevel.LINEARIZABLE, 20, 0);
         give(ReadLevel.LINEARIZABLE, 31, 0);
@@ -126,7 +126,7 @@ class OpenReadsTest {
         give(ReadLevel.LINEARIZABLE, 31, 6);
         assertTold();
         reads.opened(3, 2, 40);
-        reads.pump(7);
+        reads.flush(7);
         assertSent("3: 31 to 3 in 993");
         reads.addNode();
         give(ReadLevel.LINEARIZABLE, 41, 8);
@@ -142,7 +142,7 @@ class OpenReadsTest {
         for (int node = 0; node < 3; node++) {
             reads.opened(node, 10_000, QUERY_BYTES_MAX);
         }
-        reads.leading(2);
+        reads.leader(2);
         int[] asked = new int[3];
         for (int i = 0; i < OpenReads.AT_LEADER_MAX + 100; i++) {
             give(ReadLevel.LINEARIZABLE, 1, 0);
@@ -156,15 +156,15 @@ class OpenReadsTest {
         for (int node = 0; node < 3; node++) {
             reads.opened(node, 100, QUERY_BYTES_MAX);
         }
-        for (int i = 0; i < 2 * OpenReads.TOGETHER_MAX + 1; i++) {
+        for (int i = 0; i < 2 * OpenReads.GROUP_MAX + 1; i++) {
             reads.offer(new PendingRead(ReadLevel.LOCAL, new byte[1], 1_000, new CompletableFuture<>()));
         }
-        reads.pump(0);
+        reads.flush(0);
         int[] asked = new int[3];
         for (String each : sent) {
             asked[nodeOf(each)]++;
         }
-        assertEquals(List.of(1, OpenReads.TOGETHER_MAX, OpenReads.TOGETHER_MAX), List.of(asked[0], asked[1], asked[2]));
+        assertEquals(List.of(1, OpenReads.GROUP_MAX, OpenReads.GROUP_MAX), List.of(asked[0], asked[1], asked[2]));
     }
 
     @Test
@@ -173,7 +173,7 @@ class OpenReadsTest {
         assertSent("1: 1 to 1 in 1000");
         answer(1, ReadStatus.NO_LEADER, 5);
         assertSent();
-        reads.pump(15);
+        reads.flush(15);
         assertSent("2: 1 to 2 in 985");
         answer(1, ReadStatus.ANSWERED, 16); // of the first attempt: too late
         assertTold();
@@ -186,16 +186,16 @@ class OpenReadsTest {
     void whatIsNotAnsweredOrLostIsAskedOfAnotherNodeWithinTheBudget() {
         give(ReadLevel.LOCAL, 1, 0);
         reads.tick(299);
-        reads.pump(299);
+        reads.flush(299);
         assertSent("1: 1 to 1 in 1000");
         reads.tick(300);
-        reads.pump(300);
+        reads.flush(300);
         assertSent("2: 1 to 2 in 700");
         reads.closed(2, 310);
-        reads.pump(310);
+        reads.flush(310);
         assertSent("3: 1 to 0 in 690");
         reads.closed(0, 320);
-        reads.pump(320);
+        reads.flush(320);
         assertSent("4: 1 to 1 in 680");
         reads.closed(1, 330);
         reads.opened(1, 2, QUERY_BYTES_MAX);

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Packs what a client is told in one turn into as few frames as may be, none longer than the client takes. What fits in none
- * is told without its bytes: a result as gone, a read as failed.
+ * Packs the answers for one client into as few frames as possible. A result that exceeds the client's frame limit
+ * becomes {@code RESULT_GONE}, and such an answer to a read becomes {@code TOO_LARGE}.
  */
 final class Answers {
     private static final byte[] NOTHING = {};
@@ -53,7 +53,7 @@ final class Answers {
                 : new SessionResult(result.sequence(), SessionResult.Status.RESULT_GONE, result.position(), NOTHING);
     }
 
-    /** First the results that the session still has, then how it stands. */
+    /** Adds the stored results of the session, followed by the confirmation of its attachment. */
     void attached(SessionId session, long due, List<SessionResult> cached) {
         results(session, cached);
         frames.add(new ClientMessage.Attached(session, due, agreedTimeMillis));
@@ -78,7 +78,7 @@ final class Answers {
                 answer.id(), ReadStatus.of(ReadRefusal.TOO_LARGE), 0, -1, text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Nothing more comes in this turn. */
+    /** Packs the collected answers to reads into a frame. */
     void finish() {
         if (!reads.isEmpty()) {
             frames.add(new ClientMessage.Answers(reads));

@@ -31,41 +31,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The accepting end of a client's connection.
- *
+ * The server side of a client's connection.
  * <pre>
- * STRANGER --hello accepted--> SERVING --anything it must not send, too many answers that it does not read--> CLOSED
- *     |  anything else, no hello in time, refused                                                              ^
- *     +--------------------------------------------------------------------------------------------------------+
+ * AWAITING_HELLO ── hello accepted ──▶ SERVING ── protocol violation, unread answers ──▶ CLOSED
+ * AWAITING_HELLO ── hello refused, missing or malformed ───────────────────────────────▶ CLOSED
  * </pre>
  *
- * <p>All commands of one read go to the node in one call; where the node has no room for them, or the client has more on its
- * way than it may have, or does not read its answers, nothing more is read from it: TCP makes it wait. What the node tells is
- * queued by its threads, and one task of the event loop sends all that is there.
+ * <p>The commands of one socket read go to the node in one call. The node's threads queue the answers, and one task of
+ * the event loop sends them all.
+ *
+ * <p>The connection stops reading if the node is overloaded, the client has too much in flight, or it leaves answers
+ * unread. TCP then slows the client down.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close ends in channelInactive, which is heard
+@SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 public final class ClientConnection extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
-    /** With four bytes every magic number and every banner can be told apart. */
+    /** Four bytes distinguish this protocol from all others. */
     private static final int MAGIC_BYTES = 4;
 
     private enum State {
-        STRANGER,
+        AWAITING_HELLO,
         SERVING,
         CLOSED
     }
 
-    private final Served served;
+    private final Served endpoint;
     private final CommandIntake intake;
     private final ServedSessions sessions;
     private final ServedReads reads;
     private final Frames frames = new Frames();
     private final StallDetector stalls = new StallDetector();
     private final Queue<Object> news = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean told = new AtomicBoolean();
+    private final AtomicBoolean sendScheduled = new AtomicBoolean();
 
-    private State state = State.STRANGER;
+    private State state = State.AWAITING_HELLO;
     private @Nullable ChannelHandlerContext context;
     private volatile @Nullable Channel channel;
     private String remote = "an unknown address";
@@ -76,38 +76,38 @@ public final class ClientConnection extends ByteToMessageDecoder {
     private int arrivingLength;
 
     private boolean reading = true;
-    private boolean willSayBusy;
+    private boolean busyPongScheduled;
 
-    public ClientConnection(Served served) {
-        this.served = served;
-        this.intake = new CommandIntake(served.gateway());
-        this.sessions = new ServedSessions(served, this, intake);
-        this.reads = new ServedReads(served.gateway(), this::tell);
+    public ClientConnection(Served endpoint) {
+        this.endpoint = endpoint;
+        this.intake = new CommandIntake(endpoint.gateway());
+        this.sessions = new ServedSessions(endpoint, this, intake);
+        this.reads = new ServedReads(endpoint.gateway(), this::tell);
     }
 
-    // ---- beginning and end ---------------------------------------------------------------------------------------
+    // ---- opening and closing ----------------------------------------------------------------------------------------
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) throws Exception {
         context = ctx;
         channel = ctx.channel();
         remote = String.valueOf(ctx.channel().remoteAddress());
-        Channel evicted = served.unidentified().add(ctx.channel());
+        Channel evicted = endpoint.unidentified().add(ctx.channel());
         if (evicted != null) {
-            complain(
+            warn(
                     Complaints.Kind.STRANGER,
                     "closed a connection from " + evicted.remoteAddress()
-                            + ": too many connections have not said hello, and it was silent longest");
+                            + ": too many connections have sent no hello, and this was the oldest");
             evicted.close();
         }
-        int millis = served.limits().helloTimeoutMillis();
-        timer = ctx.executor().schedule(() -> helloMissing(ctx), millis, TimeUnit.MILLISECONDS);
+        int millis = endpoint.limits().helloTimeoutMillis();
+        timer = ctx.executor().schedule(() -> onHelloTimeout(ctx), millis, TimeUnit.MILLISECONDS);
         super.channelActive(ctx);
     }
 
-    private void helloMissing(ChannelHandlerContext ctx) {
-        if (state == State.STRANGER) {
-            closeStranger(ctx, "no hello in " + served.limits().helloTimeoutMillis() + " ms");
+    private void onHelloTimeout(ChannelHandlerContext ctx) {
+        if (state == State.AWAITING_HELLO) {
+            closeUnidentified(ctx, "no hello in " + endpoint.limits().helloTimeoutMillis() + " ms");
         }
     }
 
@@ -115,8 +115,8 @@ public final class ClientConnection extends ByteToMessageDecoder {
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
         close(ctx);
-        served.unidentified().remove(ctx.channel());
-        served.leave(this);
+        endpoint.unidentified().remove(ctx.channel());
+        endpoint.leave(this);
         cancelTimer();
         sessions.detachAll();
         intake.clear();
@@ -136,16 +136,16 @@ public final class ClientConnection extends ByteToMessageDecoder {
         ctx.close();
     }
 
-    private void closeStranger(ChannelHandlerContext ctx, String why) {
-        complain(Complaints.Kind.STRANGER, "closed a connection from " + remote + ": " + why);
+    private void closeUnidentified(ChannelHandlerContext ctx, String why) {
+        warn(Complaints.Kind.STRANGER, "closed a connection from " + remote + ": " + why);
         close(ctx);
     }
 
-    private void misbehaved(ChannelHandlerContext ctx, String what) {
-        complain(
+    private void onViolation(ChannelHandlerContext ctx, String violation) {
+        warn(
                 Complaints.Kind.MISBEHAVING_PEER,
-                "closed the connection of client '" + name + "' from " + remote + ": it sent " + what);
-        refuse(ctx, Reason.MISBEHAVED, what);
+                "closed the connection of client '" + name + "' from " + remote + ": it sent " + violation);
+        refuse(ctx, Reason.MISBEHAVED, violation);
     }
 
     private void refuse(ChannelHandlerContext ctx, Reason reason, String text) {
@@ -155,62 +155,63 @@ public final class ClientConnection extends ByteToMessageDecoder {
         ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
-    private void complain(Complaints.Kind kind, String line) {
-        served.complaints().warn(kind, served.name() + ": " + line);
+    private void warn(Complaints.Kind kind, String line) {
+        endpoint.complaints().warn(kind, endpoint.name() + ": " + line);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         Throwable reason = FailureText.unwrap(cause);
-        if (state == State.STRANGER && reason instanceof SSLException) {
-            closeStranger(ctx, "the TLS handshake failed: " + FailureText.of(reason));
+        if (state == State.AWAITING_HELLO && reason instanceof SSLException) {
+            closeUnidentified(ctx, "the TLS handshake failed: " + FailureText.of(reason));
         } else if (!(reason instanceof MalformedFrameException)) {
             // Usually the client has reset the connection.
-            LOG.debug("{}: the connection from {} failed", served.name(), remote, reason);
+            LOG.debug("{}: the connection from {} failed", endpoint.name(), remote, reason);
             close(ctx);
         } else if (state == State.SERVING) {
-            misbehaved(ctx, "a malformed frame, " + reason.getMessage());
-        } else if (state == State.STRANGER) {
-            closeStranger(ctx, "its hello is malformed, " + reason.getMessage());
+            onViolation(ctx, "a malformed frame, " + reason.getMessage());
+        } else if (state == State.AWAITING_HELLO) {
+            closeUnidentified(ctx, "its hello is malformed, " + reason.getMessage());
         }
     }
 
-    /** The endpoint closes; any thread. */
+    /** Notifies the client that the endpoint is closing, and closes the connection. Any thread may call this. */
     public void farewell() {
         onLoop(ctx -> {
             if (state == State.SERVING) {
-                refuse(ctx, Reason.CLOSING, "the endpoint closes");
+                refuse(ctx, Reason.CLOSING, "the endpoint is closing");
             } else {
                 close(ctx);
             }
         });
     }
 
-    // ---- reading -------------------------------------------------------------------------------------------------
+    // ---- reading ----------------------------------------------------------------------------------------------------
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (state == State.CLOSED) {
             in.skipBytes(in.readableBytes());
         } else if (state == State.SERVING && !mayRead()) {
-            return; // it stays in the buffer, and no more is read from the socket
-        } else if (state == State.STRANGER && isStranger(ctx, in)) {
+            return; // the bytes stay in the buffer until reading resumes
+        } else if (state == State.AWAITING_HELLO && !checkMagic(ctx, in)) {
             return;
         } else {
             decodeFrame(ctx, in);
         }
     }
 
-    private boolean isStranger(ChannelHandlerContext ctx, ByteBuf in) {
+    /** Returns whether the magic number has arrived. Closes the connection if other bytes have. */
+    private boolean checkMagic(ChannelHandlerContext ctx, ByteBuf in) {
         if (in.readableBytes() < MAGIC_BYTES) {
-            return true; // not known yet
+            return false; // wait for more bytes
         }
         if (in.getInt(in.readerIndex()) != ClientCodec.MAGIC) {
             int shown = Math.min(in.readableBytes(), Stranger.SHOWN_BYTES_MAX);
-            closeStranger(ctx, Stranger.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shown)));
-            return true;
+            closeUnidentified(ctx, Stranger.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shown)));
+            return false;
         }
-        return false;
+        return true;
     }
 
     private void decodeFrame(ChannelHandlerContext ctx, ByteBuf in) {
@@ -218,9 +219,9 @@ public final class ClientConnection extends ByteToMessageDecoder {
             if (in.readableBytes() < ClientCodec.HEADER_BYTES) {
                 return;
             }
-            int max = state == State.STRANGER
+            int max = state == State.AWAITING_HELLO
                     ? ClientCodec.HELLO_BYTES_MAX
-                    : served.limits().frameBytesMax();
+                    : endpoint.limits().frameBytesMax();
             arrivingLength =
                     ClientCodec.lengthOf(in.internalNioBuffer(in.readerIndex(), ClientCodec.HEADER_BYTES), max);
         }
@@ -236,16 +237,16 @@ public final class ClientConnection extends ByteToMessageDecoder {
         } else if (message instanceof ClientMessage.Hello hello) {
             welcome(ctx, hello);
         } else {
-            closeStranger(ctx, "its first words are no hello but " + ClientMessageKind.of(message));
+            closeUnidentified(ctx, "expected a hello, but received " + ClientMessageKind.of(message));
         }
     }
 
     private void welcome(ChannelHandlerContext ctx, ClientMessage.Hello hello) {
-        served.unidentified().remove(ctx.channel());
+        endpoint.unidentified().remove(ctx.channel());
         cancelTimer();
         name = hello.name();
         version = Math.min(hello.versionMax(), ClientCodec.VERSION_MAX);
-        String cluster = served.gateway().cluster().name();
+        String cluster = endpoint.gateway().cluster().name();
         if (!hello.cluster().isEmpty() && !hello.cluster().equals(cluster)) {
             refuseHello(ctx, Reason.OTHER_CLUSTER, "this is cluster " + cluster + ", not " + hello.cluster());
         } else if (version < Math.max(hello.versionMin(), ClientCodec.VERSION_MIN)) {
@@ -254,23 +255,23 @@ public final class ClientConnection extends ByteToMessageDecoder {
                     Reason.VERSION,
                     "this node supports protocol versions " + ClientCodec.VERSION_MIN + " to "
                             + ClientCodec.VERSION_MAX);
-        } else if (!served.admit(this)) {
+        } else if (!endpoint.admit(this)) {
             refuseHello(
                     ctx,
                     Reason.TOO_MANY_CONNECTIONS,
                     "the node has reached connectionsMax, which is "
-                            + served.limits().connectionsMax());
+                            + endpoint.limits().connectionsMax());
         } else {
             state = State.SERVING;
             clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
-            LOG.debug("{}: client '{}' is connected from {}", served.name(), name, remote);
-            frames.add(served.welcome(version));
+            LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), name, remote);
+            frames.add(endpoint.welcome(version));
             frames.flush(ctx.channel());
         }
     }
 
     private void refuseHello(ChannelHandlerContext ctx, Reason reason, String text) {
-        complain(Complaints.Kind.REFUSED, "refused client '" + name + "' from " + remote + ": " + text);
+        warn(Complaints.Kind.REFUSED, "refused client '" + name + "' from " + remote + ": " + text);
         refuse(ctx, reason, text);
     }
 
@@ -281,46 +282,46 @@ public final class ClientConnection extends ByteToMessageDecoder {
 
     private void serve(ChannelHandlerContext ctx, ClientMessage message) {
         if (message instanceof ClientMessage.Submit submit) {
-            complainOf(ctx, sessions.submit(submit.commands()));
+            refuseIfViolation(ctx, sessions.submit(submit.commands()));
             if (intake.isFull()) {
-                giveToNode();
+                submitBatch();
             }
         } else if (message instanceof ClientMessage.Reads asked) {
-            reads.ask(asked.reads());
+            reads.submit(asked.reads());
         } else if (message instanceof ClientMessage.Ping ping) {
-            frames.add(new ClientMessage.Pong(ping.nonce(), served.gateway().agreedTimeMillis()));
+            frames.add(new ClientMessage.Pong(ping.nonce(), endpoint.gateway().agreedTimeMillis()));
         } else if (message instanceof ClientMessage.Attach attach) {
             sessions.detach(attach.session());
-            giveToNode(); // what came of others does not wait for this one
-            complainOf(ctx, sessions.attach(attach.session(), attach.boot()));
+            submitBatch(); // commands of other sessions need not wait for the attachment
+            refuseIfViolation(ctx, sessions.attach(attach.session(), attach.boot()));
         } else if (message instanceof ClientMessage.Detach detach) {
             sessions.detach(detach.session());
         } else {
-            misbehaved(ctx, "a message that only nodes send: " + ClientMessageKind.of(message));
+            onViolation(ctx, "a message that only nodes send: " + ClientMessageKind.of(message));
         }
     }
 
-    private void complainOf(ChannelHandlerContext ctx, @Nullable String what) {
-        if (what != null) {
-            misbehaved(ctx, what);
+    private void refuseIfViolation(ChannelHandlerContext ctx, @Nullable String violation) {
+        if (violation != null) {
+            onViolation(ctx, violation);
         }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
-        giveToNode();
+        submitBatch();
         frames.flush(ctx.channel());
-        readOrNot();
+        updateAutoRead();
         if (reading) {
             super.channelReadComplete(ctx);
         } else {
-            ctx.fireChannelReadComplete(); // the decoder's own would ask for more, since no message left it
+            ctx.fireChannelReadComplete(); // the superclass would request another read, because it emitted no message
         }
     }
 
-    // ---- the node, and the bounds --------------------------------------------------------------------------------
+    // ---- flow control -----------------------------------------------------------------------------------------------
 
-    private void giveToNode() {
+    private void submitBatch() {
         if (!intake.isReady() || state != State.SERVING) {
             return;
         }
@@ -331,7 +332,7 @@ public final class ClientConnection extends ByteToMessageDecoder {
         } catch (IllegalArgumentException impossible) {
             ChannelHandlerContext ctx = context;
             if (ctx != null) {
-                misbehaved(ctx, "a command that the node cannot accept: " + FailureText.of(impossible));
+                onViolation(ctx, "a command that the node cannot accept: " + FailureText.of(impossible));
             }
         }
     }
@@ -340,7 +341,7 @@ public final class ClientConnection extends ByteToMessageDecoder {
         ChannelHandlerContext ctx = context;
         if (ctx != null) {
             timer = ctx.executor().schedule(this::retry, intake.nextPauseMillis(), TimeUnit.MILLISECONDS);
-            sayBusyLater(ctx);
+            scheduleBusyPong(ctx);
         }
     }
 
@@ -349,28 +350,25 @@ public final class ClientConnection extends ByteToMessageDecoder {
         if (state != State.SERVING || ctx == null) {
             return;
         }
-        intake.again();
-        giveToNode();
-        readOrNot();
+        intake.endPause();
+        submitBatch();
+        updateAutoRead();
         frames.flush(ctx.channel());
     }
 
-    /**
-     * A client that keeps to the bounds is read for ever, so that it can send again what a leader took with it, and is not taken
-     * for silent. One that goes beyond them waits until something of it is done.
-     */
+    /** A client at exactly its limits is still read. It must be able to resend lost commands, and to send pings. */
     private boolean mayRead() {
-        Channel now = channel;
+        Channel current = channel;
         return !intake.isRefused()
-                && sessions.load().commands() <= served.limits().commandsMax()
-                && sessions.load().bytes() <= served.limits().commandBytesMax()
-                && reads.open() <= served.limits().readsMax()
-                && now != null
-                && now.isWritable();
+                && sessions.load().commands() <= endpoint.limits().commandsMax()
+                && sessions.load().bytes() <= endpoint.limits().commandBytesMax()
+                && reads.open() <= endpoint.limits().readsMax()
+                && current != null
+                && current.isWritable();
     }
 
-    /** Reads on, or stops to, as the bounds say. What is in the buffer already is decoded before more is read. */
-    private void readOrNot() {
+    /** Pauses or resumes reading. On resuming, it decodes the buffered bytes first. */
+    private void updateAutoRead() {
         ChannelHandlerContext ctx = context;
         if (ctx == null || state != State.SERVING || mayRead() == reading) {
             return;
@@ -387,67 +385,67 @@ public final class ClientConnection extends ByteToMessageDecoder {
         }
     }
 
-    /** While the node has no room the client's pings are not read either, and it would take the node for dead. */
-    private void sayBusyLater(ChannelHandlerContext ctx) {
-        if (!willSayBusy) {
-            willSayBusy = true;
-            ctx.executor().schedule(() -> sayBusy(ctx), EndpointLimits.BUSY_MILLIS, TimeUnit.MILLISECONDS);
+    /** Sends pongs while the node is overloaded. Pings are not read then, and the client would assume a dead node. */
+    private void scheduleBusyPong(ChannelHandlerContext ctx) {
+        if (!busyPongScheduled) {
+            busyPongScheduled = true;
+            ctx.executor().schedule(() -> sendBusyPong(ctx), EndpointLimits.BUSY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void sayBusy(ChannelHandlerContext ctx) {
-        willSayBusy = false;
+    private void sendBusyPong(ChannelHandlerContext ctx) {
+        busyPongScheduled = false;
         if (state != State.SERVING || !intake.isRefused()) {
             return;
         }
-        if (ctx.channel().isWritable()) { // else it has enough to read that says so
-            frames.add(new ClientMessage.Pong(0, served.gateway().agreedTimeMillis()));
+        if (ctx.channel().isWritable()) { // otherwise the unread answers show that the node is alive
+            frames.add(new ClientMessage.Pong(0, endpoint.gateway().agreedTimeMillis()));
             frames.flush(ctx.channel());
         }
-        sayBusyLater(ctx);
+        scheduleBusyPong(ctx);
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) throws Exception {
-        goOnReading(ctx);
-        readOrNot();
+        resumeDeferredReads(ctx);
+        updateAutoRead();
         super.channelWritabilityChanged(ctx);
     }
 
-    // ---- answers -------------------------------------------------------------------------------------------------
+    // ---- answers ----------------------------------------------------------------------------------------------------
 
-    /** Something for this client; any thread. One task of the event loop for all that comes until it runs. */
-    void tell(Object something) {
-        news.add(something);
-        if (told.compareAndSet(false, true)) {
-            onLoop(this::sendNews);
+    /** Queues an update for the client. Any thread may call this. One task sends all updates that have accumulated. */
+    void tell(Object update) {
+        news.add(update);
+        if (sendScheduled.compareAndSet(false, true)) {
+            onLoop(this::sendUpdates);
         }
     }
 
     private void onLoop(Consumer<ChannelHandlerContext> task) {
-        Channel now = channel;
-        if (now == null) {
+        Channel current = channel;
+        if (current == null) {
             return;
         }
         try {
-            now.eventLoop().execute(() -> {
+            current.eventLoop().execute(() -> {
                 ChannelHandlerContext ctx = context;
                 if (ctx != null) {
                     task.accept(ctx);
                 }
             });
         } catch (RejectedExecutionException shutDown) {
-            LOG.debug("{}: the event loop of {} is shut down", served.name(), remote);
+            LOG.debug("{}: the event loop of {} is shut down", endpoint.name(), remote);
         }
     }
 
-    private void sendNews(ChannelHandlerContext ctx) {
-        told.set(false);
+    private void sendUpdates(ChannelHandlerContext ctx) {
+        sendScheduled.set(false);
         Answers answers =
-                new Answers(frames, clientFrameBytesMax, served.gateway().agreedTimeMillis());
+                new Answers(frames, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
         for (Object next = news.poll(); next != null; next = news.poll()) {
             if (state == State.SERVING) {
-                take(next, answers);
+                pack(next, answers);
             }
         }
         if (state != State.SERVING) {
@@ -455,11 +453,11 @@ public final class ClientConnection extends ByteToMessageDecoder {
         }
         answers.finish();
         frames.flush(ctx.channel());
-        if (frames.bytesOnTheirWay() > served.limits().answerBytesMax()) {
+        if (frames.unsentBytes() > endpoint.limits().answerBytesMax()) {
             closeUnread(ctx);
         }
-        goOnReading(ctx);
-        readOrNot();
+        resumeDeferredReads(ctx);
+        updateAutoRead();
     }
 
     /** Closes the connection if the client has stopped reading. Any thread may call this. */
@@ -472,27 +470,27 @@ public final class ClientConnection extends ByteToMessageDecoder {
     }
 
     private void closeUnread(ChannelHandlerContext ctx) {
-        complain(
+        warn(
                 Complaints.Kind.MISBEHAVING_PEER,
-                "closed the connection of client '" + name + "' from " + remote + ": it leaves "
-                        + frames.bytesOnTheirWay() + " bytes of answers unread");
+                "closed the connection of client '" + name + "' from " + remote + ": it leaves " + frames.unsentBytes()
+                        + " bytes of answers unread");
         close(ctx);
     }
 
-    private void goOnReading(ChannelHandlerContext ctx) {
+    private void resumeDeferredReads(ChannelHandlerContext ctx) {
         if (state == State.SERVING && ctx.channel().isWritable()) {
-            reads.goOn();
+            reads.resume();
         }
     }
 
-    private void take(Object next, Answers answers) {
-        if (next instanceof ServedReads.Told group) {
+    private void pack(Object next, Answers answers) {
+        if (next instanceof ServedReads.GroupResult group) {
             reads.answered(group);
             group.answers().forEach(answers::read);
         } else if (next instanceof ClientMessage message) {
             answers.message(message);
-        } else if (next instanceof ServedSession.News ofSession) {
-            sessions.tell(ofSession, answers);
+        } else if (next instanceof ServedSession.Update ofSession) {
+            sessions.report(ofSession, answers);
         }
     }
 }

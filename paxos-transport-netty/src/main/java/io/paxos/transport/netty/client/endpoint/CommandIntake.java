@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The commands that one connection has read and the node has not taken yet. All of one read go to the node in one call; where
- * the node has no room for them they stay, and are offered again, each time after a longer pause. On the event loop.
+ * The commands that a connection has received, and that the node has not accepted yet. They go to the node as one
+ * batch. If the node is overloaded, the batch is offered again after growing pauses. Runs on the event loop.
  */
 final class CommandIntake {
 
-    /** Commands go to the node when there are so many bytes of them, at the end of what was read at the latest. */
+    /** A batch of this size goes to the node before the socket read has ended. */
     private static final int BATCH_BYTES = 1 << 20;
 
     private final ClientGateway gateway;
@@ -31,26 +31,26 @@ final class CommandIntake {
         batchBytes += command.encodedLength();
     }
 
-    /** Whether so much is here that it goes to the node before the read is at its end. */
+    /** Returns whether the batch has reached {@link #BATCH_BYTES}. */
     boolean isFull() {
         return batchBytes >= BATCH_BYTES;
     }
 
-    /** Whether there is something that the node may be offered now. */
+    /** Returns whether there is a batch to offer. */
     boolean isReady() {
         return !batch.isEmpty() && !refused;
     }
 
-    /** Whether the node had no room, and has not been offered it {@link #again}. */
+    /** Returns whether the node refused the batch, and the pause has not ended yet. */
     boolean isRefused() {
         return refused;
     }
 
     /**
-     * Offers all there is to the node.
+     * Offers the batch to the node. Commands that the state machine rejects are reported to their sessions instead.
      *
-     * @return false if the node has no room: then this {@link #isRefused}
-     * @throws IllegalArgumentException if the node can take such commands from nobody
+     * @return false if the node is overloaded
+     * @throws IllegalArgumentException if the batch contains a command that no client may send
      */
     boolean offer(ServedSessions sessions) {
         try {
@@ -62,26 +62,26 @@ final class CommandIntake {
         }
         if (!refused) {
             sessions.onForwarded(batch);
-            batch = new ArrayList<>(batch.size()); // the node keeps the other one
+            batch = new ArrayList<>(batch.size()); // the node owns the old list
             batchBytes = 0;
             pauseMillis = EndpointLimits.RETRY_MILLIS_MIN;
         }
         return !refused;
     }
 
-    /** How long to wait before the next offer, in milliseconds: twice as long each time in a row, up to a bound. */
+    /** Returns the pause before the next offer, and doubles the following one up to a limit. */
     int nextPauseMillis() {
         int now = pauseMillis;
         pauseMillis = Math.min(2 * pauseMillis, EndpointLimits.RETRY_MILLIS_MAX);
         return now;
     }
 
-    /** The pause is over. */
-    void again() {
+    /** Ends the pause. */
+    void endPause() {
         refused = false;
     }
 
-    /** Drops those of a session: it sends them again, where it is attached next. */
+    /** Drops the commands of a session. The client resends them after its next attachment. */
     void forget(SessionId session) {
         batch.removeIf(command -> command.session().equals(session));
         batchBytes = 0;
@@ -90,7 +90,7 @@ final class CommandIntake {
         }
     }
 
-    /** Drops all there is. */
+    /** Drops all commands. */
     void clear() {
         batch = new ArrayList<>();
         batchBytes = 0;

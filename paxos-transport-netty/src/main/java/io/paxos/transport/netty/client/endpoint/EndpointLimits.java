@@ -4,7 +4,7 @@ package io.paxos.transport.netty.client.endpoint;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.connect.SettingRange;
 
-/** Every bound and every time of an endpoint, with its unit in the name; {@code NettyClientEndpointBuilder} says what for. */
+/** The checked limits and timeouts of an endpoint. {@code NettyClientEndpointBuilder} documents them. */
 public record EndpointLimits(
         int connectionsMax,
         int sessionsMax,
@@ -25,15 +25,15 @@ public record EndpointLimits(
     /** How often the endpoint checks all connections for that. */
     public static final int STALL_CHECK_SECONDS = 10;
 
-    /** How long commands rest for which the node has no room, at first and at most. */
+    /** The first pause before commands are offered again to an overloaded node. */
     static final int RETRY_MILLIS_MIN = 1;
 
     static final int RETRY_MILLIS_MAX = 16;
 
-    /** How long a read may wait at the node; a client that waits longer asks again. One that is gone leaves nothing behind for longer. */
+    /** How long a read may wait at the node. This limits how long the reads of a disconnected client remain there. */
     static final int READ_MILLIS_MAX = 10_000;
 
-    /** A client that is not read because the node has no room is told so often that somebody is there. */
+    /** The interval of the pongs that an overloaded node sends. */
     public static final int BUSY_MILLIS = 250;
 
     public EndpointLimits {

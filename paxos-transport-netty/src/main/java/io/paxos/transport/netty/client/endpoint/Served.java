@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** What all connections of an endpoint share. Any thread. */
+/** The state that all connections of an endpoint share. Thread-safe. */
 public final class Served {
     private final ClientGateway gateway;
     private final EndpointLimits limits;
@@ -27,7 +27,9 @@ public final class Served {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
-     * @param addresses where the other nodes serve clients, as far as the host application said
+     * Creates the state of an endpoint without connections.
+     *
+     * @param addresses the client addresses of other nodes, as far as they are configured
      */
     public Served(ClientGateway gateway, EndpointLimits limits, Map<NodeId, Address> addresses, Complaints complaints) {
         this.gateway = gateway;
@@ -57,7 +59,7 @@ public final class Served {
         return gateway.node() + " for clients";
     }
 
-    /** False if it was closed before. */
+    /** Marks the endpoint as closed. Returns false if it was already closed. */
     public boolean close() {
         return closed.compareAndSet(false, true);
     }
@@ -66,7 +68,7 @@ public final class Served {
         return closed.get();
     }
 
-    /** False if there are as many connections as are allowed. */
+    /** Registers a connection. Returns false if {@code connectionsMax} is reached. */
     synchronized boolean admit(ClientConnection connection) {
         if (welcomed.size() >= limits.connectionsMax()) {
             return false;
@@ -82,7 +84,7 @@ public final class Served {
         return welcomed.size();
     }
 
-    public void tellLeader(@Nullable NodeId leader) {
+    public void announceLeader(@Nullable NodeId leader) {
         LeaderHint hint = hint(leader);
         for (ClientConnection connection : welcomed) {
             connection.tell(new ClientMessage.Leader(hint));

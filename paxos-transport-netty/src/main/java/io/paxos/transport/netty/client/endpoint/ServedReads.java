@@ -14,114 +14,115 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The reads that one connection has open at the node. They are handed on as many at a time as are of one kind, since to the
- * node those are one read, and each such group is answered as one message. Those of a group that the node did not come to, as
- * the answers before them are long, are handed on again when the client has taken what there is. On the event loop, but for
- * what the node says.
+ * The open reads of one connection. Similar consecutive reads go to the node as a group, which costs the node about as
+ * much as one read. If the answers of a group grow too large, the node skips its remaining reads. These are deferred
+ * until the client has received the answers. Runs on the event loop.
  */
 final class ServedReads {
 
-    /** Reads that go to the node as one, at most: no slot is applied while it reads them. */
+    /** Maximum number of reads in a group. The node applies no slot while it serves a group. */
     private static final int GROUP_MAX = 256;
 
-    /** Reads whose timeouts are as close as this have the longest of them all: nobody counts on hearing it so exactly. */
+    /** Maximum difference from the first timeout of a group. The group uses the longest timeout. */
     private static final int GROUP_MILLIS = 10;
 
     /**
-     * The end of a group.
+     * The result of a group.
      *
-     * @param answers what its reads were answered
-     * @param unasked the others
+     * @param answers the answers and refusals
+     * @param skipped the reads that the node skipped
      */
-    record Told(List<ReadAnswer> answers, List<ReadRequest> unasked) {}
+    record GroupResult(List<ReadAnswer> answers, List<ReadRequest> skipped) {}
 
     private final ClientGateway gateway;
-    private final Consumer<Told> teller;
-    private final ArrayDeque<ReadRequest> later = new ArrayDeque<>();
+    private final Consumer<GroupResult> listener;
+    private final ArrayDeque<ReadRequest> deferred = new ArrayDeque<>();
     private int open;
 
     /**
-     * @param teller takes the end of a group, on a thread of the node
+     * Creates an instance without reads.
+     *
+     * @param listener receives the result of each group, on a thread of the node
      */
-    ServedReads(ClientGateway gateway, Consumer<Told> teller) {
+    ServedReads(ClientGateway gateway, Consumer<GroupResult> listener) {
         this.gateway = gateway;
-        this.teller = teller;
+        this.listener = listener;
     }
 
-    /** Taken in, and not {@link #answered} yet. */
+    /** Returns the number of reads without an answer. */
     int open() {
         return open;
     }
 
-    /** Its answers have left for the client, or will. */
-    void answered(Told group) {
+    /** Records the result of a group, and defers its skipped reads. */
+    void answered(GroupResult group) {
         open -= group.answers().size();
-        later.addAll(group.unasked());
+        deferred.addAll(group.skipped());
     }
 
-    /** Takes them in, and hands them on, unless others are left for later. */
-    void ask(List<ReadRequest> reads) {
+    /** Forwards reads to the node, or queues them after the deferred ones. */
+    void submit(List<ReadRequest> reads) {
         open += reads.size();
-        if (later.isEmpty()) {
-            handOn(reads);
+        if (deferred.isEmpty()) {
+            forward(reads);
         } else {
-            later.addAll(reads);
+            deferred.addAll(reads);
         }
     }
 
-    /** The client has taken what there was: hands on some of what is left for later. */
-    void goOn() {
-        if (later.isEmpty()) {
+    /** Forwards some deferred reads. Call it when the client can receive more answers. */
+    void resume() {
+        if (deferred.isEmpty()) {
             return;
         }
         List<ReadRequest> reads = new ArrayList<>();
         int groupMax = Math.min(GROUP_MAX, gateway.readsMax());
-        while (!later.isEmpty() && reads.size() < groupMax) {
-            reads.add(later.remove());
+        while (!deferred.isEmpty() && reads.size() < groupMax) {
+            reads.add(deferred.remove());
         }
-        handOn(reads);
+        forward(reads);
     }
 
-    /** The connection is gone. */
+    /** Drops the deferred reads. */
     void clear() {
-        later.clear();
+        deferred.clear();
     }
 
-    private void handOn(List<ReadRequest> reads) {
+    private void forward(List<ReadRequest> reads) {
         int groupMax = Math.min(GROUP_MAX, gateway.readsMax());
         int from = 0;
         while (from < reads.size()) {
             ReadRequest first = reads.get(from);
             int timeoutMillis = first.timeoutMillis();
             int to = from + 1;
-            while (to < reads.size() && to - from < groupMax && isLike(first, reads.get(to))) {
+            while (to < reads.size() && to - from < groupMax && isSimilar(first, reads.get(to))) {
                 timeoutMillis = Math.max(timeoutMillis, reads.get(to).timeoutMillis());
                 to++;
             }
-            handOn(reads.subList(from, to), timeoutMillis);
+            forward(reads.subList(from, to), timeoutMillis);
             from = to;
         }
     }
 
-    private static boolean isLike(ReadRequest one, ReadRequest other) {
+    private static boolean isSimilar(ReadRequest one, ReadRequest other) {
         return one.level().equals(other.level())
                 && Math.abs((long) one.timeoutMillis() - other.timeoutMillis()) <= GROUP_MILLIS;
     }
 
-    private void handOn(List<ReadRequest> group, int timeoutMillis) {
+    private void forward(List<ReadRequest> group, int timeoutMillis) {
         List<byte[]> queries = new ArrayList<>(group.size());
         for (ReadRequest read : group) {
             queries.add(read.query());
         }
         try {
             int millis = Math.min(timeoutMillis, EndpointLimits.READ_MILLIS_MAX);
-            gateway.read(group.get(0).level(), queries, millis, new Answering(group));
+            gateway.read(group.get(0).level(), queries, millis, new GroupReceiver(group));
         } catch (RuntimeException impossible) {
             List<ReadAnswer> answers = new ArrayList<>(group.size());
             for (ReadRequest read : group) {
                 answers.add(refusal(read, ReadRefusal.THREW, String.valueOf(impossible)));
             }
-            teller.accept(new Told(answers, List.of()));
+            listener.accept(new GroupResult(answers, List.of()));
         }
     }
 
@@ -129,31 +130,31 @@ final class ServedReads {
         return new ReadAnswer(read.id(), ReadStatus.of(refusal), 0, -1, detail.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Collects what the node says to a group, and passes it on as one. Called on a thread of the node. */
-    private final class Answering implements ReadReceiver {
+    /** Collects the answers of a group, on a thread of the node. */
+    private final class GroupReceiver implements ReadReceiver {
         private final List<ReadRequest> group;
         private final List<ReadAnswer> answers;
-        private final List<ReadRequest> unasked = new ArrayList<>();
+        private final List<ReadRequest> skipped = new ArrayList<>();
 
-        /** A node that has no room takes none of a group. */
-        private boolean wasTaken;
+        /** Distinguishes skipped reads from an overloaded node, which refuses the whole group. */
+        private boolean hasAnswer;
 
-        Answering(List<ReadRequest> group) {
+        GroupReceiver(List<ReadRequest> group) {
             this.group = group;
             this.answers = new ArrayList<>(group.size());
         }
 
         @Override
         public void answered(int query, byte[] result, long slot, long ageMillis) {
-            wasTaken = true;
+            hasAnswer = true;
             add(new ReadAnswer(group.get(query).id(), ReadStatus.ANSWERED, slot, ageMillis, result));
         }
 
         @Override
         public void refused(int query, ReadRefusal reason, String detail) {
-            if (reason == ReadRefusal.OVERLOADED && wasTaken) {
-                unasked.add(group.get(query));
-                tellAtTheEnd();
+            if (reason == ReadRefusal.OVERLOADED && hasAnswer) {
+                skipped.add(group.get(query));
+                reportIfComplete();
             } else {
                 add(refusal(group.get(query), reason, detail));
             }
@@ -161,12 +162,12 @@ final class ServedReads {
 
         private void add(ReadAnswer answer) {
             answers.add(answer);
-            tellAtTheEnd();
+            reportIfComplete();
         }
 
-        private void tellAtTheEnd() {
-            if (answers.size() + unasked.size() == group.size()) {
-                teller.accept(new Told(answers, unasked));
+        private void reportIfComplete() {
+            if (answers.size() + skipped.size() == group.size()) {
+                listener.accept(new GroupResult(answers, skipped));
             }
         }
     }

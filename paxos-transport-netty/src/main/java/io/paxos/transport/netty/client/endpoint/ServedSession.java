@@ -11,31 +11,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session attached through one connection: passes on what the node tells of it, and counts what is on its way. The node's
- * threads call the receiver's methods; the counting is the event loop's.
+ * One attachment of a session. It forwards the node's reports to the connection, and counts the commands in flight. The
+ * node's threads call the methods of {@link SessionReceiver}. The event loop calls all others.
  */
 final class ServedSession implements SessionReceiver {
 
-    /** What happened, for the event loop. */
-    sealed interface News {
+    /** A report about a session, queued for the event loop. */
+    sealed interface Update {
 
-        /** Of which one. */
+        /** Returns the attachment that the report belongs to. */
         ServedSession session();
 
-        record Attached(ServedSession session, long due, List<SessionResult> cached) implements News {}
+        record Attached(ServedSession session, long due, List<SessionResult> cached) implements Update {}
 
-        record Results(ServedSession session, List<SessionResult> results) implements News {}
+        record Results(ServedSession session, List<SessionResult> results) implements Update {}
 
-        record Gap(ServedSession session, long due) implements News {}
+        record Gap(ServedSession session, long due) implements Update {}
 
-        record Refused(ServedSession session, long first, Refusal why) implements News {}
+        record Refused(ServedSession session, long first, Refusal why) implements Update {}
 
-        record Rejected(ServedSession session, ClientMessage.Rejected message) implements News {}
+        record Rejected(ServedSession session, ClientMessage.Rejected message) implements Update {}
 
-        record Ended(ServedSession session, String why) implements News {}
+        record Ended(ServedSession session, String why) implements Update {}
     }
 
-    /** Commands that came in one frame or more, and that are on their way. */
+    /** Consecutive commands in flight that arrived together. */
     private static final class Run {
         private long last;
         private int commands;
@@ -44,9 +44,9 @@ final class ServedSession implements SessionReceiver {
 
     private final SessionId id;
     private final ClientConnection connection;
-    private final ArrayDeque<Run> onTheirWay = new ArrayDeque<>();
+    private final ArrayDeque<Run> inFlight = new ArrayDeque<>();
 
-    /** The last of those on their way, or any before them. */
+    /** The highest sequence that has been counted. */
     private long lastSent;
 
     private final RejectionFence fence = new RejectionFence();
@@ -66,48 +66,49 @@ final class ServedSession implements SessionReceiver {
         return id;
     }
 
-    // ---- threads of the node -------------------------------------------------------------------------------------
+    // ---- threads of the node ----------------------------------------------------------------------------------------
 
     @Override
     public void attached(long due, List<SessionResult> cached) {
-        connection.tell(new News.Attached(this, due, cached));
+        connection.tell(new Update.Attached(this, due, cached));
     }
 
     @Override
     public void results(List<SessionResult> results) {
-        connection.tell(new News.Results(this, results));
+        connection.tell(new Update.Results(this, results));
     }
 
     @Override
     public void gap(long due) {
-        connection.tell(new News.Gap(this, due));
+        connection.tell(new Update.Gap(this, due));
     }
 
     @Override
     public void refused(long firstSequence, Refusal reason) {
-        connection.tell(new News.Refused(this, firstSequence, reason));
+        connection.tell(new Update.Refused(this, firstSequence, reason));
     }
 
     @Override
     public void ended(String reason) {
-        connection.tell(new News.Ended(this, reason));
+        connection.tell(new Update.Ended(this, reason));
     }
 
-    // ---- the event loop ------------------------------------------------------------------------------------------
+    // ---- the event loop ---------------------------------------------------------------------------------------------
 
     /**
-     * A command goes to the node, as part of the batch that begins there if it is the first of it. One that is on its way
-     * already counts once, however often it is sent again.
+     * Counts a command as in flight, unless it is a resend.
+     *
+     * @param begins whether the command begins a new run
      */
     void sent(long sequence, int bytes, boolean begins, Load load) {
         if (sequence <= lastSent) {
             return;
         }
         lastSent = sequence;
-        Run run = begins ? null : onTheirWay.peekLast();
+        Run run = begins ? null : inFlight.peekLast();
         if (run == null) {
             run = new Run();
-            onTheirWay.add(run);
+            inFlight.add(run);
         }
         run.last = sequence;
         run.commands++;
@@ -122,7 +123,7 @@ final class ServedSession implements SessionReceiver {
     /** Rejects an invalid command, and blocks the later ones. */
     void reject(long sequence, String reason) {
         connection.tell(
-                new News.Rejected(this, new ClientMessage.Rejected(id, sequence, fence.block(sequence), reason)));
+                new Update.Rejected(this, new ClientMessage.Rejected(id, sequence, fence.block(sequence), reason)));
     }
 
     void advanceDue(long sequence) {
@@ -150,21 +151,21 @@ final class ServedSession implements SessionReceiver {
                 id, List.of(new SessionResult(rejection.sequence(), SessionResult.Status.EXPIRED, null, new byte[0])));
     }
 
-    /** Everything up to that one has an answer. */
+    /** Stops counting the commands up to this sequence. */
     void answered(long sequence, Load load) {
-        Run head = onTheirWay.peekFirst();
+        Run head = inFlight.peekFirst();
         while (head != null && head.last <= sequence) {
-            onTheirWay.remove();
+            inFlight.remove();
             load.add(-head.commands, -head.bytes);
-            head = onTheirWay.peekFirst();
+            head = inFlight.peekFirst();
         }
         if (head != null) {
-            answeredOf(head, sequence, load);
+            shrink(head, sequence, load);
         }
     }
 
-    /** The sequences of a run are neighbours. Its bytes are taken to be spread evenly, as long as it has commands left. */
-    private static void answeredOf(Run run, long sequence, Load load) {
+    /** Removes the answered part of a run. Assumes that all of its commands have the same size. */
+    private static void shrink(Run run, long sequence, Load load) {
         int commands = (int) Math.max(0, run.commands - (run.last - sequence));
         if (commands > 0) {
             long bytes = run.bytes * commands / run.commands;
@@ -174,13 +175,13 @@ final class ServedSession implements SessionReceiver {
         }
     }
 
-    /** Nothing of it is on its way any more, as far as is known here. */
+    /** Stops counting all commands of this session. */
     void forget(Load load) {
         answered(Long.MAX_VALUE, load);
         lastSent = 0;
     }
 
-    /** What one connection has on its way to the node. */
+    /** The commands and payload bytes that one connection has in flight. */
     static final class Load {
         private int commands;
         private long bytes;

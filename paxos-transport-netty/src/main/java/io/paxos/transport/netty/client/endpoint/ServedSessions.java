@@ -15,28 +15,27 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The sessions that are attached through one connection, and what they have on their way to the node. What the node tells of
- * one that left meanwhile is nobody's any more. On the event loop.
- */
+/** The sessions that are attached through one connection. Runs on the event loop. */
 final class ServedSessions {
-    private final Served served;
+    private final Served endpoint;
     private final ClientConnection connection;
     private final CommandIntake intake;
     private final Map<SessionId, ServedSession> sessions = new LinkedHashMap<>();
     private final ServedSession.Load load = new ServedSession.Load();
 
     /**
-     * @param connection is told what the node tells of them, on threads of the node
-     * @param intake takes their commands
+     * Creates an instance without sessions.
+     *
+     * @param connection receives the node's reports, on the node's threads
+     * @param intake receives the commands
      */
-    ServedSessions(Served served, ClientConnection connection, CommandIntake intake) {
-        this.served = served;
+    ServedSessions(Served endpoint, ClientConnection connection, CommandIntake intake) {
+        this.endpoint = endpoint;
         this.connection = connection;
         this.intake = intake;
     }
 
-    /** What they have on their way, all together. */
+    /** Returns what all sessions together have in flight. */
     ServedSession.Load load() {
         return load;
     }
@@ -44,20 +43,20 @@ final class ServedSessions {
     /**
      * Attaches a session that is not attached.
      *
-     * @return what is wrong with the client, or null
+     * @return a description of the client's protocol violation, or null
      */
     @Nullable
     String attach(SessionId id, long boot) {
         if (id.owner() != 0 || id.tag() == 0) {
-            return "session " + id + ", which is no client's";
+            return "session " + id + ", which is not a client session";
         }
-        if (sessions.size() >= served.limits().sessionsMax()) {
-            return "more than " + served.limits().sessionsMax() + " sessions";
+        if (sessions.size() >= endpoint.limits().sessionsMax()) {
+            return "more than " + endpoint.limits().sessionsMax() + " sessions";
         }
         ServedSession session = new ServedSession(id, connection);
         sessions.put(id, session);
         try {
-            served.gateway().attach(id, boot, session);
+            endpoint.gateway().attach(id, boot, session);
         } catch (IllegalArgumentException refused) {
             return "session " + id + ", " + refused.getMessage();
         }
@@ -68,19 +67,19 @@ final class ServedSessions {
         ServedSession session = sessions.get(id);
         if (session != null) {
             forget(session);
-            served.gateway().detach(id, session);
+            endpoint.gateway().detach(id, session);
         }
     }
 
-    /** The connection is gone. */
+    /** Detaches all sessions, after the connection has closed. */
     void detachAll() {
         for (ServedSession session : sessions.values()) {
-            served.gateway().detach(session.id(), session);
+            endpoint.gateway().detach(session.id(), session);
         }
         sessions.clear();
     }
 
-    /** Also what the node had no room for: it is sent again, where the session is attached next. */
+    /** Removes the session, including its commands that the node has not accepted yet. */
     private void forget(ServedSession session) {
         sessions.remove(session.id());
         session.forget(load);
@@ -88,10 +87,10 @@ final class ServedSessions {
     }
 
     /**
-     * Takes in the commands of one frame. Those of a session that is not attached are dropped: its client was told that it ended
-     * here, or will be, and sends them again elsewhere.
+     * Accepts the commands of one frame. Drops those of sessions that are not attached, and those after a rejected
+     * command. The client resends them after its next attachment.
      *
-     * @return what is wrong with the client, or null
+     * @return a description of the client's protocol violation, or null
      */
     @Nullable
     String submit(List<Command> commands) {
@@ -102,7 +101,7 @@ final class ServedSessions {
             if (session == null || session.fence().isBlocked(command.sequence())) {
                 continue;
             }
-            if (!isOfClient(command)) {
+            if (!isAllowedFromClient(command)) {
                 return "a " + command;
             }
             session.sent(command.sequence(), command.payload().length, !same, load);
@@ -120,7 +119,7 @@ final class ServedSessions {
                 continue;
             }
             Optional<String> reason = command.kind() == Command.Kind.COMMAND
-                    ? served.gateway().validate(command.payload())
+                    ? endpoint.gateway().validate(command.payload())
                     : Optional.empty();
             if (reason.isPresent()) {
                 session.reject(command.sequence(), reason.get());
@@ -146,10 +145,10 @@ final class ServedSessions {
         }
     }
 
-    private boolean isOfClient(Command command) {
+    private boolean isAllowedFromClient(Command command) {
         return switch (command.kind()) {
             case COMMAND, SESSION_OPEN, SESSION_CLOSE ->
-                command.payload().length <= served.gateway().commandBytesMax();
+                command.payload().length <= endpoint.gateway().commandBytesMax();
             case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL -> false;
         };
     }
@@ -162,39 +161,39 @@ final class ServedSessions {
         return highest;
     }
 
-    /** Passes on what the node told of one of them. */
-    void tell(ServedSession.News news, Answers answers) {
-        ServedSession session = news.session();
+    /** Converts a report into messages. Ignores it if its attachment has ended. */
+    void report(ServedSession.Update update, Answers answers) {
+        ServedSession session = update.session();
         if (sessions.get(session.id()) != session) {
             return;
         }
-        if (news instanceof ServedSession.News.Results results) {
+        if (update instanceof ServedSession.Update.Results results) {
             long highest = highest(results.results());
             session.answered(highest, load);
             session.advanceDue(highest + 1);
             answers.results(session.id(), results.results());
-        } else if (news instanceof ServedSession.News.Attached attached) {
+        } else if (update instanceof ServedSession.Update.Attached attached) {
             session.forget(load);
             session.advanceDue(attached.due());
             answers.attached(session.id(), attached.due(), attached.cached());
-        } else if (news instanceof ServedSession.News.Gap gap) {
+        } else if (update instanceof ServedSession.Update.Gap gap) {
             session.forget(load);
             answers.message(new ClientMessage.Gap(session.id(), gap.due()));
-        } else if (news instanceof ServedSession.News.Refused refused) {
+        } else if (update instanceof ServedSession.Update.Refused refused) {
             session.forget(load);
             answers.message(new ClientMessage.Refused(session.id(), refused.first(), refused.why()));
-        } else if (news instanceof ServedSession.News.Ended ended) {
+        } else if (update instanceof ServedSession.Update.Ended ended) {
             forget(session);
             answers.message(new ClientMessage.Ended(session.id(), ended.why()));
-        } else if (news instanceof ServedSession.News.Rejected rejected) {
+        } else if (update instanceof ServedSession.Update.Rejected rejected) {
             session.forget(load);
             if (connection.version() >= ClientCodec.VERSION_WITH_REJECTED) {
                 answers.message(rejected.message());
             } else {
-                served.complaints()
+                endpoint.complaints()
                         .warn(
                                 Complaints.Kind.REFUSED,
-                                served.name() + ": ended session " + session.id()
+                                endpoint.name() + ": ended session " + session.id()
                                         + " of an old client, which sees SESSION_EXPIRED: "
                                         + FailureText.printable(
                                                 rejected.message().text()));

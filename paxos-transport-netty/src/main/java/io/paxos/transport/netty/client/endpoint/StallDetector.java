@@ -18,7 +18,7 @@ final class StallDetector {
         // A slow client can need more than the time limit for one large buffer, so a part of it counts too.
         ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
         long progress = frames.bytesSent() + (unsent == null ? 0 : unsent.currentProgress());
-        boolean stalled = frames.bytesOnTheirWay() > 0 && progress == lastProgress;
+        boolean stalled = frames.unsentBytes() > 0 && progress == lastProgress;
         lastProgress = progress;
         stalledSeconds = stalled ? stalledSeconds + EndpointLimits.STALL_CHECK_SECONDS : 0;
         return stalledSeconds >= EndpointLimits.STALL_SECONDS_MAX;

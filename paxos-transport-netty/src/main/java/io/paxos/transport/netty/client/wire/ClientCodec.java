@@ -8,19 +8,19 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The frame around a {@link ClientMessage}, frozen (big-endian); {@link ClientFields} writes and reads what is in it:
- *
+ * Encodes and decodes the frame around a {@link ClientMessage}. {@link ClientFields} handles the body. The layout is
+ * big-endian, and never changes:
  * <pre>
  * magic u32             f1 'P' 'X' 'A'
  * version u16           1
  * kind u16              {@link ClientMessageKind}
  * length u32            of the whole frame, from 20
  * body checksum u32     CRC32C of the body
- * header checksum u32   CRC32C of the 16 bytes before it, so that a damaged length is not waited for
+ * header checksum u32   CRC32C of the 16 bytes before it, which detects a damaged length early
  * body
  * </pre>
  *
- * <p>There is exactly one encoding of each message. Without state; any thread.
+ * <p>Each message has exactly one encoding. Thread-safe.
  */
 public final class ClientCodec {
     /** The first four bytes of every frame; no text protocol starts with f1. */
@@ -37,7 +37,7 @@ public final class ClientCodec {
 
     public static final int HEADER_BYTES = 20;
 
-    /** Longest frame before both sides have told what they take. */
+    /** Maximum length of a frame before both ends have exchanged their limits. */
     public static final int HELLO_BYTES_MAX = 4_096;
 
     /** The version of the header. All protocol versions use the same header. */
@@ -51,7 +51,7 @@ public final class ClientCodec {
 
     private ClientCodec() {}
 
-    /** Bytes that the message takes as a frame; more than an int where it cannot be one. */
+    /** Returns the length of the message's frame. It exceeds an {@code int} if the message is too large to encode. */
     public static long encodedLength(ClientMessage message) {
         return HEADER_BYTES + ClientFields.length(message);
     }
@@ -59,7 +59,7 @@ public final class ClientCodec {
     /**
      * Writes the message as a frame at the buffer's position.
      *
-     * @param out with room for its {@link #encodedLength}
+     * @param out must have {@link #encodedLength} bytes remaining
      */
     public static void encode(ClientMessage message, ByteBuffer out) {
         int start = out.position();
@@ -74,7 +74,7 @@ public final class ClientCodec {
         out.putInt(start + HEADER_CHECKSUM_OFFSET, checksum(out, start, start + HEADER_CHECKSUM_OFFSET));
     }
 
-    /** The message as the bytes of a frame. */
+    /** Returns the frame of a message. */
     public static byte[] encode(ClientMessage message) {
         ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(encodedLength(message)));
         encode(message, out);
@@ -82,11 +82,11 @@ public final class ClientCodec {
     }
 
     /**
-     * Length of the frame that starts at the buffer's position, whose first {@link #HEADER_BYTES} bytes are there. Reads
-     * absolutely.
+     * Checks the header at the buffer's position, and returns the length of its frame. Keeps the position.
      *
-     * @param frameBytesMax longest frame that is taken
-     * @throws MalformedFrameException if no frame of this version and of an allowed length starts here
+     * @param in must have {@link #HEADER_BYTES} bytes remaining
+     * @param frameBytesMax the maximum length of a frame
+     * @throws MalformedFrameException if the header is invalid, or the frame is too long
      */
     public static int lengthOf(ByteBuffer in, int frameBytesMax) {
         int start = in.position();
@@ -97,7 +97,7 @@ public final class ClientCodec {
         int version = Short.toUnsignedInt(in.getShort(start + VERSION_OFFSET));
         if (version != FRAME_VERSION) {
             throw new MalformedFrameException(
-                    "client frame version: " + version + " is unknown to this version, which knows " + FRAME_VERSION);
+                    "client frame version: " + version + " is not supported, expected " + FRAME_VERSION);
         }
         int length = in.getInt(start + LENGTH_OFFSET);
         if (length < HEADER_BYTES || length > frameBytesMax) {
@@ -112,10 +112,10 @@ public final class ClientCodec {
     }
 
     /**
-     * Reads one frame.
+     * Decodes one frame. Checks each length before it allocates memory.
      *
-     * @param whole from position to limit exactly one frame, as {@link #lengthOf} measured it; read in place, and left as it was
-     * @throws MalformedFrameException if it is none; nothing is allocated by an unverified length
+     * @param whole contains exactly one frame between position and limit, which stay unchanged
+     * @throws MalformedFrameException if the frame is invalid
      */
     public static ClientMessage decode(ByteBuffer whole) {
         int start = whole.position();
@@ -147,7 +147,7 @@ public final class ClientCodec {
         }
     }
 
-    /** Leaves position and limit as they were: a view of the bytes would be an object for every checksum. */
+    /** Moves position and limit temporarily, because a view of the buffer would allocate an object. */
     private static int checksum(ByteBuffer bytes, int from, int to) {
         int position = bytes.position();
         int limit = bytes.limit();

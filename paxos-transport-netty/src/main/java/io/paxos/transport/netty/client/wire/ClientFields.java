@@ -23,21 +23,21 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of each {@link ClientMessage}, in their order; {@code docs/client-protocol.md} is the table of them. */
+/** Encodes and decodes the body of each {@link ClientMessage}, as {@code docs/client-protocol.md} specifies. */
 public final class ClientFields {
-    /** Bytes of a result beside those of the state machine. */
+    /** The size of a result, without the state machine's bytes. */
     public static final int RESULT_BYTES = 8 + 1 + 12 + 4;
 
-    /** Bytes of an answer to a read beside those of the state machine. */
+    /** The size of an answer to a read, without the state machine's bytes. */
     public static final int ANSWER_BYTES = 8 + 1 + 8 + 8 + 4;
 
-    /** Bytes of a read beside its query. */
+    /** The size of a read, without its query. */
     static final int READ_BYTES = 8 + 1 + 8 + 4 + 4;
 
-    /** Bytes of a submission, of results and of answers before the first one, at most. */
+    /** Maximum size of a message body before the first element of its list. */
     static final int LIST_BYTES = 16 + 4;
 
-    /** Longest text, in characters. */
+    /** Maximum length of a text, in characters. */
     static final int TEXT_LENGTH_MAX = 512;
 
     private static final int SESSION_BYTES = 16;
@@ -49,7 +49,7 @@ public final class ClientFields {
 
     private ClientFields() {}
 
-    // ---- how long ------------------------------------------------------------------------------------------------
+    // ---- lengths ----------------------------------------------------------------------------------------------------
 
     static long length(ClientMessage message) {
         if (message instanceof ClientMessage.Submit submit) {
@@ -112,7 +112,7 @@ public final class ClientFields {
             return SESSION_BYTES + 8 + 1;
         }
         if (message instanceof ClientMessage.Detach || message instanceof ClientMessage.Pong) {
-            return SESSION_BYTES; // and a pong is two numbers, too
+            return SESSION_BYTES; // a pong is two longs, like a session
         }
         return 8; // a ping
     }
@@ -125,7 +125,7 @@ public final class ClientFields {
         return 4 + textLength(hint.host()) + 2;
     }
 
-    // ---- writing -------------------------------------------------------------------------------------------------
+    // ---- writing ----------------------------------------------------------------------------------------------------
 
     static void write(ClientMessage message, ByteBuffer out) {
         if (message instanceof ClientMessage.Submit submit) {
@@ -213,7 +213,7 @@ public final class ClientFields {
             out.putLong(rejected.sequence()).put((byte) (rejected.neverForwarded() ? 1 : 0));
             write(rejected.text(), out);
         } else {
-            throw new IllegalStateException("no bytes stand for " + message);
+            throw new IllegalStateException("there is no encoding for " + message);
         }
     }
 
@@ -231,7 +231,7 @@ public final class ClientFields {
         out.putShort((short) hint.port());
     }
 
-    /** A log is no place for control characters, of either side. */
+    /** Replaces everything except printable ASCII, because the receiver may log the text. */
     private static void write(String text, ByteBuffer out) {
         int length = Math.min(text.length(), TEXT_LENGTH_MAX);
         out.putShort((short) length);
@@ -241,7 +241,7 @@ public final class ClientFields {
         }
     }
 
-    // ---- reading -------------------------------------------------------------------------------------------------
+    // ---- reading ----------------------------------------------------------------------------------------------------
 
     static ClientMessage read(ClientMessageKind kind, ByteBuffer in) {
         return switch (kind) {
@@ -307,7 +307,7 @@ public final class ClientFields {
             SessionResult.Status status = SessionResult.Status.ofCode(in.get());
             Position position = readPosition(in);
             if (status == SessionResult.Status.APPLIED && position == null) {
-                throw new MalformedFrameException("result: " + sequence + " was applied nowhere");
+                throw new MalformedFrameException("result: " + sequence + " is applied, but has no position");
             }
             results.add(new SessionResult(sequence, status, position, readBytes(in)));
         }
@@ -341,7 +341,7 @@ public final class ClientFields {
         return answers;
     }
 
-    /** A count of things of which each takes at least so many bytes, all of which are there. */
+    /** Reads the length of a list, and checks that the remaining bytes can hold that many elements. */
     private static int readCount(String what, ByteBuffer in, int bytesEach) {
         int count = in.getInt();
         if (count < 1 || (long) count * bytesEach > in.remaining()) {
@@ -405,13 +405,13 @@ public final class ClientFields {
         in.get(text);
         for (byte c : text) {
             if (c < ' ' || c > '~') {
-                throw new MalformedFrameException(String.format("text: %02x is no printable ASCII", c));
+                throw new MalformedFrameException(String.format("text: %02x is not printable ASCII", c));
             }
         }
         return new String(text, StandardCharsets.US_ASCII);
     }
 
-    // The codes of what core names without one; ours, and frozen.
+    // Wire codes for enums of the core. They never change.
 
     private static byte codeOf(ReadLevel.Kind kind) {
         return switch (kind) {
@@ -449,7 +449,7 @@ public final class ClientFields {
         };
     }
 
-    /** A later version that has more codes says so in the frame's version. */
+    /** An unknown code is an error, because a new code requires a new protocol version. */
     private static <C extends Coded> C ofCode(C[] all, byte code) {
         for (C each : all) {
             if (each.code() == code) {

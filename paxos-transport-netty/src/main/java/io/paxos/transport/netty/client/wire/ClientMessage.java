@@ -12,36 +12,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a remote client and a node's endpoint say to each other. The client speaks first, with a hello; after the welcome
- * both send what they like. {@link ClientCodec} has the bytes, {@code docs/client-protocol.md} the whole story.
+ * The messages between a remote client and a node's endpoint. The client begins with a hello. After the welcome, both
+ * ends may send at any time. {@code docs/client-protocol.md} specifies the protocol.
  */
 public sealed interface ClientMessage {
 
     /**
-     * The client's first words.
+     * The client's first message.
      *
-     * @param versionMin oldest version of this protocol that the client speaks
-     * @param versionMax newest one
-     * @param frameBytesMax longest frame that the client takes
-     * @param cluster the cluster it wants, or empty for whichever is there
-     * @param name for the log of the node; printable ASCII
+     * @param versionMin the oldest protocol version that the client supports
+     * @param versionMax the newest one
+     * @param frameBytesMax the longest frame that the client accepts
+     * @param cluster the expected cluster, or empty for any
+     * @param name the client's name for the node's log, in printable ASCII
      */
     record Hello(int versionMin, int versionMax, int frameBytesMax, String cluster, String name)
             implements ClientMessage {}
 
     /**
-     * The node takes this client.
+     * The node accepts the client, and announces the limits of the connection.
      *
-     * @param version the version both speak from now on
-     * @param cluster the node's
+     * @param version the protocol version of the connection
+     * @param cluster the node's cluster
      * @param node the node's id
-     * @param frameBytesMax longest frame that the node takes
-     * @param commandsMax most commands of one connection on their way; more are not read
-     * @param bytesMax most bytes of commands of one connection on their way; more are not read
-     * @param readsMax most reads of one connection on their way
-     * @param commandBytesMax longest payload of a command
-     * @param agreedTimeMillis as applied by this node
-     * @param leader whom it takes for the leader
+     * @param frameBytesMax the longest frame that the node accepts
+     * @param commandsMax maximum number of commands in flight
+     * @param bytesMax maximum sum of their payload bytes
+     * @param readsMax maximum number of reads in flight
+     * @param commandBytesMax maximum payload of one command
+     * @param agreedTimeMillis the agreed time of the node's last applied slot
+     * @param leader the leader that the node knows
      */
     record Welcome(
             int version,
@@ -57,40 +57,39 @@ public sealed interface ClientMessage {
             implements ClientMessage {}
 
     /**
-     * The node does not take this client, or no longer; it closes the connection behind it.
+     * The node refuses to serve the client, and then closes the connection.
      *
-     * @param reason for programs
-     * @param text for the client's log; printable ASCII
+     * @param text a human-readable explanation, in printable ASCII
      */
     record Refusal(Reason reason, String text) implements ClientMessage {}
 
-    /** "Tell me from now on what becomes of this session's commands." */
+    /** Subscribes to the results of a session. */
     record Attach(SessionId session, long boot) implements ClientMessage {}
 
     /**
-     * The session is attached. The results that the session still had stand in {@link Results} before it.
+     * Confirms an attachment. The stored {@link Results} of the session precede it.
      *
-     * @param due the sequence that comes next in the session, as this node has applied it; 1 if the session is not open here
-     * @param agreedTimeMillis as applied by this node
+     * @param due the next sequence that this node expects; 1 if the session is not open there
+     * @param agreedTimeMillis the agreed time of the node's last applied slot
      */
     record Attached(SessionId session, long due, long agreedTimeMillis) implements ClientMessage {}
 
-    /** "I no longer want to hear of this session." Not answered. */
+    /** Ends an attachment. There is no answer. */
     record Detach(SessionId session) implements ClientMessage {}
 
-    /** Commands of attached sessions, each session's in the order of their sequence. */
+    /** Commands of attached sessions, ordered by sequence within each session. */
     record Submit(List<Command> commands) implements ClientMessage {}
 
-    /** What became of commands of an attached session, in the order in which it became known. */
+    /** Results of an attached session, in log order. */
     record Results(SessionId session, List<SessionResult> results) implements ClientMessage {}
 
-    /** An earlier command is missing; nothing from there on took effect so far. "Send again from there." */
+    /** The log skipped commands, because {@code due} was missing. The client resends from there. */
     record Gap(SessionId session, long due) implements ClientMessage {}
 
-    /** This node did not pass these commands on. They may be sent again, here or elsewhere. */
+    /** No leader accepted these copies of the commands. The client may resend them to any node. */
     record Refused(SessionId session, long first, SessionReceiver.Refusal why) implements ClientMessage {}
 
-    /** The session is no longer attached here. */
+    /** The node has ended the attachment. */
     record Ended(SessionId session, String text) implements ClientMessage {}
 
     /**
@@ -107,61 +106,61 @@ public sealed interface ClientMessage {
     /** Answers to reads. */
     record Answers(List<ReadAnswer> answers) implements ClientMessage {}
 
-    /** The node takes another one for the leader from now on. */
+    /** The node's leader has changed. */
     record Leader(LeaderHint leader) implements ClientMessage {}
 
-    /** "Are you there?" */
+    /** Checks that the node is alive. */
     record Ping(long nonce) implements ClientMessage {}
 
-    /** The answer to the ping of that nonce. */
+    /** Answers the ping with the same nonce. An overloaded node sends nonce 0 without a ping. */
     record Pong(long nonce, long agreedTimeMillis) implements ClientMessage {}
 
     /**
-     * Whom a node takes for the leader, and where it serves clients.
+     * The leader that a node knows, with its address for clients.
      *
-     * @param node {@link NodeId#NONE} if it knows none
-     * @param host empty if the node was not told where the leader serves clients
-     * @param port 0 with an empty host
+     * @param node {@link NodeId#NONE} if no leader is known
+     * @param host empty if the leader's client address is not configured
+     * @param port 0 if the host is empty
      */
     record LeaderHint(NodeId node, String host, int port) {
         public static final LeaderHint NONE = new LeaderHint(NodeId.NONE, "", 0);
     }
 
     /**
-     * A read of the state machine.
+     * A query for the state machine.
      *
      * @param id chosen by the client; unique among its open reads on this connection
-     * @param timeoutMillis after this time nobody waits for the answer any more
+     * @param timeoutMillis how long the client waits for the answer
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record ReadRequest(long id, ReadLevel level, int timeoutMillis, byte[] query) {}
 
     /**
      * The answer to a read.
      *
-     * @param slot the state that was read had this slot applied, and nothing behind it; 0 unless it was answered
-     * @param ageMillis how old that state may be as far as the node knows; -1 if it does not
-     * @param bytes what the state machine answered, or else a sentence in ASCII
+     * @param slot the last applied slot of the state that was read; 0 if the read failed
+     * @param ageMillis the maximum age of that state; -1 if it is unknown
+     * @param bytes the state machine's answer, or an explanation in ASCII if the read failed
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record ReadAnswer(long id, ReadStatus status, long slot, long ageMillis, byte[] bytes) {}
 
-    /** What has a code on the wire; the codes are part of the format. */
+    /** An enum constant with a wire code, which never changes. */
     interface Coded {
         int code();
     }
 
-    /** Why a client is not taken. */
+    /** Why a node refuses a client. */
     enum Reason implements Coded {
-        /** The client wants another cluster: its list of addresses is wrong, or an address was reused. */
+        /** The client expects another cluster. Its address list is wrong, or an address was reused. */
         OTHER_CLUSTER(1),
-        /** No version of this protocol that both speak. */
+        /** There is no common protocol version. */
         VERSION(2),
-        /** As many connections as are allowed. */
+        /** The endpoint has reached its connection limit. */
         TOO_MANY_CONNECTIONS(3),
-        /** The endpoint closes. */
+        /** The endpoint is closing. */
         CLOSING(4),
-        /** The client sent what it must not. */
+        /** The client violated the protocol. */
         MISBEHAVED(5);
 
         private final int code;
@@ -176,7 +175,7 @@ public sealed interface ClientMessage {
         }
     }
 
-    /** How a read ended: answered, or else as {@link ReadRefusal} says. */
+    /** The outcome of a read: answered, or one of the reasons in {@link ReadRefusal}. */
     enum ReadStatus implements Coded {
         ANSWERED(1, null),
         NO_LEADER(2, ReadRefusal.NO_LEADER),
@@ -200,7 +199,7 @@ public sealed interface ClientMessage {
             return code;
         }
 
-        /** Null if it was answered. */
+        /** Returns why the read failed, or null if it was answered. */
         @Nullable
         public ReadRefusal refusal() {
             return refusal;
@@ -212,7 +211,7 @@ public sealed interface ClientMessage {
                     return status;
                 }
             }
-            throw new IllegalStateException("no code stands for " + refusal);
+            throw new IllegalStateException("there is no wire code for " + refusal);
         }
     }
 }

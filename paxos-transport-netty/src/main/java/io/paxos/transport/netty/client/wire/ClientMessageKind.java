@@ -3,7 +3,7 @@ package io.paxos.transport.netty.client.wire;
 
 import io.paxos.message.MalformedFrameException;
 
-/** The codes of the messages on the wire; frozen. */
+/** The wire codes of the messages. They never change. */
 public enum ClientMessageKind {
     HELLO(1, ClientMessage.Hello.class),
     WELCOME(2, ClientMessage.Welcome.class),
@@ -47,7 +47,7 @@ public enum ClientMessageKind {
                 return kind;
             }
         }
-        throw new IllegalStateException("no code stands for " + message);
+        throw new IllegalStateException("there is no wire code for " + message);
     }
 
     static ClientMessageKind ofCode(int code) {

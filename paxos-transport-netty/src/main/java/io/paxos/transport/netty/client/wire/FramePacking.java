@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
-/** What one end sends in a turn, in as few frames as may be, none longer than the other one takes. */
+/** Splits lists of commands, reads and results into as few frames as the receiver's frame limit allows. */
 public final class FramePacking {
 
     private FramePacking() {}
@@ -35,22 +35,22 @@ public final class FramePacking {
                 part -> to.accept(new ClientMessage.Results(session, part)));
     }
 
-    /** How much a frame of that length holds beside what comes before the first of a list. */
+    /** Returns how many bytes of list elements fit into a frame. */
     public static int bodyBytesMax(int frameBytesMax) {
         return frameBytesMax - ClientCodec.HEADER_BYTES - ClientFields.LIST_BYTES;
     }
 
-    /** Longest payload of a command that such a frame holds. */
+    /** Returns the longest command payload that fits into a frame. */
     public static int commandBytesMax(int frameBytesMax) {
         return bodyBytesMax(frameBytesMax) - Command.OVERHEAD_BYTES;
     }
 
-    /** Longest query that such a frame holds. */
+    /** Returns the longest query that fits into a frame. */
     public static int queryBytesMax(int frameBytesMax) {
         return bodyBytesMax(frameBytesMax) - ClientFields.READ_BYTES;
     }
 
-    /** One that is too long by itself has a frame to itself: it is for who takes it in to refuse such. */
+    /** An element that exceeds the limit gets an oversized frame of its own. Callers must filter such elements out. */
     private static <T> void pack(List<T> all, ToLongFunction<T> length, int frameBytesMax, Consumer<List<T>> to) {
         long bytesMax = bodyBytesMax(frameBytesMax);
         int from = 0;

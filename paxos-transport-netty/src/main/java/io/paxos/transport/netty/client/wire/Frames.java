@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The frames that go out of one end of a connection: collected during a turn of its event loop, encoded into as few buffers as
- * may be, written and flushed once. On the event loop.
+ * Collects the outgoing messages of a connection, encodes them into few buffers, and flushes them together. Runs on the
+ * event loop.
  */
 public final class Frames {
-    /** Frames of one turn share buffers of up to this size; a larger frame has its own. */
+    /** Frames share buffers of up to this size. A larger frame gets its own buffer. */
     private static final int BUFFER_BYTES = 256 << 10;
 
     private final List<ClientMessage> collected = new ArrayList<>();
@@ -24,13 +24,13 @@ public final class Frames {
         collected.add(message);
     }
 
-    /** Forgets what was collected: the connection is gone. */
+    /** Drops the collected messages. */
     public void clear() {
         collected.clear();
     }
 
-    /** Bytes that were written and that the operating system has not taken. */
-    public long bytesOnTheirWay() {
+    /** Returns how many written bytes the operating system has not accepted yet. */
+    public long unsentBytes() {
         return bytesWritten - bytesSent;
     }
 
@@ -39,7 +39,7 @@ public final class Frames {
         return bytesSent;
     }
 
-    /** Writes and flushes what was collected. */
+    /** Writes and flushes the collected messages. */
     public void flush(Channel channel) {
         if (collected.isEmpty()) {
             return;

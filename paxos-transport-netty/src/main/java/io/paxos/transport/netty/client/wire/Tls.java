@@ -12,19 +12,19 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 
-/** Makes the TLS end of a connection; with the JDK's own TLS, so that no native library is needed. */
+/** Creates the TLS engines of client connections. It uses the JDK's implementation, and needs no native library. */
 @FunctionalInterface
 public interface Tls {
 
     /**
-     * The handler of one connection.
+     * Creates the engine of one connection.
      *
-     * @param host the other end as it was dialled; on the accepting end without meaning
+     * @param host the server's name as the client knows it; the server side ignores host and port
      */
     SSLEngine newEngine(ByteBufAllocator allocator, String host, int port);
 
-    /** The accepting end, with a certificate chain and a private key in PEM files. */
-    static Tls accepting(Path certificateChain, Path privateKey) {
+    /** Returns the server side, with a certificate chain and a private key from PEM files. */
+    static Tls forServer(Path certificateChain, Path privateKey) {
         FailureText.requireReadable("tls", certificateChain);
         FailureText.requireReadable("tls", privateKey);
         try {
@@ -39,8 +39,8 @@ public interface Tls {
         }
     }
 
-    /** The accepting end, as the host application made it; with client certificates if it wants them. */
-    static Tls accepting(SSLContext context, boolean clientCertificates) {
+    /** Returns the server side, with the application's context and optionally with client certificates. */
+    static Tls forServer(SSLContext context, boolean clientCertificates) {
         return (allocator, host, port) -> {
             SSLEngine engine = context.createSSLEngine();
             engine.setUseClientMode(false);
@@ -49,8 +49,8 @@ public interface Tls {
         };
     }
 
-    /** The dialling end, which trusts the certificates in a PEM file, if they are of the host that was dialled. */
-    static Tls dialling(Path trusted) {
+    /** Returns the client side, which trusts the certificates in a PEM file and verifies the host name. */
+    static Tls forClient(Path trusted) {
         FailureText.requireReadable("tls", trusted);
         try {
             SslContext context = SslContextBuilder.forClient()
@@ -64,8 +64,8 @@ public interface Tls {
         }
     }
 
-    /** The dialling end, as the application made it. The certificate must be of the host that was dialled, all the same. */
-    static Tls dialling(SSLContext context) {
+    /** Returns the client side, with the application's context. It always verifies the host name. */
+    static Tls forClient(SSLContext context) {
         return (allocator, host, port) -> {
             SSLEngine engine = context.createSSLEngine(host, port);
             engine.setUseClientMode(true);

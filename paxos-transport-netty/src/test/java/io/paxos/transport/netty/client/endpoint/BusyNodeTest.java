@@ -85,11 +85,11 @@ class BusyNodeTest {
     void aNodeThatHasNoRoomSaysThatItIsThere() {
         node.hasRoom = false;
         client.send(commands(1));
-        assertEquals(List.of(), client.saidWithin(EndpointLimits.BUSY_MILLIS - 1));
-        assertEquals(THERE, client.saidWithin(1));
-        assertEquals(THERE, client.saidWithin(EndpointLimits.BUSY_MILLIS));
+        assertEquals(List.of(), client.receivedWithin(EndpointLimits.BUSY_MILLIS - 1));
+        assertEquals(THERE, client.receivedWithin(1));
+        assertEquals(THERE, client.receivedWithin(EndpointLimits.BUSY_MILLIS));
         node.hasRoom = true;
-        assertEquals(List.of(), client.saidWithin(10 * EndpointLimits.BUSY_MILLIS));
+        assertEquals(List.of(), client.receivedWithin(10 * EndpointLimits.BUSY_MILLIS));
         assertEquals(List.of(1L), node.taken);
     }
 
@@ -97,15 +97,15 @@ class BusyNodeTest {
     void itIsOfferedTheSameAgainAfterPausesThatBecomeLonger() {
         node.hasRoom = false;
         client.send(commands(1));
-        client.saidWithin(1 + 2 + 4 + 8 + 16);
+        client.receivedWithin(1 + 2 + 4 + 8 + 16);
         assertEquals(1 + 5, node.refused);
-        client.saidWithin(EndpointLimits.RETRY_MILLIS_MAX);
+        client.receivedWithin(EndpointLimits.RETRY_MILLIS_MAX);
         assertEquals(1 + 6, node.refused);
         node.hasRoom = true;
-        client.saidWithin(EndpointLimits.RETRY_MILLIS_MAX);
+        client.receivedWithin(EndpointLimits.RETRY_MILLIS_MAX);
         node.hasRoom = false;
         client.send(commands(2));
-        client.saidWithin(EndpointLimits.RETRY_MILLIS_MIN);
+        client.receivedWithin(EndpointLimits.RETRY_MILLIS_MIN);
         assertEquals(1 + 6 + 2, node.refused);
         assertEquals(List.of(1L), node.taken);
     }
@@ -115,9 +115,9 @@ class BusyNodeTest {
         node.hasRoom = false;
         client.send(commands(1));
         node.attached.ended("the node knows better");
-        assertInstanceOf(ClientMessage.Ended.class, client.said().get(0));
+        assertInstanceOf(ClientMessage.Ended.class, client.received().get(0));
         node.hasRoom = true;
-        client.saidWithin(EndpointLimits.RETRY_MILLIS_MAX);
+        client.receivedWithin(EndpointLimits.RETRY_MILLIS_MAX);
         assertEquals(List.of(), node.taken);
     }
 
@@ -126,13 +126,13 @@ class BusyNodeTest {
     void aClientWithAllItsCommandsUnderWayIsHeardAndMaySendThemAgain() {
         client.send(commands(1, 2));
         client.send(new ClientMessage.Ping(5));
-        assertEquals(List.of(new ClientMessage.Pong(5, 1)), client.said());
+        assertEquals(List.of(new ClientMessage.Pong(5, 1)), client.received());
         for (int i = 0; i < 10; i++) {
             client.send(commands(1, 2));
         }
         assertEquals(22, node.taken.size());
         client.send(new ClientMessage.Ping(6));
-        assertEquals(List.of(new ClientMessage.Pong(6, 1)), client.saidWithin(10 * EndpointLimits.BUSY_MILLIS));
+        assertEquals(List.of(new ClientMessage.Pong(6, 1)), client.receivedWithin(10 * EndpointLimits.BUSY_MILLIS));
     }
 
     @Test
@@ -140,9 +140,9 @@ class BusyNodeTest {
         client.send(commands(1, 2, 3));
         client.send(commands(4));
         client.send(new ClientMessage.Ping(5));
-        assertEquals(List.of(), client.saidWithin(10 * EndpointLimits.BUSY_MILLIS));
+        assertEquals(List.of(), client.receivedWithin(10 * EndpointLimits.BUSY_MILLIS));
         node.attached.results(List.of(gone(1), gone(2), gone(3)));
-        List<ClientMessage> said = client.said();
+        List<ClientMessage> said = client.received();
         assertInstanceOf(ClientMessage.Results.class, said.get(0));
         assertEquals(List.of(new ClientMessage.Pong(5, 1)), said.subList(1, said.size()));
         assertEquals(List.of(1L, 2L, 3L, 4L), node.taken);
@@ -155,12 +155,12 @@ class BusyNodeTest {
         client.send(commands(4));
         assertEquals(List.of(1L, 2L, 3L), node.taken);
         node.attached.results(List.of(gone(1)));
-        client.said();
+        client.received();
         assertEquals(List.of(1L, 2L, 3L, 4L), node.taken);
         client.send(commands(5));
         assertEquals(List.of(1L, 2L, 3L, 4L), node.taken);
         node.attached.results(List.of(gone(3), gone(2)));
-        client.said();
+        client.received();
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), node.taken);
         client.send(commands(6, 7)); // and 4 and 5, which have no answer: each counts, once
         client.send(commands(8));
@@ -172,22 +172,22 @@ class BusyNodeTest {
     void behindAGapTheSameCommandsCountAgain() {
         client.send(commands(1, 2));
         node.attached.gap(1);
-        assertInstanceOf(ClientMessage.Gap.class, client.said().get(0));
+        assertInstanceOf(ClientMessage.Gap.class, client.received().get(0));
         client.send(commands(1, 2, 3));
         client.send(new ClientMessage.Ping(5));
-        assertEquals(List.of(), client.said());
+        assertEquals(List.of(), client.received());
     }
 
     @Test
     void theSameGoesForReads() {
         client.send(new ClientMessage.Reads(List.of(read(1))));
         client.send(new ClientMessage.Ping(5));
-        assertEquals(List.of(new ClientMessage.Pong(5, 1)), client.said());
+        assertEquals(List.of(new ClientMessage.Pong(5, 1)), client.received());
         client.send(new ClientMessage.Reads(List.of(read(2))));
         client.send(new ClientMessage.Ping(6));
-        assertEquals(List.of(), client.said());
+        assertEquals(List.of(), client.received());
         node.reader.answered(0, new byte[0], 40, 0);
-        List<ClientMessage> said = client.said();
+        List<ClientMessage> said = client.received();
         assertInstanceOf(ClientMessage.Answers.class, said.get(0));
         assertEquals(new ClientMessage.Pong(6, 1), said.get(1));
     }

@@ -38,7 +38,7 @@ final class EmbeddedClient implements AutoCloseable {
         channel.pipeline().addLast(new ClientConnection(context));
         channel.pipeline().fireChannelActive();
         send(new ClientMessage.Hello(1, versionMax, 1 << 16, "", "test"));
-        List<ClientMessage> said = said();
+        List<ClientMessage> said = received();
         assertEquals(1, said.size(), said::toString);
         welcome = assertInstanceOf(ClientMessage.Welcome.class, said.get(0));
     }
@@ -52,7 +52,7 @@ final class EmbeddedClient implements AutoCloseable {
     }
 
     /** Everything that the client was told since it was asked last. */
-    List<ClientMessage> said() {
+    List<ClientMessage> received() {
         channel.runPendingTasks();
         List<ClientMessage> said = new ArrayList<>();
         for (ByteBuf next = channel.readOutbound(); next != null; next = channel.readOutbound()) {
@@ -69,12 +69,12 @@ final class EmbeddedClient implements AutoCloseable {
     }
 
     /** Time goes by, a millisecond at a time, and everything that falls due in it is done when it does. */
-    List<ClientMessage> saidWithin(int millis) {
+    List<ClientMessage> receivedWithin(int millis) {
         List<ClientMessage> said = new ArrayList<>();
         for (int i = 0; i < millis; i++) {
             channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
             channel.runScheduledPendingTasks();
-            said.addAll(said());
+            said.addAll(received());
         }
         return said;
     }

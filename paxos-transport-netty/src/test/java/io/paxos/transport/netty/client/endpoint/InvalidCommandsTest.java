@@ -50,7 +50,7 @@ class InvalidCommandsTest {
         EmbeddedClient client = new EmbeddedClient(new StrictGateway(), EndpointLimits.DEFAULT, versionMax);
         assertEquals(Math.min(versionMax, 2), client.welcome().version());
         client.send(new ClientMessage.Attach(SESSION, 1));
-        assertEquals(List.of(new ClientMessage.Attached(SESSION, 2, 1)), client.said());
+        assertEquals(List.of(new ClientMessage.Attached(SESSION, 2, 1)), client.received());
         return client;
     }
 
@@ -74,7 +74,7 @@ class InvalidCommandsTest {
         try (EmbeddedClient client = attach(9)) {
             client.send(commandsFrom(2, 1, 0, 1, 0));
             client.send(commandsFrom(6, 1));
-            assertEquals(List.of(new ClientMessage.Rejected(SESSION, 3, true, "empty")), client.said());
+            assertEquals(List.of(new ClientMessage.Rejected(SESSION, 3, true, "empty")), client.received());
             assertEquals(List.of(2L), forwarded);
             client.send(new ClientMessage.Attach(SESSION, 1));
             client.send(commandsFrom(3, 1));
@@ -87,7 +87,7 @@ class InvalidCommandsTest {
         try (EmbeddedClient client = attach(2)) {
             client.send(commandsFrom(2, 1));
             client.send(commandsFrom(2, 0));
-            assertEquals(List.of(new ClientMessage.Rejected(SESSION, 2, false, "empty")), client.said());
+            assertEquals(List.of(new ClientMessage.Rejected(SESSION, 2, false, "empty")), client.received());
         }
     }
 
@@ -95,10 +95,10 @@ class InvalidCommandsTest {
     void oldClientSeesAnExpiryAfterTheResultsOfItsEarlierCommands() {
         try (EmbeddedClient client = attach(1)) {
             client.send(commandsFrom(2, 1, 0, 1));
-            assertEquals(List.of(), client.said());
+            assertEquals(List.of(), client.received());
             receiver.results(
                     List.of(new SessionResult(2, SessionResult.Status.APPLIED, new Position(5, 0), new byte[0])));
-            assertEquals(List.of("2 APPLIED", "3 EXPIRED"), summary(client.said()));
+            assertEquals(List.of("2 APPLIED", "3 EXPIRED"), summary(client.received()));
             assertEquals(List.of(2L), forwarded);
         }
     }
@@ -108,7 +108,7 @@ class InvalidCommandsTest {
         try (EmbeddedClient client = attach(1)) {
             client.send(commandsFrom(2, 1));
             client.send(commandsFrom(2, 0));
-            assertEquals(List.of("Attached", "2 EXPIRED"), summary(client.said()));
+            assertEquals(List.of("Attached", "2 EXPIRED"), summary(client.received()));
         }
     }
 }

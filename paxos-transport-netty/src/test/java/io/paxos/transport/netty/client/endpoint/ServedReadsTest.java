@@ -99,17 +99,17 @@ class ServedReadsTest {
         receiver.answered(0, new byte[] {5}, 40, 0);
         receiver.refused(1, ReadRefusal.OVERLOADED, "too long");
         receiver.refused(2, ReadRefusal.OVERLOADED, "too long");
-        assertEquals(List.of("11 ANSWERED"), said());
+        assertEquals(List.of("11 ANSWERED"), received());
         assertEquals(List.of("3 of [1, 2, 3] LOCAL in 1000", "2 of [2, 3] LOCAL in 1000"), asked);
         receivers.get(1).refused(0, ReadRefusal.OVERLOADED, "no room");
         receivers.get(1).refused(1, ReadRefusal.OVERLOADED, "no room");
-        assertEquals(List.of("12 OVERLOADED", "13 OVERLOADED"), said(), "nothing of it was asked");
+        assertEquals(List.of("12 OVERLOADED", "13 OVERLOADED"), received(), "nothing of it was asked");
         assertEquals(2, asked.size());
     }
 
-    private List<String> said() {
+    private List<String> received() {
         List<String> answers = new ArrayList<>();
-        for (ClientMessage each : client.said()) {
+        for (ClientMessage each : client.received()) {
             assertInstanceOf(ClientMessage.Answers.class, each)
                     .answers()
                     .forEach(answer -> answers.add(answer.id() + " " + answer.status()));
@@ -125,7 +125,7 @@ class ServedReadsTest {
         receiver.answered(0, new byte[] {5}, 40, 0);
         receiver.refused(1, ReadRefusal.THREW, "no such question");
         receiver.answered(2, new byte[0], 40, 0);
-        List<ClientMessage> said = client.said();
+        List<ClientMessage> said = client.received();
         assertEquals(1, said.size());
         List<String> answers = new ArrayList<>();
         for (ReadAnswer each :
