@@ -39,7 +39,7 @@ final class SimulatedSession implements ClientSession.Port {
     private static final int TICKS_PER_ELECTION_TIMEOUT = 8;
     private static final int LATE_COPIES_ONE_IN = 20;
     private static final int DISCONNECTS_ONE_IN = 30;
-    private static final int OUTAGES_ONE_IN = 20;
+    private static final int OUTAGES_ONE_IN = 5;
     private static final int REJECTIONS_ONE_IN = 8;
     private static final int FORWARDED_MAX = 2_000;
     private static final int WINDOW_MAX = 64;
@@ -69,8 +69,8 @@ final class SimulatedSession implements ClientSession.Port {
         this.cluster = cluster;
         this.world = cluster.world();
         this.random = random;
-        this.outagePlanned = random.nextBoolean();
-        this.sessionTimeoutMillis = random.nextLong(SessionOpening.TIMEOUT_MILLIS_MIN, outagePlanned ? 1_500 : 4_000);
+        this.outagePlanned = random.nextInt(3) == 0;
+        this.sessionTimeoutMillis = random.nextLong(SessionOpening.TIMEOUT_MILLIS_MIN, outagePlanned ? 1_100 : 4_000);
         this.hasRejections = random.nextInt(3) == 0;
         int electionMillis = Math.toIntExact(cluster.config().electionTimeoutMaxMillis());
         int answerMillis = random.nextInt(electionMillis / 2, electionMillis + 1);
@@ -84,13 +84,16 @@ final class SimulatedSession implements ClientSession.Port {
     }
 
     void submit(byte[] payload, long timeoutMillis, Consumer<CommandOutcome> callback) {
-        session.submit(new PendingCommand(payload, nowMillis() + timeoutMillis, callback));
+        // The caller must still be waiting when the client learns that its session has expired.
+        long outageMillis = outagePlanned ? 2 * sessionTimeoutMillis : 0;
+        session.submit(new PendingCommand(payload, nowMillis() + timeoutMillis + outageMillis, callback));
         session.flush(nowMillis());
     }
 
     /** Ends the client's own faults. */
     void endFaults() {
         faultsEnded = true;
+        outagePlanned = false;
         offlineUntilMillis = 0;
     }
 
@@ -108,7 +111,7 @@ final class SimulatedSession implements ClientSession.Port {
         if (stopped) {
             return;
         }
-        if (!faultsEnded) {
+        if (!faultsEnded && nowMillis() >= offlineUntilMillis) { // delayed copies would keep the session alive
             injectFaults();
         }
         maintainConnection();
@@ -191,9 +194,9 @@ final class SimulatedSession implements ClientSession.Port {
                             command.session(),
                             command.sequence(),
                             Payload.operationOf(command.payload())));
-            if (outagePlanned && !faultsEnded && random.nextInt(OUTAGES_ONE_IN) == 0) {
+            if (outagePlanned && random.nextInt(OUTAGES_ONE_IN) == 0) {
                 outagePlanned = false;
-                offlineUntilMillis = nowMillis() + random.nextLong(sessionTimeoutMillis, 2 * sessionTimeoutMillis);
+                offlineUntilMillis = nowMillis() + random.nextLong(sessionTimeoutMillis, sessionTimeoutMillis * 3 / 2);
                 disconnect();
             }
         }
