@@ -40,7 +40,8 @@ final class JournalSpaceTest {
     @Parameter
     private int blockBytes;
 
-    private MemoryStorage storage;
+    /** The initial value serves the replay of planted bugs, which skips the setup method. */
+private MemoryStorage storage = new MemoryStorage();
 
     @BeforeEach
     void makeStorage() {

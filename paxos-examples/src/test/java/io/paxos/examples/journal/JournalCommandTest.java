@@ -186,7 +186,7 @@ class JournalCommandTest {
         flip(node.resolve("snapshot-0000000000000003.snap"), SEGMENT_HEADER_BYTES + 20);
         assertEquals(DAMAGED, run("verify", node.toString()), err::toString);
         assertOut("snapshot-0000000000000003.snap at offset 4096: ");
-        assertOut("a start: sets it aside, and goes on from the one before it and the log");
+        assertOut("a start: renames it, and uses the previous snapshot and the log");
         assertOut("verdict   damaged; a start skips the damaged snapshot\n");
     }
 
