@@ -46,7 +46,7 @@ final class JournalCrashTest {
     private static final String FIRST = SegmentHeader.fileName(1);
 
     @Parameter
-    private int blockBytes;
+    private int blockBytes = 1; // the replay of planted bugs injects no parameter
 
     @BeforeAll
     static void hushTheThousandsOfTornTails() {

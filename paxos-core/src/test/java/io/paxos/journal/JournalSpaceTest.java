@@ -41,7 +41,7 @@ final class JournalSpaceTest {
     private int blockBytes;
 
     /** The initial value serves the replay of planted bugs, which skips the setup method. */
-private MemoryStorage storage = new MemoryStorage();
+    private MemoryStorage storage = new MemoryStorage();
 
     @BeforeEach
     void makeStorage() {

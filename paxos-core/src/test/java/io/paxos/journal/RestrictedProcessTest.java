@@ -65,7 +65,8 @@ final class RestrictedProcessTest {
                 SegmentedJournal.open(storage, Samples.CLUSTER, Samples.A.node(), new JournalOptions(16 << 10, true))) {
             journal.append(Samples.founding());
             // Classes in a directory cannot be loaded without a descriptor, so each step runs once beforehand.
-            voteUpTo(journal, 1, 16); journal.checkOwnership();
+            voteUpTo(journal, 1, 16);
+            journal.checkOwnership();
             assertEquals(16, journal.readChosen(ALL, 1 << 20).size());
             assertEquals("loaded", new ResourceShortageException(new IOException("loaded")).getMessage());
 
