@@ -39,15 +39,7 @@ class SingleDecreePageTest {
         assertEquals(List.of(), missing);
         assertEquals(
                 page.split("```java\n", -1).length - 1, excerpts, "each excerpt names its file on the line before");
-        assertEquals(
-                new TreeSet<>(List.of(
-                        "Acceptor.java",
-                        "Effects.java",
-                        "Learner.java",
-                        "Member.java",
-                        "Memory.java",
-                        "Proposer.java")),
-                files);
+        assertEquals(new TreeSet<>(List.of("Acceptor.java", "Learner.java", "Memory.java", "Proposer.java")), files);
     }
 
     @Test

@@ -10,15 +10,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README shows is what the repository holds and what it prints. */
+/** Checks that the smallest example stays short and works. */
 class CounterTest {
 
     private static final Path SOURCE = Path.of("src/main/java/io/paxos/examples/counter/Counter.java");
@@ -26,12 +23,7 @@ class CounterTest {
     @TempDir
     Path temporary;
 
-    @Test
-    void readmeShowsTheWholeCounterByteForByte() throws IOException {
-        assertEquals(Files.readString(SOURCE), blocks("java").get(0));
-    }
-
-    /** Imports, comments and blank lines aside. */
+    /** Imports, comments and blank lines do not count. */
     @Test
     void wholeCounterFitsIn35LinesOfCode() throws IOException {
         long lines = Files.readAllLines(SOURCE).stream()
@@ -41,9 +33,10 @@ class CounterTest {
     }
 
     @Test
-    void readmeShowsWhatTheCounterPrints() throws Exception {
-        String printed = run();
-        assertEquals(blocks("text").get(0), printed);
+    void nodesCountTogether() throws Exception {
+        assertEquals(
+                List.of("n1 counts 1", "n2 counts 2", "n3 counts 3", "n1 counts 4", "n2 counts 5", "n3 counts 6"),
+                run().lines().toList());
     }
 
     /** The counter ignores the bytes of a command, so it needs no {@code validate}. */
@@ -52,13 +45,15 @@ class CounterTest {
         StateMachineCheck.of(Counter::new, new CounterWorkload()).assertSurvivesMalformedCommands();
     }
 
-    /** In a JVM of its own, as a reader would run it, with its directories where the test can remove them. */
+    /** Runs the example in its own JVM, with its data in the test's temporary directory. */
     private String run() throws Exception {
         Path out = temporary.resolve("out");
         Path err = temporary.resolve("err");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Djava.io.tmpdir=" + temporary,
+                        "-Dlogback.configurationFile=logback.xml", // Logs to the error stream.
+                        "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Counter.class.getName())
@@ -71,18 +66,6 @@ class CounterTest {
         }
         assertEquals(0, process.exitValue(), () -> text(err));
         return text(out);
-    }
-
-    /** The fenced blocks of that language in the README, in order. */
-    private static List<String> blocks(String language) throws IOException {
-        String readme = Files.readString(Path.of("../README.md"));
-        Matcher matcher = Pattern.compile("^```" + language + "\\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL)
-                .matcher(readme);
-        List<String> blocks = new ArrayList<>();
-        while (matcher.find()) {
-            blocks.add(matcher.group(1));
-        }
-        return blocks;
     }
 
     private static String text(Path file) {

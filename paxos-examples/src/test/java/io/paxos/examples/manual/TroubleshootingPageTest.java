@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Compares the messages in {@code docs/troubleshooting.md} with the string literals of the library. */
+class TroubleshootingPageTest {
+    private static final String LITERAL = "\"((?:[^\"\\\\\\n]++|\\\\.)*+)\"";
+
+    @Test
+    void everyListedMessageExists() throws IOException {
+        String literals = String.join("\n", MarkdownPage.findAll(LITERAL, librarySource()));
+        List<String> listed = messagesOf(MarkdownPage.read("docs/troubleshooting.md"));
+        assertFalse(listed.isEmpty());
+        assertEquals(
+                List.of(),
+                listed.stream().filter(message -> !literals.contains(message)).toList(),
+                "docs/troubleshooting.md lists messages that the library does not have");
+    }
+
+    @Test
+    void everyLoggedWarningAndErrorIsListed() throws IOException {
+        List<String> listed = messagesOf(MarkdownPage.read("docs/troubleshooting.md"));
+        List<String> formats = MarkdownPage.findAll("LOG\\.(?:warn|error)\\(\\s*" + LITERAL, librarySource());
+        assertFalse(formats.isEmpty());
+        assertEquals(
+                List.of(),
+                formats.stream()
+                        .filter(format -> format.chars().anyMatch(Character::isLetter))
+                        .filter(format -> listed.stream().noneMatch(format::contains))
+                        .toList(),
+                "add a part of each message to docs/troubleshooting.md");
+    }
+
+    private static List<String> messagesOf(MarkdownPage page) {
+        return page.codeRows().stream()
+                .flatMap(row -> MarkdownPage.findAll("`([^`]+)`", row.get(0)).stream())
+                .toList();
+    }
+
+    /** Returns the main code of both library modules, with concatenated literals joined. */
+    private static String librarySource() throws IOException {
+        StringBuilder source = new StringBuilder();
+        for (String module : List.of("paxos-core", "paxos-transport-netty")) {
+            for (Path file : MarkdownPage.filesBelow(MarkdownPage.REPOSITORY.resolve(module + "/src/main"), ".java")) {
+                source.append(Files.readString(file));
+            }
+        }
+        return source.toString().replaceAll("\"\\s*\\+\\s*\"", "");
+    }
+}
