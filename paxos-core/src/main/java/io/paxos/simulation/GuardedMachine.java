@@ -38,10 +38,8 @@ final class GuardedMachine {
         try {
             machine.validate(command.clone());
             return null;
-        } catch (RuntimeException refusal) {
+        } catch (Exception | Error refusal) { // a real node also treats everything thrown as a refusal
             return refusal;
-        } catch (Error error) {
-            throw new MachineCallException("validate threw " + error + " for " + ByteSummary.of(command), error);
         }
     }
 

@@ -310,7 +310,7 @@ class CheckFindingsTest {
             @Override
             public void validate(byte[] command) {
                 if (numberIn(command) == 1_000) {
-                    throw new IllegalArgumentException("forbidden");
+                    throw new AssertionError("forbidden");
                 }
             }
 

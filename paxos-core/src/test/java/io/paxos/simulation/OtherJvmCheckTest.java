@@ -55,6 +55,7 @@ class OtherJvmCheckTest {
 
     /** In this JVM, the machine of the test above behaves like one of these two. */
     @Test
+    @Tag("thorough")
     void correctMachineIsNotConfusedWithASimilarFaultyOne() {
         boolean isAscending = Set.of("a", "b").iterator().next().equals("a");
 
