@@ -161,14 +161,12 @@ class DiskFaultIT {
     @Test
     void aLeaderWhoseForcesHangHandsOverAndFollowsUntilItsDiskIsWell() {
         try {
-            String log = "";
-            try (Strace strace = inject(force, FORCE_TAKES)) {
-                KvCluster.await("another leader", () -> leadsAnother(leader));
+            String log = logOfLeaderWithHangingForces();
+            // On a busy machine, an election can depose the leader before its disk counts as slow.
+            for (int retry = 0; retry < 2 && !log.contains("hands leadership over"); retry++) {
                 clients.awaitProgress();
-                clients.awaitProgress();
-                assertTrue(cluster.isAlive(leader));
-                log = cluster.logText(leader);
-                assertTrue(strace.calls().size() >= 1);
+                leader = cluster.awaitLeader();
+                log = logOfLeaderWithHangingForces();
             }
             assertTrue(log.contains(id(leader) + ": disk slow: oldest write "), log);
             assertTrue(log.contains("This node does not lead until the disk is well"), log);
@@ -180,6 +178,20 @@ class DiskFaultIT {
             clients.stopAndCheck();
         } finally {
             end();
+        }
+    }
+
+    private String logOfLeaderWithHangingForces() {
+        // The slow period may have begun already, in which case the node does not warn again.
+        int start = Math.max(0, cluster.logText(leader).lastIndexOf("the disk is well again"));
+        try (Strace strace = inject(force, FORCE_TAKES)) {
+            KvCluster.await("warning", () -> cluster.logText(leader).indexOf("disk slow", start) >= 0);
+            KvCluster.await("another leader", () -> leadsAnother(leader));
+            clients.awaitProgress();
+            clients.awaitProgress();
+            assertTrue(cluster.isAlive(leader));
+            KvCluster.await("delayed call", () -> !strace.calls().isEmpty());
+            return cluster.logText(leader).substring(start);
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -35,6 +36,25 @@ class ReleasedDataIT {
             assertEquals(":5", client.callUntilAnswered(cluster.port(0), "ONCE billing-7 5 incr invoices"));
             assertEquals("5", client.callUntilAnswered(cluster.port(1), "GET invoices"));
             assertEquals(":6", client.callUntilAnswered(cluster.port(2), "ONCE billing-7 6 incr invoices"));
+        }
+    }
+
+    /** The log of this sample is trimmed, so the values prove that each node has read a snapshot. */
+    @Test
+    void everyNodeOpensFormatTwoCompletely() throws IOException {
+        Archives.extract(ARCHIVES.resolve("format-2.zip"), home);
+        try (KvCluster cluster = KvCluster.start(home); KvClient client = new KvClient()) {
+            for (int node = 0; node < KvCluster.NODES; node++) {
+                int port = cluster.port(node);
+                assertEquals("0", cluster.info(node, "damaged_places"), cluster.logText(node));
+                assertEquals(":5", client.callUntilAnswered(port, "DBSIZE"));
+                assertEquals("3 3 3 $-1 v", client.callUntilAnswered(port, "MGET a b c d expiring"));
+                assertEquals(":-1", client.callUntilAnswered(port, "TTL a"));
+                for (String key : List.of("expiring", "c")) { // both expire after 63 years
+                    assertTrue(Long.parseLong(client.callUntilAnswered(port, "TTL " + key).substring(1)) > 0, key);
+                }
+            }
+            assertEquals(":1", client.callUntilAnswered(cluster.port(0), "ONCE billing-7 1 incr invoices"));
         }
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.kv.KvClient.Answer;
 import io.paxos.examples.kv.KvClient.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,8 +72,9 @@ class SnapshotIT {
         cluster.start(AWAY, OPTIONS);
         cluster.awaitReady(AWAY);
         assertTrue(received(cluster, AWAY));
-        assertTrue(number(cluster, AWAY, "floor_slot") > known);
-        assertEquals("none", cluster.info(AWAY, "snapshot_fetch"));
+        KvCluster.await("trimmed log", () -> number(cluster, AWAY, "floor_slot") > known);
+        KvCluster.await(
+                "end of the fetch", () -> cluster.info(AWAY, "snapshot_fetch").equals("none"));
         assertEverythingIsThere(cluster, AWAY);
     }
 
@@ -124,10 +124,11 @@ class SnapshotIT {
 
     private void write(KvCluster cluster, int node) {
         String key = "key-" + written.size();
-        Answer answer = client.set(cluster.port(node), key, value(key));
-        if (answer.outcome() == Outcome.ACKNOWLEDGED) {
-            written.add(key);
-        }
+        // A write with an unknown outcome is repeated, so that the number of keys is certain.
+        KvCluster.await(
+                "write of " + key,
+                () -> client.set(cluster.port(node), key, value(key)).outcome() == Outcome.ACKNOWLEDGED);
+        written.add(key);
     }
 
     private static String value(String key) {
