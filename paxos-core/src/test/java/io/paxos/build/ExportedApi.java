@@ -98,8 +98,11 @@ public final class ExportedApi {
     private static List<String> declarations(Class<?> type) {
         List<String> lines = new ArrayList<>();
         lines.add((kind(type) + " " + typeParameters(type.getTypeParameters())).strip());
-        if (!type.isInterface() && !type.isEnum() && !type.isRecord() && type.getSuperclass() != Object.class) {
-            lines.add("extends " + type.getGenericSuperclass().getTypeName());
+        if (!type.isInterface() && !type.isEnum() && !type.isRecord()) {
+            // Listing all ancestors allows a new class between a type and its released superclass.
+            for (Class<?> each = type; each.getSuperclass() != Object.class; each = each.getSuperclass()) {
+                lines.add("extends " + each.getGenericSuperclass().getTypeName());
+            }
         }
         for (Type implemented : type.getGenericInterfaces()) {
             lines.add("implements " + implemented.getTypeName());

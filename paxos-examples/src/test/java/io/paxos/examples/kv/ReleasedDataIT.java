@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +43,8 @@ class ReleasedDataIT {
     @Test
     void everyNodeOpensFormatTwoCompletely() throws IOException {
         Archives.extract(ARCHIVES.resolve("format-2.zip"), home);
-        try (KvCluster cluster = KvCluster.start(home); KvClient client = new KvClient()) {
+        try (KvCluster cluster = KvCluster.start(home);
+                KvClient client = new KvClient()) {
             for (int node = 0; node < KvCluster.NODES; node++) {
                 int port = cluster.port(node);
                 assertEquals("0", cluster.info(node, "damaged_places"), cluster.logText(node));
@@ -51,7 +52,11 @@ class ReleasedDataIT {
                 assertEquals("3 3 3 $-1 v", client.callUntilAnswered(port, "MGET a b c d expiring"));
                 assertEquals(":-1", client.callUntilAnswered(port, "TTL a"));
                 for (String key : List.of("expiring", "c")) { // both expire after 63 years
-                    assertTrue(Long.parseLong(client.callUntilAnswered(port, "TTL " + key).substring(1)) > 0, key);
+                    assertTrue(
+                            Long.parseLong(client.callUntilAnswered(port, "TTL " + key)
+                                            .substring(1))
+                                    > 0,
+                            key);
                 }
             }
             assertEquals(":1", client.callUntilAnswered(cluster.port(0), "ONCE billing-7 1 incr invoices"));
