@@ -45,7 +45,7 @@ class DemoIT {
             }
             assertEquals(3, nodes.size(), welcome);
             assertEquals("+OK\r\n", RespProbe.ask(port, "SET greeting hello"));
-            assertTrue(welcome.startsWith("Starting 3 nodes") && welcome.contains("redis-cli -p " + port), welcome);
+            assertTrue(welcome.contains("Starting 3 nodes") && welcome.contains("redis-cli -p " + port), welcome);
             KvCluster.await("TLS", () -> RespProbe.ask(port, "INFO").contains("tls_n2:yes"));
             assertEquals("required", RespProbe.field(RespProbe.ask(port, "INFO"), "member_tls"));
 

@@ -21,6 +21,8 @@ import io.paxos.message.Message;
 import io.paxos.model.Ballot;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
+import io.paxos.model.Proposal;
+import io.paxos.model.Value;
 import io.paxos.transport.Introduction;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -59,8 +61,8 @@ class ForgedHelloTest {
                 assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloOf(n2, HIGH_BOOT)));
                 until("the real n2 stops", () -> !cluster.node(N2).health().isLive());
 
-                forged.socket.getOutputStream().write(heartbeatOf(n2, cluster));
-                until("n1 believes the forged heartbeat", () -> followsForgedBallot(cluster, n2));
+                forged.socket.getOutputStream().write(acceptOf(n2, cluster));
+                until("n1 votes for the forged proposal", () -> promisedForgedBallot(cluster, n2));
             }
         }
     }
@@ -72,7 +74,7 @@ class ForgedHelloTest {
             MemberId n2 = new MemberId(N2, cluster.node(N2).status().incarnation());
 
             assertRefused(cluster, helloOf(n2, HIGH_BOOT));
-            assertRefused(cluster, concat(helloOf(n2, HIGH_BOOT), heartbeatOf(n2, cluster)));
+            assertRefused(cluster, concat(helloOf(n2, HIGH_BOOT), acceptOf(n2, cluster)));
             assertTrue(cluster.node(N2).health().isLive());
             stopN2(cluster);
             assertRefused(cluster, helloOf(OTHER_INCARNATION, 1));
@@ -81,7 +83,7 @@ class ForgedHelloTest {
             cluster.awaitConnected();
             cluster.node(N2).submitAndWait(new byte[Long.BYTES], TlsCluster.TIMEOUT);
             assertEquals(0, cluster.transport(N2).counters().hellosRefused(), "n1 remembers no forged hello");
-            assertFalse(followsForgedBallot(cluster, n2));
+            assertFalse(promisedForgedBallot(cluster, n2));
         }
     }
 
@@ -119,8 +121,9 @@ class ForgedHelloTest {
         return hello(Greeting.of(new Introduction(CLUSTER, claimed, boot), 5, N1, FRAME_BYTES_MAX));
     }
 
-    private static byte[] heartbeatOf(MemberId claimed, TlsCluster cluster) {
-        Message message = new Message.Heartbeat(forgedBallot(claimed), 1, true, 0);
+    private static byte[] acceptOf(MemberId claimed, TlsCluster cluster) {
+        long openSlot = cluster.node(N1).status().knownChosen() + 5;
+        Message message = new Message.Accept(new Proposal(openSlot, forgedBallot(claimed), Value.of(new byte[1])));
         return encoded(new Frame(cluster.node(N1).status().founding(), 0, claimed, HIGH_BOOT, message));
     }
 
@@ -128,7 +131,7 @@ class ForgedHelloTest {
         return new Ballot(5_000, claimed);
     }
 
-    private static boolean followsForgedBallot(TlsCluster cluster, MemberId claimed) {
-        return cluster.node(N1).status().leaderBallot().compareTo(forgedBallot(claimed)) >= 0;
+    private static boolean promisedForgedBallot(TlsCluster cluster, MemberId claimed) {
+        return cluster.node(N1).status().promised().compareTo(forgedBallot(claimed)) >= 0;
     }
 }

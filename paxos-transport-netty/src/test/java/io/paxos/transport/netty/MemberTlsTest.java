@@ -234,9 +234,9 @@ class MemberTlsTest {
         LocalNode local = Fixtures.local(frame -> {}, new Complaints(LoggerFactory.getLogger(getClass()), () -> 0));
         SslHandler tls = new SslHandler(
                 TlsCredentials.load(issue(N2_URI, -1, 30), () -> now).newEngine(true));
-        EmbeddedChannel channel = new EmbeddedChannel(false, false, tls, new OutboundConnection(local, N2, owner));
+        EmbeddedChannel channel = new EmbeddedChannel(tls);
         channel.freezeTime();
-        channel.register();
+        channel.pipeline().addLast(new OutboundConnection(local, N2, owner)).fireChannelActive();
         channel.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
         channel.pipeline().fireChannelInactive();
         assertEquals(List.of(rejected), rejections);

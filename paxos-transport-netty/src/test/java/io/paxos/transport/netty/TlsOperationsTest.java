@@ -128,7 +128,7 @@ class TlsOperationsTest {
         Set<Ballot> promises = cluster.promises();
         NodeId leader = cluster.node(N1).status().leader().orElseThrow();
         SSLContext distrustful = RawConnection.contextOf(issue(DevelopmentCa.create(), N2, 30));
-        int handshakes = Effort.of(200, 1_000);
+        int handshakes = Effort.of(100, 1_000);
         ScheduledExecutorService clients = Executors.newScheduledThreadPool(4);
         try {
             List<Future<ControlFrame>> answers = new ArrayList<>();

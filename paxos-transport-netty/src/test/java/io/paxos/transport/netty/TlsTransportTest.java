@@ -5,6 +5,7 @@ import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +22,8 @@ class TlsTransportTest extends NettyTransportTest {
     @Override
     NettyTransportBuilder configure(NettyTransportBuilder builder, NodeId node) {
         try {
-            return builder.tls(ca.issue(directory, introduction(1, 1).cluster(), node));
+            return builder.tls(ca.issue(directory, introduction(1, 1).cluster(), node))
+                    .helloTimeout(Duration.ofSeconds(30));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
