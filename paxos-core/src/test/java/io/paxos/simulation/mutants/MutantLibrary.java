@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.URI;
@@ -36,6 +37,11 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.slf4j.Logger;
 
 /** The whole library with one planted bug: its changed classes compiled in memory, all others loaded again around them. */
@@ -233,12 +239,26 @@ final class MutantLibrary {
         try {
             Method method = instance.getClass().getDeclaredMethod(test.substring(hash + 1));
             method.setAccessible(true);
+            prepare(instance);
             method.invoke(instance);
             return null;
         } catch (InvocationTargetException failed) {
             return failed.getCause();
         } catch (ReflectiveOperationException missing) {
             throw new LinkageError("the ledger names a test that is not there: " + test, missing);
+        }
+    }
+
+    /** Gives a parameterized class its first value, and calls the {@code @BeforeEach} methods. */
+    private static void prepare(Object test) throws ReflectiveOperationException {
+        for (Field field : AnnotationSupport.findAnnotatedFields(test.getClass(), Parameter.class)) {
+            field.setAccessible(true);
+            field.set(test, test.getClass().getAnnotation(ValueSource.class).ints()[0]);
+        }
+        for (Method setUp : AnnotationSupport.findAnnotatedMethods(
+                test.getClass(), BeforeEach.class, HierarchyTraversalMode.TOP_DOWN)) {
+            setUp.setAccessible(true);
+            setUp.invoke(test);
         }
     }
 
