@@ -215,7 +215,8 @@ public final class PaxosClient implements AutoCloseable {
     private void beforeWaiting() {
         if (loop.isCurrent()) {
             throw new IllegalStateException(
-                    "a callback cannot wait on the client's I/O thread; use the asynchronous method, or remove completeInline()");
+                    "a callback cannot wait on the client's I/O thread; use the asynchronous method,"
+                            + " or remove completeInline()");
         }
         CallbackDispatcher.beforeBlocking();
     }
