@@ -17,9 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The acceptor of Paxos Made Simple (section 2.2), for all slots at once: one durable promise, and per slot the last
- * vote.
- *
+ * The acceptor of Paxos Made Simple (section 2.2) for all slots. Holds one durable promise and the last vote per slot.
  * <pre>
  *   promised b ──Prepare(b' > b)──▶ promised b'       answers a page of promises
  *              ──Prepare(b), same attempt──▶ same      answers the page asked for (retransmission, next page)
@@ -28,14 +26,14 @@ import java.util.List;
  *              ──Accept(b' < b, …)──▶ same             answers Rejected
  * </pre>
  *
- * <p>Every answer reveals a promise or a vote and therefore waits for the writes of this and all earlier steps. While there
- * is no room to write ({@link Fitness}) it is silent, as if it were down.
+ * <p>Every answer reveals a promise or a vote, so it waits for the writes of this step and all earlier steps. While the
+ * disk is full ({@link Fitness}), the acceptor does not answer.
  */
 final class Acceptor {
 
     /**
-     * No attempt goes this many rounds above what anybody promised. A ballot that does is poison: promised, it would bring
-     * every later one nearer to the last round there is (hazard P9).
+     * Maximum number of rounds by which a ballot may exceed the promise. No correct proposer jumps this far, and
+     * promising such ballots would exhaust the round numbers.
      */
     static final long ROUND_JUMP_MAX = 1L << 40;
 
@@ -78,10 +76,10 @@ final class Acceptor {
     boolean onPrepare(MemberId from, Prepare prepare, Outbox out) {
         Ballot ballot = prepare.ballot();
         if (!ballot.owner().equals(from)) {
-            return false; // nobody prepares another member's ballot
+            return false; // only the owner of a ballot may prepare it
         }
         if (!fitness.mayVote()) {
-            return false; // there is no room to write a promise down, and what is not written is not said
+            return false; // the disk is full, and a promise must be durable before it is sent
         }
         boolean raises = ballot.isAbove(promised) && !isPoison(ballot);
         boolean sameAttempt = ballot.equals(promised) && (attempt == 0 || attempt == prepare.attempt());
@@ -99,9 +97,9 @@ final class Acceptor {
     }
 
     /**
-     * One bounded page of the report. Votes at or below the known-chosen prefix are left out: the page states the
-     * prefix, and the proposer fetches what it covers. What cannot be fetched here is not claimed: from the first
-     * {@linkplain Holes hole} on, the slots are reported as unknown instead.
+     * Builds one bounded page of the promise. The page states the known-chosen prefix and omits the votes within it,
+     * because the proposer fetches those values. The stated prefix ends before the first {@linkplain Holes lost value}.
+     * The remaining slots of the real prefix are reported as unknown.
      */
     private Promise page(Prepare prepare) {
         List<Proposal> reportedVotes = new ArrayList<>();
@@ -140,7 +138,7 @@ final class Acceptor {
                 unknownWithin(covered, prefix));
     }
 
-    /** The first slot from here on that has a vote or a known value, or 0. */
+    /** Returns the first slot at or above {@code from} that has a vote or a chosen value, or 0. */
     private long nextReported(long from) {
         var vote = votes.from(from);
         var chosen = learner.knownFrom(from);
@@ -149,7 +147,7 @@ final class Acceptor {
         return first == Long.MAX_VALUE ? 0 : first;
     }
 
-    /** Unknown slots that the page covers. A value known chosen ends a slot's being unknown, wherever it came from. */
+    /** Returns the unknown slots that the page covers. A slot whose chosen value is present is not unknown. */
     private List<SlotRange> unknownWithin(SlotRange covered, long prefix) {
         learner.knownFrom(1).keySet().forEach(this::known);
         long lowest = Math.max(covered.first(), learner.knownChosen() + 1);
@@ -173,10 +171,10 @@ final class Acceptor {
         Proposal proposal = accept.proposal();
         Ballot ballot = proposal.ballot();
         if (!ballot.owner().equals(from)) {
-            return; // nobody proposes at another member's ballot
+            return; // only the owner of a ballot may propose at it
         }
         if (!fitness.mayVote()) {
-            return; // no room for a vote
+            return; // no disk space for a vote
         }
         if (promised.isAbove(ballot) || isPoison(ballot)) {
             reject(from, ballot, 0, proposal.slot(), out);
@@ -191,7 +189,7 @@ final class Acceptor {
             reject(from, ballot, 0, proposal.slot(), out);
             return;
         } else if (vote == null && isFull() && proposal.slot() > learner.knownChosen() + 1) {
-            return; // the leader repeats it when the prefix has moved on; the slot that moves it always finds room
+            return; // the leader retransmits; the slot that extends the prefix is always accepted
         } else {
             vote(proposal, out);
         }
@@ -199,13 +197,13 @@ final class Acceptor {
         out.sendAfterWrites(from.node(), new Accepted(ballot, slot, promised, learner.knownChosen()));
     }
 
-    /** Whether it voted for that at its ballot; the vote may not be durable yet. */
+    /** Whether this acceptor voted in the proposal's slot at its ballot. The vote may not be durable yet. */
     boolean hasVoted(Proposal proposal) {
         Proposal vote = votes.in(proposal.slot());
         return vote != null && vote.ballot().equals(proposal.ballot());
     }
 
-    /** Whether it remembers a vote in that slot, at that ballot or above, or says that it does not know. */
+    /** Whether this acceptor has a vote in the slot at the ballot or above, or reports the slot as unknown. */
     boolean answersFor(long slot, Ballot ballot) {
         Proposal vote = votes.in(slot);
         return (vote != null && !ballot.isAbove(vote.ballot()))
@@ -232,7 +230,7 @@ final class Acceptor {
         out.write(new DurableRecord.Accepted(proposal));
     }
 
-    /** A fresh vote, or the chosen value, ends a slot's being unknown. */
+    /** Removes a slot from the unknown ranges, because it has a new vote or its chosen value. */
     private void known(long slot) {
         for (int i = 0; i < unknown.size(); i++) {
             SlotRange range = unknown.get(i);

@@ -39,12 +39,19 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The roles of a member of an activated founding, and who hears which message. It decides nothing itself.
+ * A voter of an activated founding. Connects the protocol roles and routes each message to its role.
  *
- * <p>At the end of each step, in this order: a proposer whose own acceptor promised somebody else stops; one that has
- * fetched what it missed starts to lead; what was chosen is announced and free places are filled; a leader that hands over
- * makes its offer when its window has run empty; the next round of reads begins; missing values are pulled, also those that were here once; the known-chosen mark rides along with the
- * step's writes; invariants are checked.
+ * <p>Each step ends with these actions:
+ * <ol>
+ *   <li>The proposer stops if the local acceptor has promised a higher ballot.
+ *   <li>An elected proposer that has fetched all missing values starts phase 2.
+ *   <li>The leader announces chosen slots and fills its window.
+ *   <li>A leader that transfers leadership sends its offer once the window is empty.
+ *   <li>The next read round begins.
+ *   <li>Missing and lost values are requested.
+ *   <li>The known-chosen mark is added to the step's writes.
+ *   <li>The invariants are checked.
+ * </ol>
  */
 final class ActiveMember {
 
@@ -129,13 +136,13 @@ final class ActiveMember {
     void onTime(Outbox out) {
         grants.onTime(out.nowMillis());
         refill.onTime(out);
-        handOver.onTime(out); // first: who resigns now says "I have a quorum" no more
+        handOver.onTime(out); // before the proposer, so a resigning leader sends no further heartbeat
         proposer.onTime(out);
         election.onTime(out);
         readRounds.onTime(out);
     }
 
-    /** Sessions expire when agreed time reaches this. */
+    /** Sets the agreed time of the next session expiry. */
     void onNextExpiry(long agreedMillis) {
         expiry.next(agreedMillis);
     }
@@ -144,7 +151,7 @@ final class ActiveMember {
         peers.onPeerStarted(peer, out);
     }
 
-    /** The disk is not what it was: who leads or stands with a sick one looks for a way out, at once. */
+    /** Lets a leader or candidate react at once to a change of disk health. */
     void onFitnessChanged(Outbox out) {
         handOver.onTime(out);
         proposer.onTime(out);
@@ -155,9 +162,9 @@ final class ActiveMember {
     }
 
     /**
-     * Hears one who follows without a vote: it may ask what was chosen, and send commands; a learner may also say how far it
-     * is, and serve what was chosen. Whatever else it says changes nothing here, so that no tally, timer or memory of this
-     * member can be moved by it.
+     * Handles a message from a non-voter. Any non-voter may request chosen values and read points, and forward
+     * commands. A learner may also report its progress and serve chosen values. Other messages are ignored, so a
+     * non-voter cannot affect quorums, election timers or rollback detection.
      */
     private void onFollower(MemberId from, Message message, Outbox out) {
         if (message instanceof FollowRequest) {
@@ -188,7 +195,7 @@ final class ActiveMember {
         refill.onPage(from, page, out);
     }
 
-    /** Hands a message to the role it is for. */
+    /** Routes a message to its role. */
     void onMessage(MemberId from, Message message, Outbox out) {
         if (memberships.mayFollow(from)) {
             onFollower(from, message, out);
@@ -255,7 +262,7 @@ final class ActiveMember {
         }
     }
 
-    /** A voter follows nobody, and finds the values that were chosen among its votes. */
+    /** Whether the message belongs to the exchange with non-voters. Between two voters it is ignored. */
     private static boolean isForOneWithoutAVote(Message message) {
         return message instanceof FollowRequest
                 || message instanceof FollowAnswer
@@ -263,7 +270,7 @@ final class ActiveMember {
                 || message instanceof Learned;
     }
 
-    /** The journal cannot read values any more that it had. */
+    /** Records chosen values that the journal can no longer read. */
     void onValuesUnknown(SlotRange slots) {
         refill.unknown(slots);
     }
@@ -278,7 +285,7 @@ final class ActiveMember {
         refill.trimmed(slot);
     }
 
-    /** What is said about reads and leases. Returns false if it is about something else. */
+    /** Handles a message about reads or leases. Returns false for any other message. */
     private boolean onReading(MemberId from, Message message, Outbox out) {
         if (message instanceof ReadRound round) {
             readRounds.onRound(from, round, out);
@@ -296,7 +303,7 @@ final class ActiveMember {
         return true;
     }
 
-    /** A grant forbids to raise the promise for others. They are not answered: they ask again, and it is over by then. */
+    /** Whether a granted lease forbids raising the promise. The sender then gets no answer and retries. */
     private boolean isForbidden(Ballot ballot, Outbox out) {
         return ballot.isAbove(acceptor.promised()) && grants.forbids(ballot, out.nowMillis());
     }
@@ -312,7 +319,7 @@ final class ActiveMember {
             return;
         }
         if (acceptor.onPrepare(from, prepare, out)) {
-            if (!followed.ballot().equals(prepare.ballot())) { // its own leader's, if this member slept through phase 1
+            if (!followed.ballot().equals(prepare.ballot())) { // equal if this member missed its leader's phase 1
                 followed.forget();
             }
         }
@@ -325,12 +332,13 @@ final class ActiveMember {
         if (!heartbeat.ballot().owner().equals(from)) {
             return;
         }
-        // Without a quorum it is not waited for: A hears C, C hears nobody else, and only A could lead (hazard P12).
+        // A leader without a quorum must not postpone elections. If leader C can send but not receive, its heartbeats
+        // would otherwise keep A from replacing it.
         if (followed.heard(heartbeat.ballot(), heartbeat.hasQuorum(), out.nowMillis()) && heartbeat.hasQuorum()) {
             election.heardLeader(out.nowMillis());
         }
         if (!fitness.mayVote()) {
-            return; // it carries no leader whose next accept it would not take
+            return; // do not support a leader whose accepts this member cannot store
         }
         out.sendAfterWrites(
                 from.node(),

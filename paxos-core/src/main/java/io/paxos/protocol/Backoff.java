@@ -3,7 +3,7 @@ package io.paxos.protocol;
 
 import java.util.SplittableRandom;
 
-/** Randomized waits that double with each failure, up to a cap. The exponent is capped, so nothing overflows. */
+/** Random delays whose range doubles with each failure. The exponent is capped to prevent overflow. */
 final class Backoff {
 
     private static final int DOUBLINGS_MAX = 4;
@@ -23,7 +23,7 @@ final class Backoff {
         failures = 0;
     }
 
-    /** From {@code minMillis} up to, but not including, {@code minMillis} plus the range, doubled per failure. */
+    /** Returns {@code minMillis} plus a random delay below the range, which is doubled for each failure. */
     long drawMillis(long minMillis, long rangeMillis) {
         return minMillis + random.nextLong(rangeMillis << failures);
     }

@@ -12,18 +12,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pulls chosen values from whoever has them, in bounded pages, one request at a time, and answers the pulls of others
- * with a read of the journal.
- *
+ * Fetches missing chosen values from other members, one bounded page at a time. Answers their requests by asking the
+ * driver to read the journal.
  * <pre>
- *   content ── another member knows more, and the prefix has stood still for a while ──▶ asking
- *      ▲    ── a notice could not be proven, or a refusal says "known chosen" ──────────▶ asking
+ *   idle ───── another member knows more, and the prefix is stalled for 2 heartbeats ──▶ asking
+ *      ▲    ── a notice could not be proven, or a rejection reports a chosen slot ──────▶ asking
  *      │                                                                                   │
  *      └── page with the nonce of the request, prefix reached ─────────────────────────────┤
  *          page, more to come: ask the same member again; empty or no page: ask another ───┘
  * </pre>
  *
- * <p>A page that comes when another member was asked already is learnt all the same ({@link PageRequests}).
+ * <p>A late page is still used, even if another member has already been asked ({@link PageRequests}).
  */
 final class CatchUp {
 
@@ -47,7 +46,7 @@ final class CatchUp {
         this.requests = new PageRequests(timing.electionTimeoutMinMillis(), random);
     }
 
-    /** A member said how far it knows. */
+    /** Records the known-chosen prefix that a member reported. */
     void heardPrefix(MemberId member, long knownChosen) {
         if (!member.equals(self)) {
             prefixes.merge(member.node(), knownChosen, Math::max);
@@ -55,7 +54,7 @@ final class CatchUp {
         }
     }
 
-    /** This slot is chosen, and its value has to be fetched: do not wait. */
+    /** Marks a chosen slot as missing, so it is fetched without the usual delay. */
     void missing(long slot) {
         if (slot > learner.knownChosen()) {
             wanted = Math.max(wanted, slot);
@@ -63,12 +62,12 @@ final class CatchUp {
         }
     }
 
-    /** The highest slot that anybody said is chosen; 0 for none. */
+    /** Returns the highest slot that any member reported as chosen, or 0. */
     long highestHeard() {
         return wanted;
     }
 
-    /** At the end of each step, and as time passes. */
+    /** Sends a request if one is due. Called at the end of each step. */
     void pull(Outbox out) {
         long now = out.nowMillis();
         long prefix = learner.knownChosen();
@@ -101,12 +100,12 @@ final class CatchUp {
                 from, new CatchUpRequest(nonce, new SlotRange(first, Math.max(first, last)), learner.knownChosen()));
     }
 
-    /** The next member after the last one asked, in cyclic order, that knows more than this one. */
+    /** Returns the next member, in cyclic order, whose prefix is longer than the local one. */
     private @Nullable NodeId nextSource() {
         return sourceFor(learner.knownChosen() + 1, source);
     }
 
-    /** The next member after that one, in cyclic order, that said it knows the prefix up to that slot. */
+    /** Returns the first member following {@code after}, in cyclic order, whose reported prefix includes the slot. */
     @Nullable
     NodeId sourceFor(long slot, NodeId after) {
         NodeId first = null;
@@ -133,11 +132,10 @@ final class CatchUp {
             out.notice(new Notice.SnapshotNeeded(from.node(), page.floor()));
         }
         if (answer == PageRequests.Answer.LATE) {
-            return; // another request is under way
+            return; // a newer request is in flight
         }
         if (page.chosen().isEmpty()) {
-            // It has less than it said, or cannot read it just now. Another one may; a lone source is asked again
-            // later.
+            // The member cannot serve the values. Skip it until it reports its prefix again.
             prefixes.put(from.node(), 0L);
         } else if (prefixes.getOrDefault(from.node(), 0L) > learner.knownChosen()) {
             ask(from.node(), out);

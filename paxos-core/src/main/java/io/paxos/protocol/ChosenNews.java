@@ -9,10 +9,11 @@ import io.paxos.model.SlotSet;
 import java.util.List;
 
 /**
- * What a leader found chosen and has not told the other members yet. They vote without knowing it, so the word of it goes
- * along with the next accepts: on its own it would wake each of them once more for every slot. When no accept is about to
- * leave it goes alone, a few milliseconds later; and at once while somebody is known to wait for it at another member, whose
- * answers come from its own log.
+ * Collects the chosen slots that the leader has not yet announced to the other voters.
+ *
+ * <p>Voting does not depend on the notice, so it travels with the next accepts. A separate notice would wake each
+ * follower once more per slot. If no accept follows, the notice is sent alone after a few milliseconds. It is sent at
+ * once while callers wait at a follower, because a follower answers from its own log.
  */
 final class ChosenNews {
 
@@ -20,12 +21,12 @@ final class ChosenNews {
     private SlotSet untold = new SlotSet();
     private long sinceMillis;
 
-    /** @param delayMillis how long it waits for an accept to go along with */
+    /** @param delayMillis how long a notice may wait for the next accept */
     ChosenNews(long delayMillis) {
         this.delayMillis = delayMillis;
     }
 
-    /** This slot was chosen. */
+    /** Adds a slot to the next announcement. */
     void chosen(long slot, long nowMillis) {
         if (untold.isEmpty()) {
             sinceMillis = nowMillis;
@@ -37,7 +38,7 @@ final class ChosenNews {
         return !untold.isEmpty() && (atOnce || nowMillis - sinceMillis >= delayMillis);
     }
 
-    /** Tells all of it, in as few notices as the slots allow. */
+    /** Announces all collected slots, with one notice per consecutive range. */
     void tell(Ballot ballot, long knownChosen, List<NodeId> to, Outbox out) {
         for (SlotRange slots : untold.ranges()) {
             ChosenNotice notice = new ChosenNotice(ballot, slots, knownChosen);

@@ -8,24 +8,24 @@ import io.paxos.model.Proposal;
 import java.util.List;
 
 /**
- * What a step asks of the world. The order of persist and send lives in the type, so that no driver can get it wrong:
- *
+ * The output of one step, which the driver executes. The components define the order of writing and sending:
  * <ol>
- *   <li>{@code writes} go to the journal, in this order, after those of all earlier steps;
- *   <li>{@code sendNow} may leave at once: it depends on no unforced write of <em>any</em> step;
- *   <li>{@code sendAfterWrites} leaves when the writes of this <em>and all earlier steps</em> are forced, also if this
- *       step wrote nothing. (Step 1 queues a promise; step 2 gets the same prepare again, writes nothing, and would
- *       answer at once. A crash then forgets a promise that was revealed.) Messages addressed to the replica itself
- *       come back as events then: a leader's vote counts only once it is durable (hazard S6);
- *   <li>{@code chosen} is contiguous, in slot order, and goes on where the last step's ended;
- *   <li>{@code notices} is the rest.
+ *   <li>{@code writes} go to the journal in list order, after the writes of all earlier steps.
+ *   <li>{@code sendNow} may be sent at once. It depends on no unforced write of <em>any</em> step.
+ *   <li>{@code sendAfterWrites} waits until the writes of this step <em>and all earlier steps</em> are forced. Messages
+ *       to the replica itself then return as events, so a leader's own vote counts only when durable.
+ *   <li>{@code chosen} holds consecutive slots and continues where the previous step ended.
+ *   <li>{@code notices} holds all other output.
  * </ol>
  *
+ * <p>Rule 3 also holds for a step that writes nothing. Suppose step 1 queues a promise, and step 2 receives the same
+ * prepare again. If step 2 answered at once, a crash could lose a promise that was already sent.
+ *
  * @param writes records to append
- * @param sendNow messages free to go
- * @param sendAfterWrites messages that reveal what this acceptor remembers
+ * @param sendNow messages to send at once
+ * @param sendAfterWrites messages that reveal this replica's durable state
  * @param chosen slots newly known chosen
- * @param notices leadership changes, refused commands, reads of the journal
+ * @param notices leadership changes, refused commands, journal reads and other events
  */
 public record Effects(
         List<DurableRecord> writes,
@@ -34,7 +34,7 @@ public record Effects(
         List<Proposal> chosen,
         List<Notice> notices) {
 
-    /** Nothing happens. */
+    /** No effects. */
     public static final Effects NONE = new Effects(List.of(), List.of(), List.of(), List.of(), List.of());
 
     public Effects {
@@ -45,7 +45,7 @@ public record Effects(
         notices = copyOf(notices);
     }
 
-    /** Most parts of most steps are empty, and most others hold one: neither needs an array in between. */
+    /** Most lists hold at most one element. These cases avoid the temporary array of {@link List#copyOf}. */
     private static <T> List<T> copyOf(List<T> part) {
         return switch (part.size()) {
             case 0 -> List.of();
@@ -65,8 +65,8 @@ public record Effects(
     /**
      * A message with its address.
      *
-     * @param to the receiver; the replica's own node for what it tells itself
-     * @param message what it says
+     * @param to the receiver, which may be the replica's own node
+     * @param message the message to send
      */
     public record Envelope(NodeId to, Message message) {}
 }

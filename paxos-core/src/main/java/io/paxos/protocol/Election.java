@@ -11,17 +11,16 @@ import io.paxos.model.VoterSet;
 import java.util.SplittableRandom;
 
 /**
- * When to stand for leader. A replica that hears no leader with a quorum for its randomized timeout first
- * <em>canvasses</em>: would you promise? That changes nothing durable and resets nobody's timer, so a replica that cannot
- * win disturbs nobody (hazards P16 to P18).
- *
+ * Decides when to start an election. After a randomized timeout without a leader that has a quorum, the replica
+ * <em>canvasses</em> (Raft: pre-vote): it asks whether the others would promise. A canvass changes no durable state and
+ * resets no other member's timer. So a replica that cannot win does not disrupt the cluster.
  * <pre>
- *   waiting ── timeout without a live leader ──▶ canvassing ── yes from a phase-1 and a phase-2 quorum ──▶ Proposer.begin
+ *   waiting ── timeout without a live leader ──▶ canvassing ── phase-1 and phase-2 quorums agree ──▶ Proposer.begin
  *      ▲                                             │
- *      └── heard a leader with a quorum, or promised ┴── timeout: canvass again, under a new nonce
+ *      └── a live leader, or a new promise ──────────┴── timeout: canvass again with a new nonce
  * </pre>
  *
- * <p>There is no rule about how much of the log a candidate must have: it learns the rest in phase 1.
+ * <p>Unlike in Raft, a candidate needs no up-to-date log. It learns the missing values in phase 1.
  */
 final class Election {
 
@@ -78,7 +77,7 @@ final class Election {
             rest(now);
         }
         if (!proposer.isIdle() || !fitness.isFit()) {
-            rest(now); // who is not fit waits for somebody else to stand, or to be well
+            rest(now); // only an idle replica that is able to lead starts an election
             return;
         }
         if (now >= dueMillis && !grants.isBound(now)) {
@@ -98,8 +97,8 @@ final class Election {
     }
 
     /**
-     * Answers a canvass: yes, unless a leader that says it has a quorum was heard within the minimum timeout, or this
-     * acceptor could not promise, for want of room or for a lease that it granted.
+     * Answers a canvass. Refuses if the disk is full, if a granted lease binds this member, or if it follows a
+     * {@linkplain FollowedLeader#isLive live} leader.
      */
     void onCanvass(MemberId from, Canvass canvass, Outbox out) {
         boolean yes = fitness.mayVote() && !followed.isLive(out.nowMillis()) && !grants.isBound(out.nowMillis());
@@ -121,7 +120,7 @@ final class Election {
         if (reply.granted()) {
             granted = memberships.add(learner.knownChosen() + 1, granted, from);
             standIfGranted(out);
-        } else if (!reply.leader().owner().equals(memberships.self())) { // it does not know yet that this one resigned
+        } else if (!reply.leader().owner().equals(memberships.self())) { // the sender may still follow this replica
             followed.heardThrough(from.node(), reply.leader(), out.nowMillis());
         }
     }
@@ -135,16 +134,15 @@ final class Election {
         }
     }
 
-    /** A leader with a quorum was heard. */
+    /** Resets the election timer after a heartbeat from a leader with a quorum. */
     void heardLeader(long nowMillis) {
         backoff.succeeded();
         rest(nowMillis);
     }
 
     /**
-     * A candidate that has this member's promise asked for a page of its report. It gets a timeout's time to lead, and
-     * again with each further page: a report of many pages takes longer than a timeout. Asking for the same page again is
-     * no progress.
+     * Resets the election timer when the promised candidate requests a new page. Transferring many pages can take
+     * longer than one timeout. A repeated request is no progress and does not reset the timer.
      */
     void asked(Prepare page, long nowMillis) {
         if (page.ballot().isAbove(askedBallot) || page.from() > askedFrom) {

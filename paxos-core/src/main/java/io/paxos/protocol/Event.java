@@ -10,28 +10,28 @@ import io.paxos.model.Slots;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that can happen to a {@link Replica}. */
+/** An input to a {@link Replica}. */
 public sealed interface Event {
 
     /**
-     * A message arrived, perhaps late, twice or out of order. The driver has checked the founding and the group.
+     * A message arrived, possibly late, twice or out of order. The driver has checked the founding and the group.
      *
-     * @param from who sent it; the replica's own id for messages it addressed to itself
-     * @param message what it says
+     * @param from the sender, which may be the replica itself
+     * @param message the received message
      */
     record MessageArrived(MemberId from, Message message) implements Event {}
 
     /**
-     * A member was heard at a higher boot than before: it started again. Comes before its first message.
+     * A member has restarted, as its higher boot number shows. Precedes the first message of that boot.
      *
-     * @param peer the member, of the same incarnation as before
+     * @param peer the member, whose incarnation is unchanged
      */
     record PeerStarted(MemberId peer) implements Event {}
 
     /**
-     * Time is now this. The driver says so at the start of each turn in which time moved on.
+     * The current time. The driver reports it at the start of each iteration in which time has advanced.
      *
-     * @param nowMillis monotonic, from 0, with an arbitrary origin; never goes back
+     * @param nowMillis monotonic, non-negative time with an arbitrary origin
      */
     record TimeIsNow(long nowMillis) implements Event {
         public TimeIsNow {
@@ -42,16 +42,16 @@ public sealed interface Event {
     }
 
     /**
-     * The journal had these chosen values, and cannot read them any more.
+     * The journal can no longer read these chosen values.
      *
-     * @param slots at or below the known-chosen prefix
+     * @param slots slots within the known-chosen prefix
      */
     record ValuesUnknown(SlotRange slots) implements Event {}
 
     /**
-     * Snapshots of this member hold everything at or below that slot, and will hold it: the journal may let go of the values.
+     * This member's retained snapshots cover all slots up to the floor, so the journal may delete their values.
      *
-     * @param floor at or below the known-chosen prefix
+     * @param floor a slot within the known-chosen prefix
      */
     record SnapshotTaken(long floor) implements Event {
         public SnapshotTaken {
@@ -60,10 +60,10 @@ public sealed interface Event {
     }
 
     /**
-     * The state machine was replaced by a snapshot that another member sent, or was restored from this member's own at a
-     * start. It is durable here.
+     * The state machine was restored from another member's snapshot, or from a local one at startup. The snapshot is
+     * durable on this node.
      *
-     * @param slot everything at or below is in it
+     * @param slot the last slot that the snapshot covers
      * @param agreedTimeMillis agreed time at that slot
      */
     record SnapshotInstalled(long slot, long agreedTimeMillis) implements Event {
@@ -73,9 +73,9 @@ public sealed interface Event {
     }
 
     /**
-     * Sessions that are attached to this node have commands to propose, here or at the leader.
+     * Sessions attached to this node have submitted commands. The replica proposes them or forwards them to the leader.
      *
-     * @param commands in the order of each session, several sessions mixed; at least one
+     * @param commands at least one command; sessions may interleave, but each session's commands are in order
      */
     record CommandsSubmitted(List<Command> commands) implements Event {
         public CommandsSubmitted {
@@ -87,42 +87,39 @@ public sealed interface Event {
     }
 
     /**
-     * As the log is applied here, sessions expire when agreed time reaches this. A leader that has nothing else to propose by
-     * then proposes a tick, so that they do.
+     * The time of the next session expiry, according to the applied log. An idle leader proposes a tick at that time,
+     * so that the sessions expire.
      *
      * @param agreedMillis agreed time; {@link Long#MAX_VALUE} if no session can expire
      */
     record NextExpiry(long agreedMillis) implements Event {}
 
     /**
-     * This node wants to know from which slot on its state is not old. {@link Notice.ReadPointReady} tells, if anybody can
-     * be asked and answers; else nothing does, and the driver wants again.
+     * Requests a read point (Raft: read index): the slot that must be applied before a linearizable read. The answer is
+     * {@link Notice.ReadPointReady}. If no leader answers, there is no notice and the driver retries.
      *
-     * @param nonce which the driver never uses again
-     * @param byLease if so, it is told in this very step or not at all: without asking anybody, where this replica leads and
-     *     holds a lease
+     * @param nonce identifies the request; never reused
+     * @param byLease if true, the replica answers in this step if it leads and holds a lease, and otherwise never
      */
     record ReadPointWanted(long nonce, boolean byLease) implements Event {}
 
-    /**
-     * The node stood still before this, and time was lost: {@link TimeIsNow} tells less than has passed. Comes before it.
-     */
+    /** The node was paused. The following {@link TimeIsNow} reports less time than has really passed. */
     record TimeWasLost() implements Event {}
 
     /**
-     * The disk is not what it was. A replica begins with all true; the driver tells of changes only.
+     * The disk's health has changed. All flags are initially true, and the driver reports only changes.
      *
-     * @param fitToLead if false, the replica hands leadership over and does not stand
-     * @param mayVote if false, it moreover writes nothing: it promises nothing, votes for nothing, and takes no value in
-     * @param keepsUp if false, too much waits for the disk: the replica opens no slots, should it lead
+     * @param fitToLead if false, the replica transfers leadership and starts no election
+     * @param mayVote if false, the replica also stops promising, voting and catching up
+     * @param keepsUp if false, too many writes are queued, and a leader opens no slots
      */
     record FitnessChanged(boolean fitToLead, boolean mayVote, boolean keepsUp) implements Event {}
 
     /**
-     * The host wants another member to lead. {@link Notice.HandOverEnded} tells how it ended, also if this replica does
-     * not lead.
+     * The application requests a leadership transfer. {@link Notice.HandOverEnded} reports the outcome, even if this
+     * replica does not lead.
      *
-     * @param target who; null for the member that is best prepared
+     * @param target the new leader, or null for the most up-to-date member
      */
     record HandOverAsked(@Nullable NodeId target) implements Event {}
 }

@@ -2,16 +2,15 @@
 package io.paxos.protocol;
 
 /**
- * When sessions expire next, and whether a batch that makes them expire is on its way. Sessions expire by the stamps of
- * batches alone, so a leader without commands has to propose an empty one: else the sessions of an idle cluster would stay
- * for ever.
+ * Tracks when the leader must propose a tick to expire sessions. Sessions expire only through the timestamps of
+ * batches. Without ticks, an idle cluster would keep its sessions indefinitely.
  */
 final class Expiry {
 
-    /** As the log was last applied here, in agreed time. */
+    /** Agreed time of the next expiry, according to the applied log. */
     private long nextMillis = Long.MAX_VALUE;
 
-    /** The same, or never while a batch with a stamp that late is on its way. */
+    /** Equals {@code nextMillis}, or {@code Long.MAX_VALUE} while a batch that triggers the expiry is in flight. */
     private long dueMillis = Long.MAX_VALUE;
 
     void next(long agreedMillis) {
@@ -19,18 +18,18 @@ final class Expiry {
         dueMillis = agreedMillis;
     }
 
-    /** A leader begins: what the one before it had proposed may be lost. */
+    /** Schedules the tick again for a new leadership, because earlier proposals may be lost. */
     void leads() {
         dueMillis = nextMillis;
     }
 
-    boolean isDue(long stampMillis) {
-        return stampMillis >= dueMillis;
+    boolean isDue(long timestampMillis) {
+        return timestampMillis >= dueMillis;
     }
 
-    /** A batch with that stamp is on its way. */
-    void proposed(long stampMillis) {
-        if (stampMillis >= dueMillis) {
+    /** Records that a batch with this timestamp is in flight. */
+    void proposed(long timestampMillis) {
+        if (timestampMillis >= dueMillis) {
             dueMillis = Long.MAX_VALUE;
         }
     }

@@ -2,16 +2,15 @@
 package io.paxos.protocol;
 
 /**
- * What this replica may do as long as it is not well: its disk, as the driver last said, and the values it lost.
- *
+ * Decides what this replica may do, based on its disk health and its lost values.
  * <pre>
- *                    leads, canvasses,   promises, votes,
- *                    takes offers        takes values in
- *   well                   yes                 yes
- *   slow                   no                  yes         its answers come late, but they come
- *   without room           no                  no          what it wrote holds; it writes nothing more
- *   behind                 yes                 yes         but opens no slots
- *   lacks a value          no                  yes         that others need, and can find out only without it
+ *                        leads, canvasses,   promises, votes,
+ *                        accepts offers      catches up
+ *   healthy                    yes                yes
+ *   slow disk                  no                 yes        its answers are late
+ *   full disk                  no                 no         earlier promises and votes stay valid
+ *   write backlog              yes                yes        but opens no slots
+ *   lost a needed value        no                 yes        another leader must recover the value
  * </pre>
  */
 final class Fitness {
@@ -27,25 +26,25 @@ final class Fitness {
         keepsUp = now.keepsUp();
     }
 
-    /** Whether members stand still because this one lost a value: see {@link Refill}. */
+    /** Sets whether other members are stalled because this one lost a value. See {@link Refill}. */
     void lacksWhatOthersNeed(boolean now) {
         lacksWhatOthersNeed = now;
     }
 
-    /** Whether it may stand, and go on leading. */
+    /** Whether this replica may start an election or continue to lead. */
     boolean isFit() {
         return fitToLead && mayVote && !lacksWhatOthersNeed;
     }
 
     /**
-     * Whether a leader may open slots. The others may choose without its disk: one that is slow, and that finds nobody who could lead
-     * instead, would have to hold all that they choose.
+     * Whether a leader may open slots. The followers can form a quorum without the leader's disk. So a slow leader that
+     * has no successor would otherwise queue writes without bound.
      */
     boolean mayOpenSlots() {
         return keepsUp;
     }
 
-    /** Whether it may write promises, votes and values. */
+    /** Whether this replica may write promises, votes and values. */
     boolean mayVote() {
         return mayVote;
     }

@@ -5,19 +5,18 @@ import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 
 /**
- * Whom this replica takes for the leader, and how it knows.
- *
+ * Tracks the leader that this replica follows, and the route to it.
  * <pre>
- *            heartbeat at a ballot ≥ the followed one, or the followed one fell silent
- *   nobody ─────────────────────────────────────────────────────────────────▶ heard directly
- *      │  a canvass was refused and the refusal names a leader                     │
- *      └───────────────────────────────▶ heard through a relay ──heartbeat──▶──────┘
- *   either ── silent for two election timeouts, or this replica stands itself ──▶ nobody
+ *            heartbeat at a ballot ≥ the followed one, or the followed leader is not live
+ *   no leader ──────────────────────────────────────────────────────────────▶ direct contact
+ *      │  a refusal names a leader                                                 ▲
+ *      └───────────────────────────────▶ known through a relay ── heartbeat ───────┘
+ *   either ── silent for two election timeouts, or this replica becomes a candidate ──▶ no leader
  * </pre>
  *
- * <p>Only a leader heard <em>directly</em>, that says it has a quorum, keeps this replica from standing and lets it
- * refuse a canvass. One heard through a relay is only somebody to forward commands to: A sees B and C, B and C do not
- * see each other, B leads; C forwards through A.
+ * <p>Only <em>direct</em> heartbeats that report a quorum make this replica postpone elections and refuse canvasses. A
+ * leader known through a relay is only used for forwarding. Example: B leads, and A reaches B and C, but C cannot reach
+ * B. C forwards its commands through A.
  */
 final class FollowedLeader {
 
@@ -32,7 +31,7 @@ final class FollowedLeader {
         this.timing = timing;
     }
 
-    /** A heartbeat came. Returns whether it is this replica's leader now. */
+    /** Records a heartbeat. Returns whether this replica follows its sender. */
     boolean heard(Ballot from, boolean hasQuorum, long nowMillis) {
         if (ballot.isAbove(from) && isLive(nowMillis)) {
             return false;
@@ -50,7 +49,7 @@ final class FollowedLeader {
         return true;
     }
 
-    /** A member that refused a canvass names its leader. */
+    /** Records a leader that another member named, with that member as the relay. */
     void heardThrough(NodeId relay, Ballot leader, long nowMillis) {
         boolean better = leader.compareTo(ballot) >= 0 || !isKnown(nowMillis);
         if (leader.isNone() || !better || isLive(nowMillis)) {
@@ -62,7 +61,7 @@ final class FollowedLeader {
         quorumHeard = false;
     }
 
-    /** Forgets it: a new promise was made, or this replica stands itself. */
+    /** Forgets the leader, for example after a new promise or when this replica becomes a candidate. */
     void forget() {
         ballot = Ballot.NONE;
         via = NodeId.NONE;
@@ -75,7 +74,7 @@ final class FollowedLeader {
         }
     }
 
-    /** Heard directly, with a quorum, within the minimum election timeout. */
+    /** Whether a heartbeat that reported a quorum arrived within the minimum election timeout. */
     boolean isLive(long nowMillis) {
         return quorumHeard && nowMillis - quorumHeardMillis < timing.electionTimeoutMinMillis();
     }
@@ -93,7 +92,7 @@ final class FollowedLeader {
         return ballot;
     }
 
-    /** Where to send commands for it: itself, or the relay. */
+    /** Returns the node to send commands to: the leader or the relay. */
     NodeId via() {
         return via;
     }

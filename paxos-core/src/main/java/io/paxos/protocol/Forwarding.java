@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Brings commands to the leader: into its own queue if that is this replica, else to the leader it follows, at most over
- * one relay. Nothing is kept and nothing repeated here; a session sends again what gets lost.
+ * Routes commands to the leader. A leader queues them, and a follower forwards them through at most one relay. This
+ * class neither stores nor retries commands, because sessions resend lost ones.
  */
 final class Forwarding {
 
@@ -40,7 +40,7 @@ final class Forwarding {
         this.learner = learner;
     }
 
-    /** Commands of sessions that are attached to this node. */
+    /** Handles commands of sessions that are attached to this node. */
     void onSubmitted(List<Command> commands, Outbox out) {
         if (proposer.takesCommands()) {
             refuseHere(pending.offer(commands), RefusalReason.OVERLOADED, out);
@@ -51,7 +51,7 @@ final class Forwarding {
         }
     }
 
-    /** Of each session the first command. */
+    /** Returns the first command of each session. */
     static List<Command> firstOfEach(List<Command> commands) {
         Map<SessionId, Command> first = new LinkedHashMap<>();
         commands.forEach(command -> first.putIfAbsent(command.session(), command));
@@ -64,7 +64,7 @@ final class Forwarding {
         }
     }
 
-    /** Commands that another member sent on. */
+    /** Handles commands that another member forwarded. */
     void onForward(MemberId from, Forward forward, Outbox out) {
         if (proposer.takesCommands()) {
             proposer.isWaitedFor(out);
@@ -80,7 +80,7 @@ final class Forwarding {
         }
     }
 
-    /** The leader that commands would go to, as far as it is known here. */
+    /** Returns the ballot of the current leader, or {@link Ballot#NONE} if no live leader is known. */
     Ballot leader(Outbox out) {
         return proposer.isElected() ? proposer.ballot() : followed.liveBallot(out.nowMillis());
     }
@@ -109,12 +109,12 @@ final class Forwarding {
                 : memberships.self();
     }
 
-    /** A refusal for a client that may be attached here; if it came over a relay, the relay alone is told, and drops it. */
+    /** Reports a refusal of a client's commands to the driver. A relay does not pass such a refusal on. */
     static void onRefused(ClientRefused refused, Outbox out) {
         out.notice(new Notice.CommandsRefused(refused.session(), refused.firstSequence(), refused.reason()));
     }
 
-    /** A refusal: for this node's session, or to be relayed to the member whose session it is. */
+    /** Reports a refusal for this node's session, or relays it to the member that owns the session. */
     void onRefused(MemberId from, ForwardRefused refused, Outbox out) {
         if (refused.origin().equals(memberships.self())) {
             out.notice(new Notice.CommandsRefused(

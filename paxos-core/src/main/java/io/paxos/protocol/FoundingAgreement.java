@@ -24,25 +24,28 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who the founding voters are is agreed, not guessed.
- *
+ * Bootstraps a cluster. All initial voters agree on a <em>founding</em>, which names the incarnation (the data
+ * directory) of each voter.
  * <pre>
  *   member   fresh ── offer that names this incarnation ──▶ adopted ── activation ──▶ activated ── forced ──▶ active
- *   founder  fresh ── greeted by every founding node, none of which adopted anything ──▶ adopted (mints)
+ *   founder  fresh ── greeted by every founding node, none of which adopted anything ──▶ adopted (creates it)
  *                                       adopted ── every founding member adopted ──▶ activated ── forced ──▶ active
  * </pre>
  *
- * <p>Only an active member promises or votes. A member adopts at most once, and only a founding that names its own
- * incarnation. Why all of them must adopt before anyone votes: say A and C choose a value, C is wiped, and B never met the
- * old C. Were B free to believe the new C, the two of them could elect and choose again. Here B has adopted, durably, a
- * founding that names the old C, and the new C counts nowhere. Why "adopt once" alone is not enough: a wiped founder would
- * mint a second founding, and two majorities could form; it cannot activate it, because the members of the first one never
- * confirm.
+ * <p>Only an active member promises or votes. A member adopts at most one founding, which must name its own
+ * incarnation.
  *
- * <p>Learners take no part: nothing depends on what they remember. The founding names them by node, and they ask an activated
- * voter for it ({@link VotelessFollower}), whenever they come.
+ * <p><b>All voters adopt before any votes.</b> Suppose A and C choose a value, C is wiped, and B never met the old C.
+ * If B trusted the new C, the two could elect a leader and choose another value. But B has durably adopted a founding
+ * that names the old C, so the new C counts in no quorum.
  *
- * <p>Adoption and activation are told to others, and to itself, only after they are forced.
+ * <p><b>Adopting only once is not enough.</b> A wiped founder could create a second founding, and two majorities could
+ * form. It cannot activate that founding, because the members of the first one never confirm it.
+ *
+ * <p>Learners do not take part, because safety does not depend on their state. The founding names them by node only.
+ * They can request it from an activated voter at any time ({@link VotelessFollower}).
+ *
+ * <p>A member announces adoption and activation, even to itself, only after they are forced.
  */
 final class FoundingAgreement {
 
@@ -86,7 +89,7 @@ final class FoundingAgreement {
         return adopted == null ? FoundingId.NONE : adopted.id();
     }
 
-    /** The nodes that the founding still waits for: not heard of yet, or not yet confirmed to this founder. */
+    /** Returns the nodes whose greeting, or whose confirmation to this founder, is still missing. */
     List<NodeId> waitingFor() {
         List<NodeId> waiting = new ArrayList<>();
         if (active) {
@@ -125,7 +128,7 @@ final class FoundingAgreement {
         mintIfAllHeard(out);
     }
 
-    /** Adoption is forced before the offer leaves: nobody may hold a founding that its founder can forget. */
+    /** Sends the offer after the adoption is forced. No member may hold a founding that its founder can forget. */
     private void offer(Founding founding, Outbox out) {
         for (MemberId voter : founding.membership().voters()) {
             if (!confirmed.contains(voter.node()) && !voter.equals(self)) {
@@ -192,14 +195,14 @@ final class FoundingAgreement {
         } else if (adopted != null && !adopted.membership().isVoter(from)) {
             mustStop(
                     out,
-                    from + " was formatted anew after founding " + adopted.id()
-                            + " was adopted; no vote was cast in it yet: format every founding member anew");
+                    from + " was reformatted after founding " + adopted.id()
+                            + " was adopted; no member has voted yet, so reformat all founding members");
         } else if (!greeting.adopted().isNone()
                 && (adopted == null ? isFounder() : !greeting.adopted().equals(adoptedId()))) {
             mustStop(
                     out,
                     from + " adopted founding " + greeting.adopted() + " but this node "
-                            + (adopted == null ? "is the founder and remembers none" : "adopted " + adoptedId())
+                            + (adopted == null ? "is the founder and has adopted none" : "adopted " + adoptedId())
                             + ": two foundings are in conflict");
         } else {
             heard.put(from.node(), from);
@@ -225,7 +228,7 @@ final class FoundingAgreement {
     private void onOffer(MemberId from, FoundingOffer offer, Outbox out) {
         Founding founding = offer.founding();
         if (!from.node().equals(plan.founder()) || !founding.membership().isVoter(from)) {
-            return; // only the founder founds, and it founds with itself
+            return; // a valid offer comes from the founder and includes it
         }
         Founding mine = adopted;
         if (mine != null && !mine.id().equals(founding.id())) {
@@ -233,14 +236,14 @@ final class FoundingAgreement {
             return;
         }
         if (mine == null && !plan.matches(founding.membership())) {
-            mustStop(out, from + " founds with another plan than this node's: " + plan);
+            mustStop(out, from + " offers a founding that differs from this node's plan: " + plan);
             return;
         }
         if (mine == null && !founding.membership().isVoter(self)) {
             mustStop(
                     out,
                     "founding " + founding.id() + " of " + from + " names another incarnation of this node than " + self
-                            + ": this directory was formatted anew after the founder heard of it");
+                            + ": this directory was reformatted after its first contact with the founder");
             return;
         }
         if (adopted == null) {
@@ -287,21 +290,21 @@ final class FoundingAgreement {
         }
     }
 
-    /** Writes the activation; this member becomes active when its own word of it comes back after the force. */
+    /** Writes the activation. The member becomes active when its message to itself arrives after the force. */
     private void activate(Founding founding, Outbox out) {
         activated = true;
         out.write(new DurableRecord.FoundingActivated(founding.id()));
         out.sendAfterWrites(self.node(), new FoundingActivation(founding.id()));
     }
 
-    /** An active member refuses a stranger and goes on; one that waits for its founding stops and says why. */
+    /** Handles a conflicting founding. An activated member refuses the sender, and any other member stops. */
     private void conflict(MemberId from, FoundingId theirs, FoundingId mine, Outbox out) {
         if (activated) {
             out.sendAfterWrites(from.node(), new FoundingRefusal(mine));
         } else {
             mustStop(
                     out,
-                    from + " speaks of founding " + theirs + " but this node adopted " + mine
+                    from + " refers to founding " + theirs + " but this node adopted " + mine
                             + ": two foundings are in conflict");
         }
     }

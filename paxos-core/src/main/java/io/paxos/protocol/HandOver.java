@@ -10,29 +10,27 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leadership goes to a member of the leader's choice, in about two round trips and one force, instead of being waited out
- * in an election: when this replica's disk is sick or full, when the host asks for it, when the node closes.
- *
+ * Transfers leadership in about two round trips and one force, without waiting for an election timeout. A transfer
+ * starts when the leader's disk is slow or full, when the application requests it, or when the node closes.
  * <pre>
- *           unfit, or asked; somebody is there           window empty, or half a timeout over
+ *         unable to lead, or on request               window empty, or half a timeout elapsed
  *   NONE ───────────────────────────────────▶ DRAINING ─────────────────────────────────────▶ OFFERED
- *    ▲      takes no commands, opens no slot     │          "stand now", each heartbeat, to       │
- *    │                                           │          another one if the first fell silent  │
+ *    ▲      takes no commands, opens no slot     │      repeats the offer each heartbeat, to      │
+ *    │                                           │      another member if the target is silent    │
  *    │                                           │                                                │
- *    ├── nobody is there any more: leads on ─────┤                                                │
- *    ├── a higher ballot is promised, here or elsewhere: taken over ──────────────────────────────┤
- *    └── an election timeout since the begin: resigns ────────────────────────────────────────────┘
+ *    ├── no successor: continues to lead ────────┘                                                │
+ *    ├── any member promises a higher ballot: transferred ────────────────────────────────────────┤
+ *    └── an election timeout since the start: resigns ────────────────────────────────────────────┘
  * </pre>
  *
- * <p>An offer is a hint and no more. Whoever takes it prepares a ballot of its own, and the acceptors promise it as they
- * promise any higher ballot; an offer that is late, doubled or forged costs an election at worst.
+ * <p>An offer is only a hint. Its receiver prepares a ballot of its own, which acceptors treat like any higher ballot.
+ * A late, duplicated or forged offer costs an election at worst.
  *
- * <p>From the first offer on there is no way back: B may have taken it, and be promised by C, before A hears of it. So A
- * does not begin again above a refusal, as a leader otherwise does; the refusal most likely <em>is</em> its successor.
+ * <p>An offer cannot be withdrawn: B may have accepted it and received C's promise before leader A notices. So A does
+ * not answer a rejection with a higher ballot, as a leader normally does. Its successor probably caused the rejection.
  *
- * <p>A leader that is merely slow hands over only to a member that said it is well, and leads on while there is none: all
- * disks of a cluster may be slow at once, and a slow leader is better than none. One that may not vote resigns in any
- * case.
+ * <p>A slow leader transfers only to a member that reported good health, and continues to lead while there is none. All
+ * disks may be slow at once, and a slow leader is better than none. A leader that may not vote always resigns.
  */
 final class HandOver {
 
@@ -61,7 +59,7 @@ final class HandOver {
     private @Nullable NodeId wanted;
     private NodeId target = NodeId.NONE;
 
-    /** The hand-over that was last taken here: no repetition of its offer is taken again. */
+    /** Nonce of the last accepted offer. Repetitions of that offer are ignored. */
     private long takenNonce;
 
     HandOver(
@@ -90,13 +88,13 @@ final class HandOver {
     // ---- the leader's side -----------------------------------------------------------------------------------
 
     /**
-     * The host asks for it.
+     * Starts a transfer that the application requested.
      *
-     * @param to who shall lead, or null for whoever is best
+     * @param to the new leader, or null for the best successor
      */
     void asked(@Nullable NodeId to, Outbox out) {
         if (state != State.NONE) {
-            return; // its end is told anyway
+            return; // the transfer in progress reports its outcome
         }
         if (!proposer.isElected()) {
             out.notice(new Notice.HandOverEnded(NodeId.NONE, Result.NOT_LEADING));
@@ -107,7 +105,7 @@ final class HandOver {
         }
     }
 
-    /** Fitness may have changed, or time passed: an unfit leader hands over as soon as there is somebody to hand over to. */
+    /** Starts a transfer if the leader is unhealthy. Also repeats the offer and enforces the timeout. */
     void onTime(Outbox out) {
         if (state == State.NONE) {
             boolean unfit = proposer.isElected() && !fitness.isFit();
@@ -115,7 +113,7 @@ final class HandOver {
                 begin(null, out);
             }
         } else if (!stillLeads()) {
-            return; // noticed at the end of the step
+            return; // finishStep ends the transfer
         } else if (out.nowMillis() - beganMillis >= timing.electionTimeoutMaxMillis()) {
             end(Result.NOT_TAKEN, out);
             proposer.stepDown();
@@ -129,8 +127,8 @@ final class HandOver {
     }
 
     /**
-     * Whom to offer to. One that answered the last heartbeats goes first: of the others some may have closed a moment ago,
-     * as when a host shuts down all its nodes.
+     * Selects the successor, preferring members that answered the latest heartbeats. The others may have just closed,
+     * for example because the application shuts down all its nodes.
      */
     private @Nullable MemberId successor(@Nullable NodeId only, Outbox out) {
         MemberId best = justHeard(only, out);
@@ -152,7 +150,7 @@ final class HandOver {
         out.notice(new Notice.HandOverBegan(ballot));
     }
 
-    /** At the end of each step: the window may have run empty, or leadership may be gone. */
+    /** Ends the transfer if leadership is lost, or sends the offer once the window has drained. */
     void finishStep(Outbox out) {
         if (state == State.NONE) {
             return;
@@ -160,20 +158,20 @@ final class HandOver {
         if (!stillLeads()) {
             end(proposer.highestSeen().isAbove(ballot) ? Result.TAKEN : Result.NOT_TAKEN, out);
         } else if (state == State.DRAINING) {
-            boolean over = 2 * (out.nowMillis() - beganMillis) >= timing.electionTimeoutMaxMillis();
-            if (proposer.openSlots() == 0 || over) {
-                chooseTarget(over, out);
+            boolean drainTimedOut = 2 * (out.nowMillis() - beganMillis) >= timing.electionTimeoutMaxMillis();
+            if (proposer.openSlots() == 0 || drainTimedOut) {
+                chooseTarget(drainTimedOut, out);
             }
         }
     }
 
-    private void chooseTarget(boolean over, Outbox out) {
+    private void chooseTarget(boolean drainTimedOut, Outbox out) {
         MemberId best = successor(wanted, out);
         if (best != null) {
             state = State.OFFERED;
             target = best.node();
             offer(out);
-        } else if (over) {
+        } else if (drainTimedOut) {
             end(Result.NOBODY_FIT, out);
             if (fitness.mayVote()) {
                 proposer.drain(false);
@@ -183,10 +181,10 @@ final class HandOver {
         }
     }
 
-    /** Before it can be taken there is no lease any more: the successor may choose something at any time from now on. */
+    /** Surrenders the lease before sending the offer, because the successor may then choose values at any time. */
     private void offer(Outbox out) {
         readRounds.surrender(out);
-        long needed = holes.prefixFor(1, learner.knownChosen()); // nobody can fetch more than that here
+        long needed = holes.prefixFor(1, learner.knownChosen()); // this member can serve only this prefix
         out.sendNow(target, new LeadershipOffer(ballot, nonce, needed));
         repeatMillis = out.nowMillis() + timing.heartbeatMillis();
     }
@@ -207,8 +205,8 @@ final class HandOver {
     // ---- the successor's side --------------------------------------------------------------------------------
 
     /**
-     * Stands if its own leader asks for it: the one it follows now, at that very ballot, heard directly. It must know as
-     * much as that leader, or the cluster would wait for its fetching.
+     * Starts phase 1 if the offer comes from the directly followed leader at its current ballot. This replica first
+     * catches up with that leader, because the cluster would otherwise wait while it fetches.
      */
     void onOffer(MemberId from, LeadershipOffer offer, Outbox out) {
         boolean ofOwnLeader = offer.ballot().equals(followed.ballot())
@@ -223,7 +221,7 @@ final class HandOver {
         }
         readRounds.surrenderedBy(offer.ballot(), out);
         if (grants.isBound(out.nowMillis())) {
-            return; // it started a moment ago, and does not know what it granted before
+            return; // after a restart, a forgotten lease may still be valid
         }
         takenNonce = offer.nonce();
         proposer.begin(out);

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's proof, to itself and to the others, that it still has a quorum. An acknowledgement counts from the moment its
- * heartbeat was <em>sent</em>, and only if the member's promise is this leader's ballot: a member that promised somebody
- * else will refuse the next accept.
+ * Sends the leader's heartbeats and tracks whether it still has a quorum. An acknowledgement counts from the time its
+ * heartbeat was <em>sent</em>. It counts only if the member's promise equals the leader's ballot, because a member with
+ * a higher promise rejects the next accept.
  */
 final class Heartbeats {
 
@@ -29,11 +29,11 @@ final class Heartbeats {
     private long dueMillis;
 
     /**
-     * The newest word of a member at this ballot.
+     * A member's latest acknowledgement at this ballot.
      *
-     * @param sentMillis when the heartbeat was sent that it answers
-     * @param knownChosen its known-chosen prefix
-     * @param fit whether it could lead
+     * @param sentMillis when the acknowledged heartbeat was sent
+     * @param knownChosen the member's known-chosen prefix
+     * @param fit whether the member is able to lead
      */
     private record Confirmed(long sentMillis, long knownChosen, boolean fit) {}
 
@@ -42,26 +42,26 @@ final class Heartbeats {
         this.memberships = memberships;
     }
 
-    /** Begins for a new ballot. Those who promised it have just confirmed. */
+    /** Starts heartbeats for a new ballot. Each promise counts as a first acknowledgement. */
     void start(Ballot ballot, Iterable<MemberId> promisers, long nowMillis) {
         this.ballot = ballot;
         sequence = 0;
         sentMillis.clear();
         confirmed.clear();
         for (MemberId member : promisers) {
-            confirmed.put(member, new Confirmed(nowMillis, 0, false)); // of its fitness it has not said anything yet
+            confirmed.put(member, new Confirmed(nowMillis, 0, false)); // a promise does not report health
         }
         startedMillis = nowMillis;
         dueMillis = nowMillis;
     }
 
     /**
-     * Whether a phase-2 quorum for that slot has been silent for an election timeout. A new leader gets that long to hear
-     * from it: a phase-1 quorum may be smaller.
+     * Whether no phase-2 quorum for the slot has answered within an election timeout. A new leader gets one full
+     * timeout, because its phase-1 quorum may be smaller than a phase-2 quorum.
      */
     boolean hasLostQuorum(long slot, long nowMillis) {
-        long patience = timing.electionTimeoutMaxMillis();
-        return nowMillis - startedMillis >= patience && !hasQuorum(slot, patience, nowMillis);
+        long timeoutMillis = timing.electionTimeoutMaxMillis();
+        return nowMillis - startedMillis >= timeoutMillis && !hasQuorum(slot, timeoutMillis, nowMillis);
     }
 
     /** Sends a round if one is due. Returns whether it did. */
@@ -97,7 +97,7 @@ final class Heartbeats {
         }
     }
 
-    /** Whether a phase-2 quorum for that slot confirmed heartbeats sent within the last so many milliseconds. */
+    /** Whether a phase-2 quorum for the slot acknowledged heartbeats sent in the last {@code withinMillis}. */
     boolean hasQuorum(long slot, long withinMillis, long nowMillis) {
         VoterSet set = memberships.add(slot, VoterSet.EMPTY, memberships.self());
         for (var each : confirmed.entrySet()) {
@@ -109,29 +109,29 @@ final class Heartbeats {
     }
 
     /**
-     * Who should lead next: of the other voters for that slot that were heard lately and said that they are fit, the one
-     * that knows most, and among equals the first.
+     * Selects the next leader among the other voters that recently reported being able to lead. The longest
+     * known-chosen prefix wins, and membership order breaks ties.
      *
-     * @param wanted only this one, if it is not null
-     * @param withinMillis what counts as lately
-     * @return null if there is none
+     * @param wanted the only node to consider, or null for any
+     * @param withinMillis maximum age of the acknowledged heartbeat
+     * @return the successor, or null if there is none
      */
     @Nullable
     MemberId successor(long slot, @Nullable NodeId wanted, long withinMillis, long nowMillis) {
         MemberId best = null;
         long bestKnown = -1;
         for (MemberId voter : memberships.forSlot(slot).voters()) {
-            Confirmed word = confirmed.get(voter);
+            Confirmed latest = confirmed.get(voter);
             boolean asWanted = wanted == null || wanted.equals(voter.node());
             boolean other = !voter.equals(memberships.self());
             if (other
                     && asWanted
-                    && word != null
-                    && word.fit
-                    && nowMillis - word.sentMillis < withinMillis
-                    && word.knownChosen > bestKnown) {
+                    && latest != null
+                    && latest.fit
+                    && nowMillis - latest.sentMillis < withinMillis
+                    && latest.knownChosen > bestKnown) {
                 best = voter;
-                bestKnown = word.knownChosen;
+                bestKnown = latest.knownChosen;
             }
         }
         return best;

@@ -6,11 +6,11 @@ import io.paxos.model.SlotSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Slots of the known-chosen prefix whose values this member's journal lost. They are chosen, so the prefix does not go back
- * for them, but they cannot be served.
+ * Slots in the known-chosen prefix whose values this member's journal has lost. They stay chosen, so the prefix does
+ * not shrink, but the member cannot serve them.
  *
- * <p>How far this member can vouch for the log therefore depends on where somebody begins to read it. A lost 5 of a million:
- * whoever asks for what follows 900,000 gets it all; to whoever asks from 3 on, A can give 3 and 4.
+ * <p>How much it can serve depends on where a reader starts. Suppose A has lost slot 5 of a million. A reader that
+ * starts at 900,000 gets all remaining slots. A reader that starts at 3 gets only 3 and 4.
  */
 final class Holes {
 
@@ -20,12 +20,12 @@ final class Holes {
         lost.add(slots);
     }
 
-    /** Fills one slot. Returns whether it was lost. */
+    /** Marks a slot as repaired. Returns whether it was lost. */
     boolean remove(long slot) {
         return lost.remove(slot);
     }
 
-    /** Nobody asks for these any more. */
+    /** Removes the slots that a snapshot covers. */
     void removeUpTo(long slot) {
         lost.removeUpTo(slot);
     }
@@ -38,23 +38,23 @@ final class Holes {
         return lost.contains(slot);
     }
 
-    /** The lowest lost slots that lie together, or null. */
+    /** Returns the lowest range of lost slots, or null. */
     @Nullable
     SlotRange lowest() {
         return lost.lowest();
     }
 
-    /** The lowest lost slot that is not below this one, or 0. */
+    /** Returns the lowest lost slot at or above the given one, or 0. */
     long lowestFrom(long slot) {
         return lost.lowestFrom(slot);
     }
 
     /**
-     * How much of a prefix this member can vouch for, to somebody who reads from that slot on: all of it, or what lies below
-     * the first value that it would miss.
+     * Returns the end of the prefix that this member can serve without a gap, starting at {@code from}. If {@code from}
+     * is above the known-chosen prefix, every lost value counts.
      */
     long prefixFor(long from, long knownChosen) {
-        long hole = lowestFrom(from > knownChosen ? 1 : from);
-        return hole == 0 ? knownChosen : hole - 1;
+        long firstLost = lowestFrom(from > knownChosen ? 1 : from);
+        return firstLost == 0 ? knownChosen : firstLost - 1;
     }
 }

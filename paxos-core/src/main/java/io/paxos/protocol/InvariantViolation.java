@@ -4,7 +4,7 @@ package io.paxos.protocol;
 import io.paxos.model.Proposal;
 import org.jspecify.annotations.Nullable;
 
-/** The core found itself in a state that must not exist. The step emits nothing and the replica is dead. */
+/** Thrown when the core reaches an invalid state. The step has no effects, and the replica rejects all later steps. */
 public final class InvariantViolation extends IllegalStateException {
 
     private static final long serialVersionUID = 1L;
@@ -19,7 +19,7 @@ public final class InvariantViolation extends IllegalStateException {
         }
     }
 
-    /** The same with two details, which become text only if it does not hold: this runs at every vote. */
+    /** Formats the two details only on failure, because this check runs for every vote. */
     static void require(boolean holds, String invariant, @Nullable Object first, Object second) {
         if (!holds) {
             throw new InvariantViolation(invariant + ": " + first + ", " + second);

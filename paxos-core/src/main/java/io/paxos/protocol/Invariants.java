@@ -5,7 +5,7 @@ import static io.paxos.protocol.InvariantViolation.require;
 
 import io.paxos.model.Ballot;
 
-/** What must hold after every step, checked after every step, always. Each check costs a few comparisons. */
+/** Checks the invariants after every step, in production too. Each check costs a few comparisons. */
 final class Invariants {
 
     private final Limits limits;
@@ -42,7 +42,7 @@ final class Invariants {
         require(proposer.isIdle() || proposer.ballot().equals(promised), "leads below its own promise", promised);
         require(proposer.openSlots() <= limits.inFlightSlotsMax(), "too many open slots", proposer.openSlots());
         require(pending.bytes() <= limits.pendingBytesMax(), "too many pending bytes", pending.bytes());
-        require(!proposer.isIdle() || pending.isEmpty(), "commands wait although nobody stands here", pending.bytes());
+        require(!proposer.isIdle() || pending.isEmpty(), "an idle proposer has queued commands", pending.bytes());
         lastPromised = promised;
         lastKnownChosen = learner.knownChosen();
     }

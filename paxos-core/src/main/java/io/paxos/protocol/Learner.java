@@ -11,17 +11,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What this replica knows to be chosen. It keeps the <em>known-chosen prefix</em>, the highest slot up to which every
- * value is known, and the few known values above it; as the prefix grows it hands the values out, in order, to be
- * applied.
+ * Tracks which values are chosen. The <em>known-chosen prefix</em> (Raft: commit index) is the highest slot up to which
+ * every value is known. The learner buffers chosen values above it, and emits them in order as the prefix grows.
  *
- * <p>A notice that slots are chosen is believed only where this replica voted at exactly the notice's ballot. Why: A
- * leads at ballot 1 and C votes for w in slot 7. B leads at ballot 2, and x is chosen in slot 7 by the others. C hears "7
- * is chosen", still holds w, and would apply it. So the notice says "at ballot 2", C sees that its vote is from ballot 1,
- * and fetches x (hazard P5).
+ * <p>A chosen notice proves a value only if this replica voted at exactly the notice's ballot. Suppose A leads at
+ * ballot 1, and C votes for w in slot 7. Then B leads at ballot 2, and the others choose x in slot 7. A plain "7 is
+ * chosen" would make C apply w. The notice names ballot 2, so C sees that its vote is outdated and fetches x.
  *
- * <p>A value learnt any other way than by an own vote at its ballot is journalled as chosen before the prefix moves over
- * it; otherwise a restart would take the old vote for the chosen value.
+ * <p>Without a local vote at the chosen ballot, the value is written to the journal before the prefix passes it.
+ * Otherwise a restart would mistake the old vote for the chosen value.
  */
 final class Learner {
 
@@ -48,22 +46,22 @@ final class Learner {
         }
     }
 
-    /** Everything up to here is known chosen, with its value. */
+    /** Returns the highest slot up to which all chosen values are known. */
     long knownChosen() {
         return knownChosen;
     }
 
-    /** Everything up to here is in a snapshot. */
+    /** Returns the slot up to which a snapshot replaces the log. */
     long floor() {
         return floor;
     }
 
-    /** Stamp of the last slot of the prefix. */
+    /** Returns the highest batch timestamp in the prefix. */
     long lastTimeMillis() {
         return lastTimeMillis;
     }
 
-    /** Whether a value that was fetched would be kept: without room for it, fetching is in vain. */
+    /** Whether the disk has space for fetched values. */
     boolean takesValuesIn() {
         return fitness.mayVote();
     }
@@ -77,9 +75,9 @@ final class Learner {
     }
 
     /**
-     * Believes what it can of a notice.
+     * Learns the slots of a notice in which this replica voted at the notice's ballot.
      *
-     * @return the highest slot of the notice that could not be proven, and has to be fetched; 0 if there is none
+     * @return the highest slot of the notice whose value must be fetched, or 0
      */
     long onChosenNotice(ChosenNotice notice, Outbox out) {
         SlotRange slots = notice.slots();
@@ -99,7 +97,7 @@ final class Learner {
         return Math.max(unproven, slots.last() > last ? slots.last() : 0);
     }
 
-    /** Takes a proposal that is proven chosen: by a phase-2 quorum, or because a member that knows it sent the value. */
+    /** Records a chosen proposal. The proof is a phase-2 quorum, or a member that knows the value is chosen. */
     void learn(Proposal proposal, Outbox out) {
         long slot = proposal.slot();
         if (slot <= knownChosen) {
@@ -112,7 +110,7 @@ final class Learner {
             return;
         }
         if (slot > knownChosen + 1 && chosenAbove.size() >= openSlotsMax) {
-            return; // it will be fetched when the prefix comes near
+            return; // fetched again when the prefix gets closer
         }
         Proposal vote = votes.in(slot);
         if (vote == null || !vote.ballot().equals(proposal.ballot())) {
@@ -124,7 +122,7 @@ final class Learner {
                     vote,
                     proposal);
             if (!fitness.mayVote()) {
-                return; // no room for it; it will be fetched when there is
+                return; // fetched again when the disk has space
             }
             out.write(new DurableRecord.Chosen(proposal));
         } else {
@@ -135,7 +133,7 @@ final class Learner {
         advance(out);
     }
 
-    /** Moves the prefix over what became contiguous; also called once at start. */
+    /** Extends the prefix over consecutive chosen values and emits them. */
     void advance(Outbox out) {
         Proposal next = chosenAbove.remove(knownChosen + 1);
         while (next != null) {
@@ -147,7 +145,7 @@ final class Learner {
         }
     }
 
-    /** Everything up to there is in snapshots of this member: its values may go. */
+    /** Raises the floor to a slot that local snapshots cover, so the journal may delete the values. */
     void trim(long slot, Outbox out) {
         InvariantViolation.require(slot <= knownChosen, "a snapshot above the known-chosen prefix", slot, knownChosen);
         if (slot > floor) {
@@ -157,23 +155,23 @@ final class Learner {
     }
 
     /**
-     * The state up to there came as a snapshot. What this replica holds above it stays what it was: votes are votes (hazard
-     * R2). What it holds at or below it is of no use any more.
+     * Advances to an installed snapshot and discards the votes and values that it covers. Votes above its slot stay,
+     * because they may be part of a quorum.
      */
     void install(long slot, long timeMillis, Outbox out) {
-        lastTimeMillis = Math.max(lastTimeMillis, timeMillis); // also where nothing is left of the log that would tell
+        lastTimeMillis = Math.max(lastTimeMillis, timeMillis); // the log may hold no batch with a timestamp
         if (slot > knownChosen) {
             knownChosen = slot;
             votes.forgetUpTo(slot);
             chosenAbove.headMap(slot, true).clear();
-            advance(out); // what was known above the gap that the snapshot closed
+            advance(out); // the snapshot may have closed the gap below buffered values
         }
         trim(slot, out);
     }
 
     /**
-     * Writes the durable mark "known chosen up to here". It rides along with other writes; alone it goes only when the
-     * replica has been idle for a while, so that a restart finds it.
+     * Writes the known-chosen mark together with other writes. After {@code idleMillis} without writes, the mark is
+     * written alone, so that a restart finds it.
      */
     void mark(Outbox out, long idleMillis) {
         boolean behind = knownChosen > marked && fitness.mayVote();

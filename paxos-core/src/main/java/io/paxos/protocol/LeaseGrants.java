@@ -4,17 +4,16 @@ package io.paxos.protocol;
 import io.paxos.model.Ballot;
 
 /**
- * What this member granted: for the length of a lease it raises its promise for nobody but the leader it granted to.
- *
+ * The lease that this member has granted. Until it expires, the member raises its promise only for the lease holder.
  * <pre>
  *   free ── granted to leader A ──▶ bound to A ── a lease's length later, or A surrendered ──▶ free
  *   started ── a lease's length later ──▶ free
  * </pre>
  *
- * <p>A grant is not written down. Whoever starts does not know what it granted before, and so waits for a whole lease; it
- * has to be of the same length as before.
+ * <p>Grants are not durable, so a restarted member waits for one full lease. This requires the same lease length as in
+ * its previous run.
  *
- * <p>A itself may raise the promise of those bound to it: it then leads at another ballot, and reads at that one only.
+ * <p>The holder A may raise the promise. It then leads at a new ballot and serves reads only at that ballot.
  */
 final class LeaseGrants {
 
@@ -22,7 +21,7 @@ final class LeaseGrants {
     private Ballot granted = Ballot.NONE;
     private long untilMillis;
 
-    /** The grant is younger than the last word of the time: it counts from the next one, which cannot be too early. */
+    /** The grant has no start time yet. It starts at the next time event, which cannot be too early. */
     private boolean fresh;
 
     private boolean started;
@@ -32,7 +31,7 @@ final class LeaseGrants {
         this.terms = terms;
     }
 
-    /** Time moved. After a pause the time of a step may lie far behind, so grants are dated here and not when they are made. */
+    /** Starts the timer of a new grant. The time of the granting step is unsafe, because a pause can make it stale. */
     void onTime(long nowMillis) {
         if (!started) {
             started = true;
@@ -45,9 +44,9 @@ final class LeaseGrants {
     }
 
     /**
-     * A leader asks for a lease.
+     * Handles a leader's request for a lease.
      *
-     * @return whether it has it: not if it asks for a longer one than this member gives, or another leader has one
+     * @return false if leases are off, the length is out of range, or another leader holds a lease
      */
     boolean grant(Ballot ballot, long leaseMillis, long nowMillis) {
         if (terms.areOff() || leaseMillis < 1 || leaseMillis > terms.leaseMillis()) {
@@ -61,7 +60,7 @@ final class LeaseGrants {
         return true;
     }
 
-    /** The leader of that ballot reads by its lease no more. */
+    /** Ends the grant for this ballot, because its leader has surrendered the lease. */
     void surrendered(Ballot ballot) {
         if (granted.equals(ballot)) {
             granted = Ballot.NONE;
@@ -75,7 +74,7 @@ final class LeaseGrants {
                 || (isGranted(nowMillis) && !granted.owner().equals(ballot.owner()));
     }
 
-    /** Whether this member must not stand now: it would have to promise itself. */
+    /** Whether a lease forbids starting an election, in which this member would raise its own promise. */
     boolean isBound(long nowMillis) {
         return isJustStarted(nowMillis) || isGranted(nowMillis);
     }

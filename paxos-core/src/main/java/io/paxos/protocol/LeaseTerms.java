@@ -2,43 +2,42 @@
 package io.paxos.protocol;
 
 /**
- * By what terms a leader may read without asking anybody: members that <em>grant</em> promise nobody else for a while, and
- * the leader counts on it for a little less long.
+ * The durations of a lease, which lets a leader read without contacting other members. A member that grants a lease
+ * promises no other candidate until it expires. The leader relies on it for slightly less time.
  *
- * <p>Leader A asks at 0 by its clock, B hears it later and promises nobody else for 300 ms by its own. Were both clocks
- * perfect, A could count on 300 ms, for B began to count after A. A's clock may be slow and B's fast, each by the declared
- * drift, and both are read in whole milliseconds; so much less it is.
+ * <p>Suppose leader A requests a lease at time 0. B receives the request later and grants 300 ms by its own clock. With
+ * perfect clocks A could rely on 300 ms, because B started counting after A. But A's clock may be slow and B's fast,
+ * and both are read in whole milliseconds. A subtracts the declared drift and the rounding error.
  *
- * @param leaseMillis for how long a member that grants, or that started, promises nobody else; by its own clock; 0 if there are
- *     no leases
- * @param leaderMillis for how long a leader counts on a grant from when it asked for it; by its own clock
+ * @param leaseMillis how long a member is bound after a grant or a start, by its own clock; 0 disables leases
+ * @param leaderMillis how long after its request the leader relies on a grant, by its own clock
  */
 public record LeaseTerms(long leaseMillis, long leaderMillis) {
 
-    /** No leases: nothing is granted, and nobody is kept waiting by a grant. */
+    /** Disables leases. */
     public static final LeaseTerms OFF = new LeaseTerms(0, 0);
 
-    /** Largest drift that can be declared: a tenth. */
+    /** Maximum declared clock drift: 10 percent. */
     public static final int DRIFT_MOST_PARTS_PER_MILLION = 100_000;
 
     private static final long PARTS = 1_000_000;
 
-    /** Both clocks are read in whole milliseconds, so each span may be one longer or shorter than it looks. */
+    /** Both clocks are read in whole milliseconds, so each measured duration may be off by one. */
     private static final long ROUNDING_MILLIS = 2;
 
     public LeaseTerms {
         boolean off = leaseMillis == 0 && leaderMillis == 0;
         if (!off && (leaderMillis < 1 || leaderMillis >= leaseMillis)) {
-            throw new IllegalArgumentException("lease: a leader that counts on " + leaderMillis
+            throw new IllegalArgumentException("lease: the leader's duration of " + leaderMillis
                     + " ms is outside the allowed range 1.." + (leaseMillis - 1));
         }
     }
 
     /**
-     * Terms that are safe as long as no clock drifts more than that.
+     * Returns durations that are safe while no clock exceeds the given drift.
      *
-     * @param driftPartsPerMillion how much faster or slower than true time any member's clock may run, at most
-     * @throws IllegalArgumentException if nothing is left of the lease
+     * @param driftPartsPerMillion maximum deviation of any member's clock rate from true time
+     * @throws IllegalArgumentException if the drift is out of range or leaves the leader less than 1 ms
      */
     public static LeaseTerms of(long leaseMillis, int driftPartsPerMillion) {
         if (driftPartsPerMillion < 0 || driftPartsPerMillion > DRIFT_MOST_PARTS_PER_MILLION) {

@@ -2,17 +2,16 @@
 package io.paxos.protocol;
 
 /**
- * Every bound of the core, with its unit in the name. What does not fit is refused with a reason, or, where the protocol
- * repeats it anyway, dropped.
+ * The size limits of the core. Excess input is refused with a reason, or dropped if the protocol retransmits it.
  *
- * @param inFlightSlotsMax slots a leader keeps open at once; the smaller of this and the membership's α holds
- * @param batchBytesMax size of a slot's value; a single command may take all of it
+ * @param inFlightSlotsMax slots that a leader keeps open at once; the membership's α also limits them
+ * @param batchBytesMax size of a slot's value; a single command may fill it
  * @param batchCommandsMax commands in a slot's value
- * @param pendingBytesMax commands that wait at the leader for a place in the window, in bytes
- * @param pageBytesMax size of a page of promises, of catch-up, and of a forward; at least {@code batchBytesMax}
+ * @param pendingBytesMax total size of the commands that wait at the leader for a slot
+ * @param pageBytesMax size of a promise page, a catch-up page or a forward; at least {@code batchBytesMax}
  * @param pageSlotsMax slots in a page
- * @param openVotesMax votes an acceptor holds above its known-chosen prefix; accepts beyond it are dropped. Their values are
- *     bounded by the size of 128 batches besides
+ * @param openVotesMax votes that an acceptor holds above its known-chosen prefix; further accepts are dropped. Their
+ *     total size is also limited to 128 full batches
  */
 public record Limits(
         int inFlightSlotsMax,
@@ -37,16 +36,16 @@ public record Limits(
     }
 
     /**
-     * Values under way in a leader's window, in bytes; the last one opened may exceed it. Half of what a transport holds for a
-     * peer by default: what it has no room for is lost, and costs a retransmission.
+     * Maximum bytes in the leader's window; the last opened slot may exceed it. This is half of a transport's default
+     * queue per peer, because an overflow drops frames and costs a retransmission.
      */
     long inFlightBytesMax() {
         return 8L * batchBytesMax;
     }
 
     /**
-     * Values of the votes that an acceptor holds above its known-chosen prefix, in bytes; accepts beyond it are dropped, too. A
-     * member that is behind goes on voting, and its prefix may stand still for as long as a snapshot takes.
+     * Maximum bytes of an acceptor's votes above its known-chosen prefix; further accepts are dropped. A lagging member
+     * continues to vote, and its prefix may be stalled for a whole snapshot transfer.
      */
     long openVotesBytesMax() {
         return 128L * batchBytesMax;

@@ -8,8 +8,8 @@ import io.paxos.model.VoterSet;
 import java.util.List;
 
 /**
- * Which membership governs which slot. Every tally asks here, for its own slot. There is only the founding membership so
- * far; a change chosen at slot i will govern slots ≥ i + α.
+ * Maps each slot to the membership that governs it. Every quorum check uses this class. The founding membership governs
+ * all slots.
  */
 final class Memberships {
 
@@ -34,29 +34,29 @@ final class Memberships {
         return founding;
     }
 
-    /** Every voter but this one, in ascending order: who is asked for promises and votes. */
+    /** Returns the other voters in ascending order. */
     List<NodeId> others() {
         return others;
     }
 
-    /** Those without a vote, in ascending order: who is told what was chosen, and asked for nothing. */
+    /** Returns the learners in ascending order. They receive chosen values and never vote. */
     List<NodeId> learners() {
         return founding.learners();
     }
 
-    /** Whether what that member says of promises, votes and leaders may be listened to at all. */
+    /** Whether the member is a voter, so that its promises, votes and heartbeats count. */
     boolean knows(MemberId member) {
         return founding.isVoter(member);
     }
 
-    /** Whether it is a learner of the membership. */
+    /** Whether the membership lists the member's node as a learner. */
     boolean isLearner(MemberId member) {
         return founding.isLearner(member.node());
     }
 
     /**
-     * Whether that one may follow without a vote: a learner, or one that runs in the place of a voter, and is another
-     * incarnation. It is told what was chosen, and its commands are taken; nothing else that it says is heard.
+     * Whether the member may follow without a vote. This holds for learners and for new incarnations of other voters.
+     * Such a member receives chosen values and may submit commands, but counts in no quorum.
      */
     boolean mayFollow(MemberId other) {
         return !knows(other) && (others.contains(other.node()) || isLearner(other));

@@ -11,89 +11,87 @@ import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
 import org.jspecify.annotations.Nullable;
 
-/** What a step tells the driver beside writes, messages and chosen slots. */
+/** Output of a step other than writes, messages and chosen slots. */
 public sealed interface Notice {
 
     /**
-     * This replica follows another leader now, or leads, or knows none.
+     * The known leader has changed, or this replica has started or stopped taking commands.
      *
      * @param leader the leader's ballot, or {@link Ballot#NONE} if none is known
-     * @param leadsHere whether this replica is the leader and takes commands; while it hands over it is the leader and
-     *     takes none
+     * @param leadsHere whether this replica leads and takes commands; false during a leadership transfer
      */
     record LeaderChanged(Ballot leader, boolean leadsHere) implements Notice {}
 
     /**
-     * This replica leads and hands over: from now on it takes no commands.
+     * This leader has started a leadership transfer and takes no more commands.
      *
-     * @param ballot at which it leads
+     * @param ballot the leader's ballot
      */
     record HandOverBegan(Ballot ballot) implements Notice {}
 
     /**
-     * A hand-over is over, or there was none to begin.
+     * A leadership transfer has ended or could not start.
      *
-     * @param target to whom leadership was offered, or who was asked for; {@link NodeId#NONE} if nobody was
-     * @param result how it ended
+     * @param target the node that received the offer or was requested; otherwise {@link NodeId#NONE}
+     * @param result the outcome
      */
     record HandOverEnded(NodeId target, Result result) implements Notice {
 
-        /** How a hand-over can end. */
+        /** The outcome of a leadership transfer. */
         public enum Result {
             /** A higher ballot was promised; most likely the target's. */
             TAKEN,
-            /** Nobody took over within an election timeout, or the quorum was lost: this replica resigned. */
+            /** This replica resigned, because no member took over within an election timeout or the quorum was lost. */
             NOT_TAKEN,
-            /** No member that could take over was heard lately. The replica leads on, unless it may not vote. */
+            /** No suitable successor has answered recently. The replica continues to lead, unless it may not vote. */
             NOBODY_FIT,
-            /** It was asked for, but this replica does not lead. */
+            /** This replica is not the leader. */
             NOT_LEADING
         }
     }
 
     /**
-     * Commands of a session that sent them through this node were refused, here or by the leader they were forwarded to.
-     * The session keeps them and sends everything from {@code firstSequence} on again, after a while or when the leader
-     * changes.
+     * This node or the leader refused commands that a session submitted here. The session resends them from
+     * {@code firstSequence}, after a delay or when the leader changes.
      *
-     * @param session whose
-     * @param firstSequence session sequence of the first refused command
-     * @param reason why
+     * @param session the session of the commands
+     * @param firstSequence sequence number of the first refused command
+     * @param reason the reason for the refusal
      */
     record CommandsRefused(SessionId session, long firstSequence, RefusalReason reason) implements Notice {}
 
     /**
-     * Whatever was answered to anybody before this node wanted to know is in the slots up to the point.
+     * A read point is available. The slots up to it contain every command that completed before the request.
      *
-     * @param nonce of the {@link Event.ReadPointWanted}
-     * @param point a slot, at or above this replica's known-chosen prefix or below it
-     * @param leaseEndMillis if it is so by a lease: the core's time at which that ends; else 0
+     * @param nonce the nonce of the {@link Event.ReadPointWanted}
+     * @param point the slot to apply before reading; may be above or below this replica's known-chosen prefix
+     * @param leaseEndMillis when the lease that justifies the point ends, in the core's time; 0 without a lease
      */
     record ReadPointReady(long nonce, long point, long leaseEndMillis) implements Notice {}
 
     /**
-     * A member asks for chosen values: read them from the journal and send it a {@code CatchUpPage}. The core keeps no
-     * values below the known-chosen prefix.
+     * The driver must read chosen values from the journal and send them in a {@code CatchUpPage}. The core keeps no
+     * values of the known-chosen prefix.
      *
-     * @param to who asked
-     * @param nonce of the request
-     * @param slots to read; all known chosen
+     * @param to the requesting node
+     * @param nonce the nonce of the request
+     * @param slots the slots to read, all known chosen
      */
     record CatchUpRead(NodeId to, long nonce, SlotRange slots) implements Notice {}
 
     /**
-     * Values that are missing here are in nobody's log any more, as far as is known: a snapshot is needed.
+     * This replica needs a snapshot, because the member that it asked has trimmed the missing values from its log.
      *
-     * @param from a member that has one
-     * @param floor everything at or below is in it
+     * @param from a member that has a snapshot
+     * @param floor the snapshot covers at least the slots up to this one
      */
     record SnapshotNeeded(NodeId from, long floor) implements Notice {}
 
     /**
-     * The chosen value of a slot, which the journal had lost, was fetched and is journalled anew.
+     * A chosen value that the journal had lost was fetched and is written again.
      *
-     * @param slot which
-     * @param from the member that had it
+     * @param slot the repaired slot
+     * @param from the member that supplied the value
      */
     record Refilled(long slot, MemberId from) implements Notice {}
 
@@ -105,24 +103,23 @@ public sealed interface Notice {
     record FoundingActivated(FoundingId id) implements Notice {}
 
     /**
-     * This replica follows a founding without a vote, from now on for good.
+     * This replica has joined a founding as a permanent non-voter that replaces a lost directory.
      *
      * @param id the founding
      */
     record Follows(FoundingId id) implements Notice {}
 
     /**
-     * This replica is a learner of a founding, and hears what it chooses from now on.
+     * This replica has joined a founding as a learner.
      *
      * @param id the founding
      */
     record Learns(FoundingId id) implements Notice {}
 
     /**
-     * This replica cannot go on: a founding conflict, or a configuration that differs from the other members'. The node
-     * stops and says so.
+     * The node must stop, because of a founding conflict, a configuration mismatch or a restored directory.
      *
-     * @param reason a sentence for the operator
+     * @param reason a message for the operator
      */
     record MustStop(String reason) implements Notice {}
 

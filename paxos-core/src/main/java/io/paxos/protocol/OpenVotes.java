@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This acceptor's last vote in each slot above the known-chosen prefix. Below it a vote no longer matters to anyone: the
- * slot is chosen, and the journal has its value.
+ * The acceptor's last vote in each slot above the known-chosen prefix. Votes within the prefix are not needed, because
+ * the journal holds the chosen values.
  */
 final class OpenVotes {
 
@@ -49,7 +49,7 @@ final class OpenVotes {
         return votes.size();
     }
 
-    /** Of all their values. */
+    /** Returns the total size of the votes' values. */
     long bytes() {
         return bytes;
     }

@@ -9,7 +9,7 @@ import io.paxos.protocol.Effects.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects what one step asks for, and carries the time of the step. The roles write into it; none reads it. */
+/** Collects the {@link Effects} of one step from the protocol roles, and provides the time of the step. */
 final class Outbox {
 
     private final long nowMillis;
@@ -27,7 +27,7 @@ final class Outbox {
         return nowMillis;
     }
 
-    /** Most parts of most steps stay empty, and most others hold as many as there are other members. */
+    /** Allocates a list on first use. Most lists stay empty or hold one element per peer. */
     private static <T> List<T> open(List<T> part) {
         return part.isEmpty() ? new ArrayList<>(2) : part;
     }
@@ -41,13 +41,13 @@ final class Outbox {
         return !writes.isEmpty();
     }
 
-    /** For messages that say nothing about what this acceptor promised or voted. */
+    /** Sends a message that reveals no promise or vote of this acceptor. */
     void sendNow(NodeId to, Message message) {
         sendNow = open(sendNow);
         sendNow.add(new Envelope(to, message));
     }
 
-    /** For messages that reveal a promise or a vote, and for what this replica tells itself. */
+    /** Sends a message that reveals a promise or a vote, or that is addressed to this replica. */
     void sendAfterWrites(NodeId to, Message message) {
         sendAfterWrites = open(sendAfterWrites);
         sendAfterWrites.add(new Envelope(to, message));

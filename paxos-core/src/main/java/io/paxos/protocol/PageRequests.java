@@ -6,20 +6,21 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * The requests for pages that one puller has sent: the one under way, and those before it whose answers did not come in time. Such
- * an answer may only be slow, so it is taken in too; and the next is waited for twice as long as the last one took, if that is
- * longer, up to {@link #PATIENCE_TIMES_MAX} times. Otherwise a page that is longer on its way than a fixed patience would be
- * asked for again and again, each copy would delay the others, and none would ever count. A request that is lost teaches nothing.
+ * Tracks the current page request and the last few that timed out. Late answers are still accepted.
+ *
+ * <p>The timeout is twice the last response time, between the minimum and {@link #PATIENCE_TIMES_MAX} times the
+ * minimum. With a fixed timeout, a slow page would be requested repeatedly, and each copy would delay the others. A
+ * lost request does not change the timeout.
  */
 final class PageRequests {
 
-    /** What an answer is. */
+    /** The request that an answer belongs to. */
     enum Answer {
-        /** To nothing that was asked here, or once more. */
+        /** An unknown or already answered request. */
         STRANGE,
-        /** To a request that another one has followed. */
+        /** A request that a newer one has replaced. */
         LATE,
-        /** To the one under way, which is over now. */
+        /** The current request, which the answer completes. */
         IN_TIME
     }
 
@@ -29,21 +30,21 @@ final class PageRequests {
 
     private final SplittableRandom random;
     private final long patienceMillisMin;
-    /** When each was asked whose answer did not come in time, by its nonce. */
+    /** Send times of the requests that timed out, by nonce. */
     private final TreeMap<Long, Long> late = new TreeMap<>();
 
     private long nonce;
     private long askedMillis;
     private long patienceMillis;
 
-    /** @param patienceMillisMin how long an answer is waited for, at least */
-    PageRequests(long patienceMillisMin, SplittableRandom random) {
-        this.patienceMillisMin = patienceMillisMin;
-        this.patienceMillis = patienceMillisMin;
+    /** @param timeoutMillisMin lower bound of the timeout */
+    PageRequests(long timeoutMillisMin, SplittableRandom random) {
+        this.patienceMillisMin = timeoutMillisMin;
+        this.patienceMillis = timeoutMillisMin;
         this.random = random;
     }
 
-    /** One more is sent, instead of the one under way if there is one; returns its nonce. */
+    /** Starts a request, which replaces the current one, and returns its nonce. */
     long begin(long nowMillis) {
         if (nonce != 0) {
             late.put(nonce, askedMillis);
@@ -56,7 +57,7 @@ final class PageRequests {
         return nonce;
     }
 
-    /** Nobody waits for the one under way any more. */
+    /** Abandons the current request. */
     void end() {
         nonce = 0;
     }
@@ -84,7 +85,7 @@ final class PageRequests {
     }
 
     private void took(long millis) {
-        long most = PATIENCE_TIMES_MAX * patienceMillisMin;
-        patienceMillis = Math.min(most, Math.max(patienceMillisMin, 2 * millis));
+        long maxMillis = PATIENCE_TIMES_MAX * patienceMillisMin;
+        patienceMillis = Math.min(maxMillis, Math.max(patienceMillisMin, 2 * millis));
     }
 }

@@ -15,14 +15,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this replica saw the others make durable, and what it does about one that has forgotten.
+ * Detects members that have lost durable state, by remembering the promises and votes that they sent.
  *
- * <p>C voted in slot 7, and 7 was chosen by B and C. C's directory is put back from last night's copy; its incarnation is
- * the same, so everybody takes it for C. A stands, asks C, hears "nothing in 7", and proposes something else there. Nothing
- * on C's disk tells; but B remembers. So a member that starts again is told what was seen of it, and stops if it remembers
- * less; and a candidate that remembers a vote which a promise leaves out does not count that promise (hazard S20).
+ * <p>Suppose B and C choose a value in slot 7. Then C's directory is restored from last night's backup, with the same
+ * incarnation. A starts an election, C reports no vote in slot 7, and A proposes another value. C's disk shows no sign
+ * of the rollback, but B remembers the vote.
  *
- * <p>Memory lasts as long as the process. A member whose peers all started after they last heard it is not found out.
+ * <p>So a restarted member receives what its peers have seen of it, and stops if its own state is older. A candidate
+ * also ignores a promise that omits a vote which it has seen.
+ *
+ * <p>This knowledge is not durable. A rollback stays undetected if all peers have restarted since their last contact
+ * with the member.
  */
 final class PeerMemory {
 
@@ -55,7 +58,7 @@ final class PeerMemory {
         this.learner = learner;
     }
 
-    /** A member started again: it is told at once, before it can answer anything. */
+    /** Immediately sends a restarted member its last observed promise and vote. */
     void onPeerStarted(MemberId peer, Outbox out) {
         Seen seen = peers.get(peer);
         if (seen != null) {
@@ -64,9 +67,9 @@ final class PeerMemory {
     }
 
     /**
-     * Remembers what the message reveals.
+     * Records the promise and vote that the message reveals.
      *
-     * @return whether the message may be counted: false for a promise that leaves out a vote which was seen
+     * @return whether the message may be counted; false for a promise that omits an observed vote
      */
     boolean admits(MemberId from, Message message, Outbox out) {
         Ballot promised = promiseIn(message);
@@ -76,7 +79,7 @@ final class PeerMemory {
         Seen seen = peers.computeIfAbsent(from, member -> new Seen());
         boolean forgot = message instanceof Promise page && leavesOut(page, seen);
         if (forgot || seen.promised.isAbove(promised)) {
-            // Below what it promised before: late, or forgotten. It knows which.
+            // Either the message is late or the sender has lost state. Only the sender can decide which.
             if (seen.toldMillis < 0 || out.nowMillis() - seen.toldMillis >= timing.heartbeatMillis()) {
                 tell(from, seen, out);
             }
@@ -120,14 +123,14 @@ final class PeerMemory {
         out.sendNow(peer.node(), new Remembered(seen.promised, seen.slot, seen.voted));
     }
 
-    /** Somebody tells what it saw of this member: either it is remembered here too, or this directory is an old copy. */
+    /** Stops this node if a peer has seen a promise or vote that this directory lacks. */
     void onRemembered(MemberId from, Remembered seen, Outbox out) {
         boolean promiseLost = seen.promised().isAbove(acceptor.promised());
         boolean voteLost = seen.slot() > learner.knownChosen()
                 && !learner.knows(seen.slot())
                 && !acceptor.answersFor(seen.slot(), seen.voted());
         if (promiseLost || voteLost) {
-            out.notice(new Notice.MustStop("this directory was put back from an older copy: " + from
+            out.notice(new Notice.MustStop("this directory was restored from an older copy: " + from
                     + " saw it promise " + seen.promised() + " and vote in slot " + seen.slot() + " at "
                     + seen.voted() + ", but here the promise is " + acceptor.promised()
                     + (voteLost ? " and that vote is missing" : "")

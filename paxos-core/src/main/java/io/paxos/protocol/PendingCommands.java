@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commands that wait at the leader for a place in the window. Bounded in bytes; refuses a session's commands
- * whole. A command that this leader has taken already is not taken again (hazard V4).
+ * The leader's queue of commands that wait for a slot. It is bounded in bytes and drops duplicates of commands that
+ * this leader has already accepted.
  */
 final class PendingCommands {
 
@@ -23,10 +23,10 @@ final class PendingCommands {
     }
 
     /**
-     * Takes what fits: of each run of neighbours of one session all or nothing, and nothing of a session behind a run of it
-     * that did not fit. Those that have their place already are left out.
+     * Queues the commands that fit, skipping duplicates. Consecutive commands of one session are accepted or refused
+     * together. After a refusal, the session's remaining commands in the list are refused too.
      *
-     * @return of each session that was refused, the first command that was; empty if all were taken
+     * @return the first refused command of each session; empty if all were accepted
      */
     List<Command> offer(List<Command> commands) {
         List<Command> refused = new ArrayList<>(0);
@@ -69,7 +69,7 @@ final class PendingCommands {
         while (known < run.size() && taken.holds(run.get(known))) {
             known++;
         }
-        // One that is new may begin a new run, and then those behind it lose the place that they had.
+        // Skip only leading duplicates. A new command may start a new run, so its successors must be queued again.
         List<Command> fresh = run.subList(known, run.size());
         long more = 0;
         for (Command command : fresh) {
@@ -95,7 +95,7 @@ final class PendingCommands {
         return bytes;
     }
 
-    /** Whatever is queued, up to the size of a batch. */
+    /** Removes and returns as many commands as fit into one batch. */
     List<Command> takeBatch() {
         List<Command> batch = new ArrayList<>();
         int batchBytes = Batch.HEADER_BYTES;
@@ -111,7 +111,7 @@ final class PendingCommands {
         return batch;
     }
 
-    /** The leader stands again: what it proposed may have lost its slot; what waits has its place still. */
+    /** Forgets proposed commands at a new ballot, because they may have lost their slots. Queued commands stay. */
     void forgetProposed() {
         taken.clear();
         queue.forEach(taken::add);

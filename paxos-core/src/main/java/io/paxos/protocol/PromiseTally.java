@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Collects the pages of promises of one attempt, and answers the one question of phase 1: what must be proposed in each
- * slot? The value rule (Paxos Made Simple, section 2.2): the value of the highest-ballot vote that a promise quorum
- * reports; free only if none reports any. A value reported as chosen overrides every ballot.
+ * Collects the promise pages of one attempt and determines the value to propose in each slot. This is the value of the
+ * highest-ballot vote that a quorum reports (Paxos Made Simple, section 2.2). A slot is free only if no vote is
+ * reported. A value reported as chosen overrides all votes.
  *
- * <p>Pure bookkeeping. A page counts once, in order, for its sender alone; pages of other ballots or attempts never reach
- * this class. A member counts for a slot when all its pages up to the last are here and none names the slot unknown.
+ * <p>Each member's pages count once and in order. Pages of other ballots or attempts are ignored. A member counts for a
+ * slot when all its pages have arrived and none reports the slot as unknown.
  */
 final class PromiseTally {
 
@@ -85,15 +85,14 @@ final class PromiseTally {
         return complete.contains(member);
     }
 
-    /** Everyone whose report is whole. */
+    /** Returns the members whose last page has arrived. */
     SortedSet<MemberId> completeMembers() {
         return new TreeSet<>(complete);
     }
 
     /**
-     * Whether every slot from the first one asked for has a phase-1 quorum of promises, or is known chosen. It is enough
-     * to look where the answer may change: above the prefix, behind each chosen slot, and at the ends of the unknown
-     * ranges.
+     * Whether every requested slot is known chosen or has a phase-1 quorum of promises. Checks only the slots where the
+     * answer can change: after the prefix, after each chosen slot, and at both ends of each unknown range.
      */
     boolean hasQuorum() {
         TreeSet<Long> edges = new TreeSet<>();
@@ -116,8 +115,8 @@ final class PromiseTally {
     }
 
     /**
-     * The lowest slot that lacks a quorum only because members that reported in full do not know what they voted for in
-     * it; 0 if there is none. Nobody can propose there until one of them, or another member, knows.
+     * Returns the lowest slot that lacks a quorum only because members have lost their votes in it, or 0. No value can
+     * be proposed there until more members can report on the slot.
      */
     long undecidable() {
         long lowest = 0;
@@ -154,12 +153,12 @@ final class PromiseTally {
         return set;
     }
 
-    /** Everything up to here is known chosen by somebody, or in somebody's snapshot: to be fetched, never free. */
+    /** Returns the highest reported prefix or floor. Slots up to it must be fetched and are never free. */
     long prefix() {
         return prefix;
     }
 
-    /** Highest slot above the prefix that anybody reported, or the prefix. */
+    /** Returns the highest reported slot, and at least the prefix. */
     long highestReported() {
         long highest = Math.max(prefix, from - 1);
         if (!highestVotes.isEmpty()) {

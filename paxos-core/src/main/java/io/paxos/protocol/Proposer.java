@@ -17,27 +17,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proposer: one attempt to lead at a time, each at a ballot of its own, and phase 2 in a {@link Window} once it has
- * its promises.
- *
+ * Runs one leadership attempt at a time, each at a new ballot. After phase 1, a {@link Window} runs phase 2.
  * <pre>
- *          begin: round above every one seen,                 a phase-1 quorum reported
- *   IDLE ── promise it durably, then ask ──▶ PREPARING ── heartbeats start, "I have a quorum" ──▶ FETCHING
- *    ▲                                          │                                                    │ knows what others
- *    │  refused, no progress, or promised       │                                                    │ know chosen
- *    │  to somebody else                        │                                                    ▼
- *    ├──────────────────────────────────────────┴──────────── no quorum for an election timeout ── LEADING
- *    │                                                        live leader above this ballot          │
- *    └───────────────────────────────────────────────────────────────────────────────────────────────┤
- *                                      a member is stranded above this ballot: begin again ──▶ PREPARING
+ *          begin: round above every one seen,              a phase-1 quorum promised:
+ *   IDLE ── promise it durably, then ask ──▶ PREPARING ────── heartbeats start ──────────▶ FETCHING
+ *    ▲                                          │                                            │ has fetched the
+ *    │  rejected, no progress, or promised      │                                            │ reported prefix
+ *    │  to another member                       │                                            ▼
+ *    ├──────────────────────────────────────────┴──── no quorum for an election timeout ── LEADING
+ *    │                                                                                       │
+ *    └─────────────────────────────────────────────── live leader above this ballot ─────────┤
+ *                           PREPARING ◀── a promise is stranded above this ballot ───────────┘
  * </pre>
  *
- * <p>While {@link HandOver} drains it, a leader takes no commands and opens no slots; a member above its ballot ends its
- * leadership then, for it must not fight its successor.
+ * <p>During a {@link HandOver}, the leader takes no commands and opens no slots. Any higher promise then ends its
+ * leadership, because it must not compete with its successor.
  *
- * <p><b>A stranded promise.</b> B promised 9 to a candidate that vanished, follows leader A at 7, acknowledges A's
- * heartbeats, and refuses A's accepts. With B's vote missing nothing may ever be chosen again. So acknowledgements carry
- * the promise, and A, refused at 9 by a member that follows no live leader at 9, begins again above 9, without a canvass.
+ * <p><b>A stranded promise.</b> B promised ballot 9 to a candidate that crashed, and follows leader A at ballot 7. B
+ * acknowledges A's heartbeats but rejects A's accepts. Without B's vote, the cluster may never choose a value again. So
+ * acknowledgements carry the promise. If B follows no live leader at 9, A restarts phase 1 above 9, without a canvass.
  */
 final class Proposer {
 
@@ -74,10 +72,10 @@ final class Proposer {
     private long failures;
     private boolean draining;
 
-    /** Until then, commands or reads of others are thought to wait at other members. */
+    /** Until this time, the leader assumes that commands or reads are waiting at other members. */
     private long waitedForUntilMillis;
 
-    /** Where the last whole reports left a slot without a quorum because too many do not know their vote; else 0. */
+    /** The slot that lacked a quorum in the last phase 1 because of lost votes, or 0. */
     private long undecidableSlot;
 
     Proposer(
@@ -109,7 +107,10 @@ final class Proposer {
 
     // ---- phase 1 ---------------------------------------------------------------------------------------------
 
-    /** Starts an attempt. The promise to itself is written first; the prepares leave when it is forced (hazard S5). */
+    /**
+     * Starts an attempt. The prepares wait until the local promise is forced, so a crash cannot cause a ballot to be
+     * reused.
+     */
     void begin(Outbox out) {
         long round = Math.max(acceptor.promised().round(), highestSeen.round());
         InvariantViolation.require(round < Ballot.ROUND_MAX, "ballot rounds are used up", round);
@@ -130,8 +131,8 @@ final class Proposer {
     }
 
     /**
-     * Asks everyone whose report is not whole for the next page of it; the next time not as soon, since a page may be long on its
-     * way, and each copy of it delays the next one.
+     * Requests the next page from each voter whose promise is incomplete. The retry interval doubles, because a page
+     * may be slow to transfer and each copy delays the next page.
      */
     private void prepareOthers(Outbox out) {
         PromiseTally pages = requireTally();
@@ -169,7 +170,7 @@ final class Proposer {
         }
     }
 
-    /** Leads, once everything that some member of the quorum knows chosen is known here too. */
+    /** Starts phase 2 once this replica has fetched the longest prefix that the quorum reported. */
     void leadWhenFetched(Outbox out) {
         if (state != State.FETCHING || learner.knownChosen() < requireTally().prefix()) {
             return;
@@ -186,7 +187,8 @@ final class Proposer {
         long last = Math.max(pages.highestReported(), learner.knownChosen());
         for (long slot = learner.knownChosen() + 1; slot <= last; slot++) {
             Proposal known = learner.knownFrom(slot).get(slot);
-            // A value reported as chosen for which the learner had no room: its reporter named no vote beside it.
+            // The learner may have dropped a chosen value for lack of capacity. Its reporter sent no vote for the slot,
+            // so use the reported value.
             Proposal chosen = known != null ? known : pages.chosen().get(slot);
             Proposal demanded = chosen != null ? chosen : pages.highestVotes().get(slot);
             if (demanded != null) {
@@ -232,7 +234,7 @@ final class Proposer {
         if (ack.promised().isAbove(ballot)) {
             refusedAbove(ack.promised(), ack.leader(), out);
         } else if (ballot.isAbove(ack.promised())) {
-            // It slept through phase 1. Without its promise its acknowledgements do not count.
+            // The member missed phase 1. Its acknowledgements count only after it has promised.
             out.sendNow(from.node(), new Prepare(ballot, attempt, learner.knownChosen() + 1));
         } else {
             heartbeats.confirm(from, ack);
@@ -249,7 +251,7 @@ final class Proposer {
         }
     }
 
-    /** Remembers a ballot that exists, so that the next attempt goes above it; not one that no acceptor would promise. */
+    /** Records a ballot that the next attempt must exceed. Ignores rounds that acceptors would reject as too high. */
     void seen(Ballot other) {
         if (other.round() - acceptor.promised().round() <= Acceptor.ROUND_JUMP_MAX) {
             highestSeen = Ballot.max(highestSeen, other);
@@ -264,16 +266,16 @@ final class Proposer {
         }
     }
 
-    /** Somebody waits at another member for what is chosen here, and others may follow: for a while it is told at once. */
+    /** Announces chosen slots without delay for one heartbeat interval, because callers wait at another member. */
     void isWaitedFor(Outbox out) {
         waitedForUntilMillis = out.nowMillis() + timing.heartbeatMillis();
     }
 
-    /** At the end of every step: the word of what was chosen, then new accepts into the places that became free. */
+    /** Announces chosen slots, then fills the window. Called at the end of each step. */
     void propose(Outbox out) {
         if (state == State.LEADING) {
             window.dropKnown();
-            // Before the accepts: a member whose table of open votes is full has room for them then.
+            // The notice precedes the accepts, because it frees capacity at members that hold too many open votes.
             boolean atOnce = draining || window.hasWork() || out.nowMillis() < waitedForUntilMillis;
             window.announce(atOnce, out);
             if (!draining) {
@@ -342,7 +344,7 @@ final class Proposer {
         return state == State.LEADING ? window.nextSlot() : learner.knownChosen() + 1;
     }
 
-    /** This acceptor promised another member's higher ballot: whatever this proposer was doing is over. */
+    /** Ends the attempt, because the local acceptor has promised another member's higher ballot. */
     void preempted() {
         if (state != State.IDLE) {
             resign();
@@ -366,46 +368,46 @@ final class Proposer {
         }
     }
 
-    // ---- handing over ----------------------------------------------------------------------------------------
+    // ---- leadership transfer ---------------------------------------------------------------------------------
 
-    /** Stops taking commands and opening slots, or takes it up again. */
+    /** Stops or resumes taking commands and opening slots. */
     void drain(boolean on) {
         draining = on;
     }
 
-    /** Leads no longer: no heartbeat of this ballot leaves any more. */
+    /** Resigns and stops the heartbeats of this ballot. */
     void stepDown() {
         resign();
     }
 
-    /** Who should lead next, or null: see {@link Heartbeats#successor}. */
+    /** Returns the best next leader, or null. See {@link Heartbeats#successor}. */
     @Nullable
     MemberId successor(@Nullable NodeId wanted, long withinMillis, long nowMillis) {
         return heartbeats.successor(governedSlot(), wanted, withinMillis, nowMillis);
     }
 
-    /** The highest ballot that anybody is known to have promised. */
+    /** Returns the highest ballot that any member is known to have promised. */
     Ballot highestSeen() {
         return Ballot.max(highestSeen, acceptor.promised());
     }
 
-    // ---- what others ask -------------------------------------------------------------------------------------
+    // ---- queries ---------------------------------------------------------------------------------------------
 
     boolean isIdle() {
         return state == State.IDLE;
     }
 
-    /** Has its promises. */
+    /** Whether a phase-1 quorum has promised this ballot. */
     boolean isElected() {
         return state == State.FETCHING || state == State.LEADING;
     }
 
-    /** Has its promises, and may be sent commands. */
+    /** Whether this replica is elected and is not transferring leadership. */
     boolean takesCommands() {
         return isElected() && !draining;
     }
 
-    /** Whether all that earlier leaders left, and a slot of this ballot, is known chosen. */
+    /** Whether the open slots of earlier leaders and one new slot of this ballot are known chosen. */
     boolean isRecovered() {
         return state == State.LEADING && window.isRecovered();
     }
@@ -418,12 +420,12 @@ final class Proposer {
         return ballot;
     }
 
-    /** How many attempts came to nothing so far. */
+    /** Returns the number of failed attempts. */
     long failures() {
         return failures;
     }
 
-    /** The slot in which nothing can be proposed because too many members lost their votes there, as last heard; or 0. */
+    /** Returns the slot that blocked the last phase 1 because too many members lost their votes in it, or 0. */
     long undecidableSlot() {
         return undecidableSlot > learner.knownChosen() ? undecidableSlot : 0;
     }
@@ -435,7 +437,7 @@ final class Proposer {
     private PromiseTally requireTally() {
         PromiseTally pages = tally;
         if (pages == null) {
-            throw new InvariantViolation("no tally in state " + state);
+            throw new InvariantViolation("no promises are collected in state " + state);
         }
         return pages;
     }

@@ -9,19 +9,16 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Sends learners what was chosen, unasked, and remembers how far each of them is. Every voter hears the latter; only a leader
- * does the former.
- *
+ * Pushes chosen values to learners and tracks their progress. Every voter tracks progress, but only the leader pushes.
  * <pre>
- *   silent ── it said how far it is ──▶ pushed to ── too much under way ──▶ left to pull
+ *   silent ── reports its prefix ─────▶ pushed to ── a page is in flight ──▶ must pull
  *      ▲                                  │    ▲                              │
  *      └── silent for an election timeout ┴────┼──────────────────────────────┤
- *                                              └── it said that it has that ──┘
+ *                                              └── acknowledges the values ───┘
  * </pre>
  *
- * <p>What is under way to a learner, sent and not said to be there, is no more than a page; whatever exceeds it is not sent
- * again: a learner that hears of more than it has pulls it, from whomever it likes ({@link CatchUp}). So a learner that is
- * slow or gone costs the leader a page of memory, and is never waited for.
+ * <p>At most one page per learner is unacknowledged. Further values are skipped, and the learner fetches them from any
+ * voter ({@link CatchUp}). So a slow or unavailable learner costs one page of memory and never delays the leader.
  */
 final class Pushes {
 
@@ -44,7 +41,7 @@ final class Pushes {
         }
     }
 
-    /** A learner said how far it is. One whose directory was lost may say less than before. */
+    /** Records a learner's prefix. The prefix can shrink if the learner has lost its directory. */
     void heard(NodeId learner, long knownChosen, long nowMillis) {
         Reached reached = learners.get(learner);
         if (reached == null) {
@@ -58,9 +55,9 @@ final class Pushes {
     }
 
     /**
-     * Sends what was just chosen to every learner that takes it in.
+     * Sends newly chosen values to each live learner, within its in-flight limit.
      *
-     * @param chosen in ascending order
+     * @param chosen the values in ascending slot order
      */
     void push(List<Proposal> chosen, long knownChosen, Outbox out) {
         if (chosen.isEmpty()) {

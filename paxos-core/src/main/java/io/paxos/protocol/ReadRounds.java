@@ -18,26 +18,25 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From which slot on a state is not old. Whoever wants to read asks the leader for a <em>read point</em>; the leader takes its
- * known-chosen prefix, and has a phase-2 quorum confirm, after that, that it promised nobody above.
- *
+ * Determines <em>read points</em> (Raft: read index) for linearizable reads. The leader takes its known-chosen prefix
+ * as the point. Then a phase-2 quorum must confirm that it has promised no higher ballot.
  * <pre>
- *   asked ──▶ waiting ── the round under way is over ──▶ in the next round ── a quorum confirms ──▶ answered
+ *   requested ──▶ waiting ── the current round ends ──▶ in the next round ── a quorum confirms ──▶ answered
  * </pre>
  *
- * <p><b>Why that suffices.</b> A leads at 7 and takes its prefix, 40. Suppose that something in slot 41 or above was answered
- * to somebody before. Then slot 41 was known chosen to somebody, and not to A, so it was chosen above 7, or was left over by
- * earlier leaders. It was not left over: A has <em>recovered</em>, it knows the last slot that its promises spoke of, and one of
- * its own behind. So some B had a phase-1 quorum for slot 41 above 7 <em>before the round began</em>; one of them is in A's quorum
- * for slot 41, and did not confirm. One that confirmed before the round began proves nothing (hazard P20).
+ * <p><b>Why this is safe.</b> A leads at ballot 7 and takes its prefix, 40. Suppose a command in slot 41 or above has
+ * already completed. Then another member knows that slot 41 is chosen, and A does not. No earlier leader chose it,
+ * because A has <em>recovered</em>: its prefix includes all slots reported in phase 1, and one new slot. So some B had
+ * a phase-1 quorum for slot 41 above ballot 7 <em>before the round began</em>. That quorum intersects A's, and the
+ * common member does not confirm. A confirmation sent before the round began would prove nothing.
  *
- * <p><b>Leases.</b> Where members grant, the same quorum moreover says: nobody else for a while. Until then the leader need not
- * ask. It counts from when it <em>asked</em>, and forgets it all when the time it goes by may have stood still (hazard P19).
- * {@link LeaseGrants} is the other side.
+ * <p><b>Leases.</b> The confirming members may also grant a lease ({@link LeaseGrants}). Until it ends, a leased read
+ * needs no round. The leader measures the lease from the start of the round. It drops the lease after a pause, because
+ * its clock may have missed time.
  */
 final class ReadRounds {
 
-    /** Who can wait at most; more are not heard, and ask again. */
+    /** Maximum number of waiting nodes. Later requests are dropped, and their senders retry. */
     private static final int ORIGINS_MAX = 256;
 
     private final Timing timing;
@@ -49,7 +48,7 @@ final class ReadRounds {
     private final Proposer proposer;
     private final LeaseGrants grants;
 
-    /** The newest request of each, for the next round. */
+    /** The latest request of each node, for the next round. */
     private final TreeMap<NodeId, Request> waiting = new TreeMap<>();
 
     /** The ballot at which this replica leads and has recovered, or none. */
@@ -62,9 +61,9 @@ final class ReadRounds {
     private @Nullable Round leased;
 
     /**
-     * Somebody waits.
+     * A request for a read point.
      *
-     * @param via who sent the request on, or the origin itself
+     * @param via the relay, or the origin if there is none
      */
     private record Request(NodeId origin, NodeId via, long nonce) {}
 
@@ -78,7 +77,7 @@ final class ReadRounds {
         long sentMillis;
         boolean confirmed;
 
-        /** False once it is not known any more how long ago it began. */
+        /** False after a pause, when the age of the round is unknown. */
         boolean timed = true;
 
         Round(long number, long point, long beganMillis, List<Request> requests) {
@@ -109,9 +108,9 @@ final class ReadRounds {
         this.grants = grants;
     }
 
-    // ---- who wants to read -----------------------------------------------------------------------------------
+    // ---- requests --------------------------------------------------------------------------------------------
 
-    /** This node wants a read point. Nothing happens if nobody can be asked; it wants again. */
+    /** Requests a read point for this node. Does nothing if no leader is known, because the driver retries. */
     void wanted(long nonce, boolean byLease, Outbox out) {
         NodeId self = memberships.self().node();
         if (byLease) {
@@ -125,7 +124,7 @@ final class ReadRounds {
         }
     }
 
-    /** Another node wants one. */
+    /** Queues another node's request, or relays it to the leader. */
     void onRequest(MemberId from, ReadPointRequest request, Outbox out) {
         NodeId leader = followed.ballot().owner().node();
         if (proposer.isElected()) {
@@ -145,7 +144,7 @@ final class ReadRounds {
         }
     }
 
-    /** A leader answers this node, or one that asked through it. */
+    /** Delivers the leader's answer to the driver, or relays it to the requesting node. */
     void onPoint(MemberId from, ReadPointAnswer answer, Outbox out) {
         NodeId origin = answer.origin();
         if (origin.equals(memberships.self().node())) {
@@ -157,14 +156,14 @@ final class ReadRounds {
         }
     }
 
-    // ---- a member is asked -----------------------------------------------------------------------------------
+    // ---- the follower's side ---------------------------------------------------------------------------------
 
-    /** Says yes, at once, if it promised nobody above. That reveals no promise, forced or not. */
+    /** Confirms unless a higher ballot is promised. The answer reveals no promise, so it waits for no force. */
     void onRound(MemberId from, ReadRound round, Outbox out) {
         if (!round.ballot().owner().equals(from) || acceptor.promised().isAbove(round.ballot())) {
             return;
         }
-        // One that stands itself may raise its own promise at any time.
+        // A candidate grants no lease, because it may raise its own promise at any time.
         boolean granted = proposer.isIdle() && grants.grant(round.ballot(), round.leaseMillis(), out.nowMillis());
         out.sendNow(from.node(), new ReadRoundAnswer(round.ballot(), round.round(), granted));
     }
@@ -174,7 +173,7 @@ final class ReadRounds {
     void onAnswer(MemberId from, ReadRoundAnswer answer, Outbox out) {
         Round round = current;
         if (round == null || !answer.ballot().equals(ballot) || answer.round() != round.number) {
-            return; // of an earlier round: it was sent before this one began, perhaps
+            return; // an answer to an earlier round may predate this round
         }
         round.answered.add(from);
         if (answer.granted()) {
@@ -196,7 +195,7 @@ final class ReadRounds {
         }
     }
 
-    /** With this replica itself, whose promise is its ballot as long as it leads. */
+    /** Counts this replica too, because its promise equals its ballot while it leads. */
     private boolean isQuorum(long slot, Set<MemberId> others) {
         VoterSet set = memberships.add(slot, VoterSet.EMPTY, memberships.self());
         for (MemberId member : others) {
@@ -213,7 +212,7 @@ final class ReadRounds {
         }
     }
 
-    /** At the end of each step: leadership may have come or gone, and the next round may begin. */
+    /** Resets the state if leadership has changed, and starts the next round if one is needed. */
     void finishStep(Outbox out) {
         Ballot now = proposer.isRecovered() ? proposer.ballot() : Ballot.NONE;
         if (!now.equals(ballot)) {
@@ -223,7 +222,7 @@ final class ReadRounds {
             renewMillis = out.nowMillis();
         }
         if (!proposer.isElected()) {
-            waiting.clear(); // who is followed now does not know of them; they ask again
+            waiting.clear(); // the senders retry with the new leader
         }
         boolean free = current == null || current.confirmed;
         boolean due = mayLease() && out.nowMillis() >= renewMillis;
@@ -238,7 +237,7 @@ final class ReadRounds {
         current = round;
         renewMillis = out.nowMillis() + timing.heartbeatMillis();
         send(round, out);
-        count(round, out); // alone it is a quorum, perhaps
+        count(round, out); // the leader alone may be a quorum
     }
 
     private void send(Round round, Outbox out) {
@@ -251,7 +250,7 @@ final class ReadRounds {
         }
     }
 
-    /** Asks again who did not answer; the round stays what it was. */
+    /** Retransmits the current round to the voters that have not answered. */
     void onTime(Outbox out) {
         Round round = current;
         if (round != null && !round.confirmed && out.nowMillis() - round.sentMillis >= timing.retransmitMillis()) {
@@ -265,7 +264,7 @@ final class ReadRounds {
         return !terms.areOff() && !surrendered.equals(proposer.ballot());
     }
 
-    /** Whether nobody else can have chosen anything by now. */
+    /** Whether a valid lease guarantees that no other leader has chosen a value. */
     private boolean holdsLease(long nowMillis) {
         Round round = leased;
         return round != null
@@ -281,7 +280,7 @@ final class ReadRounds {
         return round == null ? 0 : round.beganMillis + terms.leaderMillis();
     }
 
-    /** The node stood still, and nobody knows for how long: rounds that began before are no measure of time any more. */
+    /** Drops the lease after a pause of unknown length. The round in progress cannot establish a new one. */
     void timeWasLost() {
         leased = null;
         if (current != null) {
@@ -289,14 +288,14 @@ final class ReadRounds {
         }
     }
 
-    /** Before leadership is offered to somebody: this leader reads by its lease no more, and those who granted may know. */
+    /** Gives up the lease and notifies the voters. Must precede a leadership offer. */
     void surrender(Outbox out) {
         surrendered = proposer.ballot();
         leased = null;
         tellSurrender(surrendered, out);
     }
 
-    /** A leader surrendered: this member is free, and tells it on before it asks the others for their promises. */
+    /** Ends the grant to the old leader, and forwards its surrender before this member requests promises. */
     void surrenderedBy(Ballot leader, Outbox out) {
         grants.surrendered(leader);
         tellSurrender(leader, out);

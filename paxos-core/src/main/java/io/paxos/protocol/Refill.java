@@ -14,25 +14,25 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches chosen values that were in this member's journal and cannot be read any more: holes below the known-chosen prefix.
- * They are asked for like what {@link CatchUp} is missing, from any member that knows as much, and journalled anew.
- *
+ * Repairs values in the known-chosen prefix that the journal can no longer read. Requests them from other members, as
+ * {@link CatchUp} does, and writes them again.
  * <pre>
- *   whole ── the journal found values unknown, at start or by a read ──▶ asking a member for the lowest hole
+ *   intact ── the journal finds lost values, at startup or in a read ──▶ requesting the lowest lost range
  *      ▲                                                                   │ page with the nonce of the request
- *      ├── no hole is left ────────────────────────────────────────────────┤
- *      │        values filled some: ask the same member for the next ──────┤
- *      │        it has none, or does not answer: wait, then ask another ───┘
+ *      ├── all values are repaired ────────────────────────────────────────┤
+ *      │        some are repaired: ask the same member for more ───────────┤
+ *      │        empty page or no answer: wait, then ask another member ────┘
  * </pre>
  *
- * <p>The prefix does not go back for a hole: the slots are chosen. A (hole at 5) and B (hole at 9) serve each other. If
- * everybody has the same hole, it stays one, and whoever has not applied the slot yet stops there; no value is made up for
- * it (hazard S10).
+ * <p>The prefix does not shrink, because the slots stay chosen. If A has lost slot 5 and B slot 9, they repair each
+ * other. If all members have lost a slot, those that have not applied it stall there. No substitute value is ever used.
  *
- * <p><b>Nobody else may know it chosen.</b> A led, knew 5 chosen, and lost it; B and C voted for it, and never heard that it
- * was chosen. With A in office B and C ask A for 5 for ever, and A asks nobody. But B and C together hold the value: phase 1
- * finds it, if one of them stands. So a member that is asked for a value it lost, by one that knows less, hands over and
- * does not stand until it is asked no more; and what it promises vouches for nothing from the hole on ({@link Holes}).
+ * <p><b>The others may not know that the slot is chosen.</b> Leader A knew that 5 was chosen, and lost the value. B and
+ * C voted for it but never received the notice. While A leads, B and C request slot 5 indefinitely, and A has no
+ * source. But phase 1 at B or C would recover the value from their votes.
+ *
+ * <p>So a member transfers leadership when a lagging member requests one of its lost values. It starts no election
+ * until the requests stop. Its promises claim no prefix beyond the lost value ({@link Holes}).
  */
 final class Refill {
 
@@ -66,7 +66,7 @@ final class Refill {
         remembered.unknown().forEach(this::unknown);
     }
 
-    /** The journal cannot read these any more. Above the prefix they are fetched, or voted for anew, in any case. */
+    /** Records lost values within the prefix. Normal catch-up or new votes replace those above it. */
     void unknown(SlotRange slots) {
         long last = Math.min(slots.last(), learner.knownChosen());
         if (last >= slots.first()) {
@@ -74,10 +74,7 @@ final class Refill {
         }
     }
 
-    /**
-     * Somebody asks for values. One that knows less than this member, and asks for a value that is lost here, stands still
-     * because of this member: see the class comment.
-     */
+    /** Marks this member as unable to lead if the requester is stalled on a value that is lost here. */
     void onRequest(CatchUpRequest request, Outbox out) {
         if (request.knownChosen() < request.slots().first()
                 && holes.contains(request.slots().first())) {
@@ -86,7 +83,7 @@ final class Refill {
         }
     }
 
-    /** The lowest hole, or 0. */
+    /** Returns the lowest slot with a lost value, or 0. */
     long lowest() {
         return holes.lowestFrom(1);
     }
@@ -97,32 +94,32 @@ final class Refill {
         }
     }
 
-    /** Everything up to there is in a snapshot of this member. */
+    /** Stops repairing the slots that a local snapshot covers. */
     void trimmed(long floor) {
         holes.removeUpTo(floor);
     }
 
-    /** At the end of each step, and as time passes. */
+    /** Sends a request if one is due. Called at the end of each step. */
     void pull(Outbox out) {
         long now = out.nowMillis();
         boolean due = requests.isUnderWay() ? requests.isOverdue(now) : now >= notBeforeMillis;
         if (!holes.isEmpty() && due) {
-            SlotRange hole = holes.lowest();
-            ask(hole == null ? null : catchUp.sourceFor(hole.first(), source), out);
+            SlotRange lost = holes.lowest();
+            ask(lost == null ? null : catchUp.sourceFor(lost.first(), source), out);
         }
     }
 
     private void ask(@Nullable NodeId from, Outbox out) {
-        SlotRange hole = holes.lowest();
-        if (from == null || hole == null) {
+        SlotRange lost = holes.lowest();
+        if (from == null || lost == null) {
             requests.end();
             notBeforeMillis = out.nowMillis() + timing.heartbeatMillis();
             return;
         }
         source = from;
         long nonce = requests.begin(out.nowMillis());
-        long last = Math.min(hole.last(), hole.first() + limits.pageSlotsMax() - 1);
-        out.sendNow(from, new CatchUpRequest(nonce, new SlotRange(hole.first(), last), learner.knownChosen()));
+        long last = Math.min(lost.last(), lost.first() + limits.pageSlotsMax() - 1);
+        out.sendNow(from, new CatchUpRequest(nonce, new SlotRange(lost.first(), last), learner.knownChosen()));
     }
 
     void onPage(MemberId from, CatchUpPage page, Outbox out) {
@@ -141,7 +138,7 @@ final class Refill {
             out.notice(new Notice.SnapshotNeeded(from.node(), page.floor()));
         }
         if (answer == PageRequests.Answer.LATE) {
-            return; // another request is under way
+            return; // a newer request is in flight
         }
         if (values.isEmpty()) {
             notBeforeMillis = out.nowMillis() + timing.heartbeatMillis();

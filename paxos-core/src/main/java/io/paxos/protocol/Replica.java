@@ -26,14 +26,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of the replicated log, as a value that is stepped: {@code Effects step(Event)}. Single-threaded, without
- * clock, disk or network; the same state, events and seed give the same effects, byte for byte.
+ * One member of the replicated log, as a deterministic state machine: {@code Effects step(Event)}. It uses no clock,
+ * disk or network. The same state, events and seed produce identical effects.
  *
- * <p>First the founding is agreed; from its activation on the voting roles live, composed in {@link ActiveMember}. A learner,
- * and one whose directory was formatted to follow, has neither: it is a {@link VotelessFollower} from start to end.
+ * <p>A voter first takes part in the {@link FoundingAgreement}. After activation, {@link ActiveMember} runs the
+ * protocol. A learner, or a node that has rejoined without a vote, runs only a {@link VotelessFollower}.
  *
- * <p>Threads: one at a time. Errors: {@link #step} throws {@link IllegalStateException} when an invariant does not hold;
- * that step emits nothing, and the replica is dead: every later step throws.
+ * <p>Not thread-safe. If an invariant is violated, {@link #step} throws {@link IllegalStateException} and has no
+ * effects. Every later step throws too.
  */
 public final class Replica {
 
@@ -61,13 +61,13 @@ public final class Replica {
     }
 
     /**
-     * @param remembered what the journal recovered
-     * @param plan the founding plan this node was configured with
-     * @param foundingCandidate 128 fresh random bits, used only if this node is the founder and mints
-     * @param timing how long to wait for what
-     * @param limits bounds
-     * @param leases by what terms leases are granted and used
-     * @param seed of all randomness in here; a fresh one at each start
+     * @param remembered the state recovered from the journal
+     * @param plan the configured founding plan
+     * @param foundingCandidate 128 new random bits, used only if this node creates the founding
+     * @param timing intervals and timeouts
+     * @param limits size limits
+     * @param leases lease durations
+     * @param seed the seed for all random choices; must differ at each start
      */
     public Replica(
             DurableState remembered,
@@ -89,7 +89,7 @@ public final class Replica {
         activateIfAgreed();
     }
 
-    /** The founding that was adopted says who learns; as long as there is none, the plan. */
+    /** Whether this node is a learner. An adopted founding takes precedence over the plan. */
     private static boolean learns(DurableState remembered, FoundingPlan plan) {
         Founding founding = remembered.founding();
         NodeId node = remembered.self().node();
@@ -97,9 +97,9 @@ public final class Replica {
     }
 
     /**
-     * Takes one event.
+     * Processes one event.
      *
-     * @throws IllegalStateException if an invariant does not hold, now or in an earlier step
+     * @throws IllegalStateException if this step or an earlier one violated an invariant
      */
     public Effects step(Event event) {
         if (dead) {
@@ -183,7 +183,7 @@ public final class Replica {
     }
 
     private void onNextExpiry(NextExpiry expiry) {
-        if (member != null) { // who never leads never ticks
+        if (member != null) { // only a voter can lead and propose ticks
             member.onNextExpiry(expiry.agreedMillis());
         }
     }
@@ -264,7 +264,7 @@ public final class Replica {
         }
     }
 
-    /** What this replica is doing, for status pages. */
+    /** Returns the current status, for monitoring. */
     public ReplicaStatus status() {
         if (follower != null) {
             return follower.status();

@@ -7,22 +7,22 @@ import io.paxos.model.NodeId;
 import java.util.List;
 
 /**
- * What a replica says of itself, for status pages and logs; the protocol never looks at it.
+ * The status of a replica, for monitoring and logs. The protocol never reads it.
  *
- * @param role what it is doing
- * @param founding the founding it adopted, or {@link FoundingId#NONE}
- * @param waitingFor while founding: the nodes it has not heard from, or that have not adopted yet; without a vote: the members of which none has answered yet
- * @param promised its promise
- * @param leader the ballot of the leader it follows, or is; {@link Ballot#NONE} if it knows none
- * @param knownChosen its known-chosen prefix
- * @param highestVote highest slot it voted in, or the prefix
- * @param inFlightSlots slots open at this leader
- * @param pendingBytes commands waiting at this leader for a place in the window
- * @param unknownSlot the lowest slot that was lost to damage and holds this member up: one that is known chosen and whose
- *     value it is asking the others for, or else one above in which it may propose nothing, since too many members do not
- *     know what they voted for; 0 if there is none
- * @param highestHeard the highest slot that anybody said is chosen; not below {@code knownChosen}
- * @param learners how far each learner of the membership said it is; empty at those who have no vote
+ * @param role the current role
+ * @param founding the adopted founding, or {@link FoundingId#NONE}
+ * @param waitingFor during the founding, the nodes that have not greeted or adopted yet; on a non-voter, the voters
+ *     until one has answered
+ * @param promised the highest promised ballot
+ * @param leader the ballot of the leader, which may be this replica; {@link Ballot#NONE} if unknown
+ * @param knownChosen the known-chosen prefix
+ * @param highestVote the highest slot with a vote, and at least {@code knownChosen}
+ * @param inFlightSlots the number of slots open at this leader
+ * @param pendingBytes the size of the commands that wait at this leader for a slot
+ * @param unknownSlot the lowest damaged slot that stalls this member, or 0. Either its chosen value awaits repair, or
+ *     it blocks phase 1 because too many members have lost their votes
+ * @param highestHeard the highest slot that any member reported as chosen, and at least {@code knownChosen}
+ * @param learners the reported progress of each learner; empty on non-voters
  */
 public record ReplicaStatus(
         Role role,
@@ -39,33 +39,51 @@ public record ReplicaStatus(
         List<LearnerProgress> learners) {
 
     /**
-     * What a voter knows of a learner.
+     * A learner's progress, as a voter sees it.
      *
      * @param node the learner
-     * @param knownChosen how far it said it is; 0 if it was not heard since this replica started
-     * @param silentMillis how long ago it said so; -1 if it was not heard
+     * @param knownChosen its last reported prefix; 0 if it has not reported since this replica started
+     * @param silentMillis the age of that report, or -1 if there is none
      */
     public record LearnerProgress(NodeId node, long knownChosen, long silentMillis) {}
 
-    /** What a replica can be doing. */
+    /**
+     * The role of a replica.
+     * <pre>
+     * role                   votes  commands   next role
+     * FOUNDING               no     refuses    FOLLOWER when the activation is durable
+     * FOLLOWER               yes    forwards   CANVASSING after an election timeout; PREPARING on a leadership offer
+     * CANVASSING             yes    forwards   PREPARING when a quorum agrees; FOLLOWER on a leader or a candidate
+     * PREPARING              yes    refuses    RECOVERING when a quorum promises; FOLLOWER on rejection or timeout
+     * RECOVERING             yes    accepts    LEADING when the inherited slots and one new slot are chosen
+     * LEADING                yes    accepts    FOLLOWER on a higher ballot or a lost quorum; HANDING_OVER when a
+     *                                          transfer starts; PREPARING on a higher promise that has no leader
+     * HANDING_OVER           yes    refuses    FOLLOWER on takeover or timeout; the previous role without a successor
+     * FOLLOWER_WITHOUT_VOTE  no     forwards   none
+     * LEARNER                no     forwards   none
+     * </pre>
+     *
+     * <p>{@code RECOVERING} also has the transitions of {@code LEADING}. A role that forwards commands refuses them
+     * while it knows no leader. A replica with a full disk does not vote in any role.
+     */
     public enum Role {
-        /** Not activated yet: promises and votes nothing. */
+        /** Waits for the founding to be activated. Neither promises nor votes. */
         FOUNDING,
         /** Follows a leader, or waits for one. */
         FOLLOWER,
-        /** Asked whether the others would promise. */
+        /** Asks whether the other voters would promise (Raft: pre-vote). */
         CANVASSING,
-        /** Asked for promises. */
+        /** Requests promises in phase 1 (Raft: candidate). */
         PREPARING,
-        /** Has its promises and finishes what earlier leaders began. */
+        /** Is elected, and completes the slots that earlier leaders left open. */
         RECOVERING,
         /** Leads and takes commands. */
         LEADING,
         /** Still leads, takes no commands, and waits for its successor. */
         HANDING_OVER,
-        /** Has no vote, for its directory stands in the place of one that was lost; applies what the others choose. */
+        /** Applies chosen values but never votes, because its directory replaces a lost one. */
         FOLLOWER_WITHOUT_VOTE,
-        /** Has no vote, as the membership says; applies what the voters choose. */
+        /** Applies chosen values but never votes, because the membership lists it as a learner. */
         LEARNER
     }
 

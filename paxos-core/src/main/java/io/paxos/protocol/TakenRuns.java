@@ -9,22 +9,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which commands this leader has taken and will propose, or has proposed, in the order of its log: of each session the last
- * run of neighbouring sequences.
+ * Detects duplicates of commands that this leader has queued or proposed. Stores the latest <em>run</em> of consecutive
+ * sequence numbers for each session.
  *
- * <p>A command of that run has its place; another copy would take a slot and be skipped when it is applied. Slow clusters
- * would be buried under such copies, since the slower the answer, the more often a session asks (hazard V4).
+ * <p>A duplicate would use log space and then be skipped when applied. Sessions retry more often when answers are slow,
+ * so duplicates would overload a slow cluster.
  *
- * <p>What was skipped must be taken again, and is. Suppose 4, 5 and 6 arrive and 1, 2 and 3 were lost. All members skip 4, 5
- * and 6 as they apply them, and the session sends from 1 on: a run that begins anew, so 4 is taken again after 3. A
- * command inside a run can only have been skipped if the first of its run was, and then the session sends from before it.
+ * <p>Skipped commands must be accepted again. Suppose 1, 2 and 3 are lost, and 4, 5 and 6 arrive. All members skip 4, 5
+ * and 6, and the session resends from 1. That starts a new run, so 4 is accepted again after 3. A command is skipped
+ * only if the first of its run was, and then the session resends from before the run.
  *
- * <p>The opening of a client's session is always taken, and begins the run anew: the same bytes are sent again to keep an open
- * session alive, and to open one again that expired, whose commands are counted from the beginning then.
+ * <p>The opening of a client session is always accepted and starts a new run. A client resends it as a keepalive, or to
+ * reopen an expired session, whose numbering then restarts.
  */
 final class TakenRuns {
 
-    /** Sessions to remember; of one that was idle for longest, and is forgotten, copies are taken. */
+    /** Maximum number of tracked sessions. The least recently used one is evicted, and its duplicates pass. */
     private static final int SESSIONS_MAX = 8_192;
 
     private record Session(SessionId id, long boot) {}
@@ -46,7 +46,7 @@ final class TakenRuns {
         return run != null && run.first <= command.sequence() && command.sequence() <= run.last;
     }
 
-    /** Neighbours are mostly of one session, and each is asked for before it is taken. */
+    /** Reuses the last key, because consecutive calls usually concern the same session. */
     private Session sessionOf(Command command) {
         Session last = lastNamed;
         if (last == null || last.boot != command.boot() || !last.id.equals(command.session())) {
@@ -60,7 +60,7 @@ final class TakenRuns {
         return command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() == 0;
     }
 
-    /** It is taken, behind all that were taken before. */
+    /** Records an accepted command. Calls must be in queue order. */
     void add(Command command) {
         if (command.session().isNone()) {
             return;

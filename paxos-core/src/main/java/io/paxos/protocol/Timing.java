@@ -2,13 +2,13 @@
 package io.paxos.protocol;
 
 /**
- * How long the core waits for what, in milliseconds of the time that {@link Event.TimeIsNow} brings.
+ * The core's intervals and timeouts, measured by {@link Event.TimeIsNow}. Each is at most one hour.
  *
- * @param heartbeatMillis a leader's heartbeat interval, from 1
- * @param electionTimeoutMinMillis a follower waits at least so long for a leader with a quorum; at least three heartbeats
- * @param electionTimeoutMaxMillis and at most so long; above the minimum
- * @param retransmitMillis an unanswered message is repeated after this long, from 1
- * @param noticeMillis the word of what was chosen waits so long for an accept to go along with; 0 for not at all
+ * @param heartbeatMillis the leader's heartbeat interval; at least 1
+ * @param electionTimeoutMinMillis lower bound of the election timeout; at least three heartbeats
+ * @param electionTimeoutMaxMillis upper bound of the election timeout before backoff; above the lower bound
+ * @param retransmitMillis delay before an unanswered message is resent; at least 1
+ * @param noticeMillis how long a chosen notice may wait for the next accept; 0 sends it at once
  */
 public record Timing(
         long heartbeatMillis,
@@ -31,7 +31,7 @@ public record Timing(
         require("noticeMillis", noticeMillis, 0);
     }
 
-    /** With notices after 3 ms. */
+    /** Uses a notice delay of 3 ms. */
     public Timing(
             long heartbeatMillis, long electionTimeoutMinMillis, long electionTimeoutMaxMillis, long retransmitMillis) {
         this(heartbeatMillis, electionTimeoutMinMillis, electionTimeoutMaxMillis, retransmitMillis, NOTICE_MILLIS);

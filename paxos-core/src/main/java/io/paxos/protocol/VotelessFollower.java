@@ -35,28 +35,26 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node without a vote: a learner of the membership, or one whose directory stands in the place of one that was lost. The
- * lost one may have promised and voted, and nobody knows what. Neither of them ever promises, votes, proposes or canvasses,
- * and neither counts anywhere. It asks the voters, one at a time, how far they are, pulls what was chosen, and hands it out
- * to be applied.
- *
+ * A replica without a vote: a learner, or a node whose directory replaces a lost one. The latter must not vote, because
+ * the promises and votes in the lost directory are unknown. Neither ever promises, proposes, canvasses or counts in a
+ * quorum. The replica polls one voter at a time, fetches the chosen values and emits them.
  * <pre>
  *   fresh ── a voter answers: its founding is adopted and activated in one write ── forced ──▶ following
  *
- *   following   each heartbeat asks the voter that answered last; asks the next one if it is silent, or knows no leader
- *   learner     moreover hears the leader itself; then it asks each voter in turn, less often, only to know how far they are
+ *   following   polls the same voter each heartbeat; polls the next if that one is silent or knows no leader
+ *   learner     while it receives the leader's heartbeats, polls the voters in rotation and less often
  * </pre>
  *
- * <p>Voters send to a node, whatever its incarnation, so heartbeats, prepares and accepts that are meant for the lost one
- * arrive here. They are not answered. Heartbeats and notices that slots are chosen say how far their sender is, so that it
- * need not wait for its next turn to ask; of what they say is chosen it believes nothing, for it voted for nothing.
+ * <p>Voters address nodes, not incarnations. So heartbeats, prepares and accepts for the lost incarnation arrive here,
+ * and get no answer. Heartbeats and chosen notices reveal the sender's prefix, which triggers a fetch before the next
+ * poll. A notice proves no value here, because this replica has no votes.
  *
- * <p>A learner is told the values as well, a moment after they were chosen ({@link Pushes}). It says how far it is, once they
- * are on its disk, and with each heartbeat to every voter; they may pull from it in their turn. Whatever does not reach it
- * that way, because it was lost or would have been too much, it pulls like everybody else.
+ * <p>The leader also pushes chosen values to a learner ({@link Pushes}). The learner acknowledges them once they are
+ * durable, and fetches any that it missed. It reports its prefix to all voters each heartbeat, so they can fetch from
+ * it.
  *
- * <p>There is one page under way at a time ({@link CatchUp}), whatever is missing: that bounds what it costs the others. Its
- * own commands go to the leader, or to the voter that named it last, which relays them.
+ * <p>{@link CatchUp} requests one page at a time, which bounds the load on the voters. Commands go to the leader, or
+ * through the voter that last named the leader.
  */
 final class VotelessFollower {
 
@@ -70,10 +68,10 @@ final class VotelessFollower {
     private @Nullable Founding founding;
     private boolean activated;
 
-    /** The activation is durable: the journal takes values now. */
+    /** Whether the activation is durable, so that the journal accepts values. */
     private boolean active;
 
-    /** The member that is asked. */
+    /** The voter being polled. */
     private NodeId source = NodeId.NONE;
 
     private boolean answered;
@@ -108,10 +106,11 @@ final class VotelessFollower {
     void onTime(Outbox out) {
         long now = out.nowMillis();
         followed.forgetIfSilent(now);
-        boolean hearsLeader = followed.isLive(now);
-        long waits = answered && !hearsLeader ? timing.heartbeatMillis() : timing.electionTimeoutMinMillis();
-        if (!asked || now - askedMillis >= waits) {
-            if (!answered || hearsLeader || followed.ballot().isNone()) {
+        boolean leaderIsLive = followed.isLive(now);
+        long pollIntervalMillis =
+                answered && !leaderIsLive ? timing.heartbeatMillis() : timing.electionTimeoutMinMillis();
+        if (!asked || now - askedMillis >= pollIntervalMillis) {
+            if (!answered || leaderIsLive || followed.ballot().isNone()) {
                 source = next();
             }
             asked = true;
@@ -173,7 +172,7 @@ final class VotelessFollower {
         }
     }
 
-    /** Whoever leads saw them chosen. */
+    /** Learns and acknowledges the values that the leader pushed. */
     private void onValues(MemberId from, ChosenValues values, Outbox out) {
         for (Proposal chosen : values.chosen()) {
             learner.learn(chosen, out);
@@ -182,7 +181,7 @@ final class VotelessFollower {
         hearPrefix(from, values.knownChosen());
     }
 
-    /** Whether the membership says that it learns. */
+    /** Whether the adopted membership lists this node as a learner. */
     private boolean isLearner() {
         Founding mine = founding;
         return mine != null && mine.membership().isLearner(self.node());
@@ -200,8 +199,8 @@ final class VotelessFollower {
             return;
         }
         if (mine != null && !mine.id().equals(theirs.id())) {
-            out.notice(new Notice.MustStop(from + " is of founding " + theirs.id() + " but this node follows "
-                    + mine.id() + ": the cluster was founded anew; format this node's directory anew"));
+            out.notice(new Notice.MustStop(from + " belongs to founding " + theirs.id() + " but this node follows "
+                    + mine.id() + ": the cluster was founded again; reformat this node's directory"));
             return;
         }
         if (mine == null && !plan.matches(theirs.membership())) {
@@ -218,26 +217,26 @@ final class VotelessFollower {
         hearPrefix(from, answer.knownChosen());
     }
 
-    /** That member knows so much: pull what is missing here, unless a page is under way. */
+    /** Records a voter's prefix and schedules an immediate fetch of the missing values. */
     private void hearPrefix(MemberId from, long knownChosen) {
         catchUp.heardPrefix(from, knownChosen);
         catchUp.missing(knownChosen);
     }
 
-    /** Whoever answers is activated, so all founding members adopted this founding: it can be no other one. */
+    /** Adopts and activates a voter's founding. Only activated voters answer, so all voters have adopted it. */
     private void adopt(Founding theirs, Outbox out) {
         if (founding == null) {
             founding = theirs;
             out.write(new DurableRecord.FoundingAdopted(theirs));
         }
-        if (!activated) { // also if it died between the two
+        if (!activated) { // a crash may have left only the adoption on disk
             activated = true;
             out.write(new DurableRecord.FoundingActivated(theirs.id()));
             out.sendAfterWrites(self.node(), new FoundingActivation(theirs.id()));
         }
     }
 
-    /** Commands of sessions that are attached to this node. */
+    /** Forwards commands of sessions that are attached to this node. */
     void onSubmitted(List<Command> commands, Outbox out) {
         if (active && !followed.ballot().isNone()) {
             out.sendNow(followed.via(), new Forward(1, commands));
@@ -246,14 +245,14 @@ final class VotelessFollower {
         }
     }
 
-    /** This node wants a read point; the member that is asked sends the question on to the leader. */
+    /** Requests a read point from the leader, directly or through a relay. */
     void onReadPointWanted(ReadPointWanted wanted, Outbox out) {
         if (active && !followed.ballot().isNone() && !wanted.byLease()) {
             out.sendNow(followed.via(), new ReadPointRequest(1, self.node(), wanted.nonce()));
         }
     }
 
-    /** The journal cannot read values any more that it had. */
+    /** Records chosen values that the journal can no longer read. */
     void onValuesUnknown(SlotRange slots) {
         refill.unknown(slots);
     }

@@ -18,17 +18,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Phase 2 of a leader: the slots it keeps open, up to a bound, chosen in any order. First come the slots that earlier
- * leaders left open, with the values that phase 1 demands, then new batches of whatever is queued when a place frees.
+ * Runs the leader's phase 2 for a bounded number of open slots, which may be chosen in any order. First proposes the
+ * values that phase 1 requires in the slots of earlier leaders. Then proposes batches of queued commands.
  *
- * <p>The leader's own vote is cast by its own acceptor in the same step, but counts only when it comes back after the
- * force. The others may vote before that: they do not depend on this disk.
+ * <p>The local acceptor votes in the same step, but its vote counts only after the force. The followers may vote
+ * earlier, because they do not depend on the leader's disk.
  */
 final class Window {
 
     private static final int RESENDS_PER_TURN_MAX = 64;
 
-    /** So many times as long as for the first one of a leader are votes waited for, at most. */
+    /** Upper bound of the retransmission timeout, as a multiple of {@code retransmitMillis}. */
     private static final int PATIENCE_TIMES_MAX = 8;
 
     private final Limits limits;
@@ -52,8 +52,8 @@ final class Window {
     private long startedMillis;
 
     /**
-     * How long votes are waited for before an accept is repeated: twice as long as the last slot took. Where the link is slower than
-     * the window is large, repeating what is under way would only make it slower.
+     * The retransmission timeout: twice the time that the last slot took, within bounds. On a slow link, resending
+     * accepts that are still in flight would only add delay.
      */
     private long patienceMillis;
 
@@ -95,9 +95,9 @@ final class Window {
     /**
      * Opens the window of a new leader.
      *
-     * @param values what phase 1 demands, by slot; may reach further than the window
-     * @param next first slot that is free for new batches
-     * @param timeBase no batch gets an earlier stamp than this
+     * @param values the values that phase 1 requires, by slot; may exceed the window size
+     * @param next the first free slot
+     * @param timeBase the minimum timestamp of new batches
      */
     void start(Ballot ballot, SortedMap<Long, Value> values, long next, long timeBase, long nowMillis) {
         clear();
@@ -108,7 +108,7 @@ final class Window {
         startedMillis = nowMillis;
         patienceMillis = timing.retransmitMillis();
         expiry.leads();
-        // One slot of its own ballot shows that the leader can choose, even if nobody submits anything.
+        // A no-op at the new ballot shows that the leader can get values chosen, even without commands.
         recovered.put(nextSlot, Batch.noOp(timeBase).encode());
         recoveryEnd = nextSlot;
         nextSlot++;
@@ -128,12 +128,12 @@ final class Window {
                 && fitness.mayOpenSlots();
     }
 
-    /** Whether {@link #fill} would open a slot, unless a tick is all there is to propose. */
+    /** Whether {@link #fill} would open a slot for anything but a tick. */
     boolean hasWork() {
         return hasRoom() && (!recovered.isEmpty() || (!pending.isEmpty() && mayPropose(nextSlot)));
     }
 
-    /** Fills free places: recovered slots first, then whatever is queued. */
+    /** Opens slots while there is capacity: recovered values first, then queued commands. */
     void fill(Outbox out) {
         while (hasRoom()) {
             if (!recovered.isEmpty()) {
@@ -162,7 +162,7 @@ final class Window {
         nextSlot++;
     }
 
-    /** Agreed time as this leader has it: it goes on from where the log was when its recovery ended. */
+    /** Returns the agreed time: the highest timestamp recovered from the log, plus the time since the window opened. */
     private long stamp(Outbox out) {
         return timeBaseMillis + (out.nowMillis() - startedMillis);
     }
@@ -182,7 +182,7 @@ final class Window {
         acceptor.onAccept(acceptor.self(), accept, out);
     }
 
-    /** Counts votes: at this ballot, for open slots, each voter of the slot's own membership once. */
+    /** Counts votes at this ballot for open slots. Each voter in the slot's membership counts once. */
     void onAccepted(MemberId from, Accepted accepted, Outbox out) {
         if (!accepted.ballot().equals(ballot)) {
             return;
@@ -204,11 +204,11 @@ final class Window {
     }
 
     private void took(long millis) {
-        long most = PATIENCE_TIMES_MAX * timing.retransmitMillis();
-        patienceMillis = Math.min(most, Math.max(timing.retransmitMillis(), 2 * millis));
+        long maxMillis = PATIENCE_TIMES_MAX * timing.retransmitMillis();
+        patienceMillis = Math.min(maxMillis, Math.max(timing.retransmitMillis(), 2 * millis));
     }
 
-    /** Drops slots that became known chosen some other way: fetched, or noticed. */
+    /** Closes slots that were learned through catch-up or a notice. */
     void dropKnown() {
         while (!flights.isEmpty() && flights.firstKey() <= learner.knownChosen()) {
             bytesInFlight -=
@@ -216,9 +216,9 @@ final class Window {
         }
     }
 
-    /** Passes on what this step chose: the values to the learners at once, the word of it to the others in good time. */
+    /** Pushes the values chosen in this step to the learners, and notifies the voters if a notice is due. */
     void announce(boolean atOnce, Outbox out) {
-        boolean recovers = false; // who waited for a leader is not to wait for its first command, too
+        boolean recovers = false; // announce recovery at once, because callers have already waited for a leader
         for (Proposal each : chosenInStep) {
             news.chosen(each.slot(), out.nowMillis());
             recovers |= each.slot() <= recoveryEnd;
@@ -230,7 +230,7 @@ final class Window {
         }
     }
 
-    /** Repeats accepts that have been open for too long, to those who have not voted. */
+    /** Resends overdue accepts to the voters that have not voted. */
     void retransmit(Outbox out) {
         int resends = 0;
         for (Flight flight : flights.values()) {
@@ -247,7 +247,7 @@ final class Window {
                 if (!voter.equals(memberships.self())) {
                     out.sendNow(voter.node(), new Accept(flight.proposal));
                 } else if (!acceptor.hasVoted(flight.proposal)) {
-                    // Its table was full when the slot was opened, and the others may not suffice without it.
+                    // The local acceptor had no capacity when the slot opened, and the quorum may need its vote.
                     acceptor.onAccept(voter, new Accept(flight.proposal), out);
                 }
             }
@@ -266,7 +266,7 @@ final class Window {
         return flights.size();
     }
 
-    /** Whether everything that earlier leaders left, and one slot of this ballot, is known chosen. */
+    /** Whether the open slots of earlier leaders and one new slot of this ballot are known chosen. */
     boolean isRecovered() {
         return learner.knownChosen() >= recoveryEnd;
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The pure core: {@code Effects step(Event)}. Same state, same events, same seed, same effects, byte for byte.
- *
+ * The pure Multi-Paxos core: {@code Effects step(Event)}. The same state, events and seed produce identical effects.
  * <pre>
  *              Event                                       Effects
  *   message arrived ──┐                              ┌── writes           to the journal, in this order
@@ -13,8 +12,8 @@
  *                          └──────────────────┘
  * </pre>
  *
- * <p>What must never happen here: reading a clock, starting a thread, touching a file or socket, logging, drawing from
- * global randomness, iterating in hash order, or calling oneself back. One role, one file.
+ * <p>What must never happen here: reading a clock, starting a thread, using a file or socket, logging, using global
+ * randomness, iterating in hash order, or re-entering a step. Each protocol role has its own file.
  */
 @NullMarked
 package io.paxos.protocol;

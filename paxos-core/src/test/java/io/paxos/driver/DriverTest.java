@@ -327,7 +327,7 @@ class DriverTest {
         TurnedNode again = cluster.restart(number, 2, copy);
         cluster.run(500);
         assertEquals(1, again.stops.size());
-        assertTrue(again.stops.get(0).contains("put back from an older copy"), again.stops.get(0));
+        assertTrue(again.stops.get(0).contains("restored from an older copy"), again.stops.get(0));
         assertEquals(List.of(), cluster.leader().stops);
     }
 

@@ -250,14 +250,14 @@ class FoundingAgreementTest {
 
         Stepper waiting = start(adopted(B));
         assertEquals(
-                NEW_A + " speaks of founding " + OTHER_ID + " but this node adopted " + FOUNDING
+                NEW_A + " refers to founding " + OTHER_ID + " but this node adopted " + FOUNDING
                         + ": two foundings are in conflict",
                 stop(waiting.hear(NEW_A, new FoundingOffer(second))));
 
         Stepper founder = start(fresh(NEW_A));
         assertEquals(
                 B + " adopted founding " + FOUNDING
-                        + " but this node is the founder and remembers none: two foundings are in conflict",
+                        + " but this node is the founder and has adopted none: two foundings are in conflict",
                 stop(founder.hear(B, greeting(FOUNDING))));
     }
 
@@ -266,12 +266,12 @@ class FoundingAgreementTest {
     @Test
     void aMemberFormattedAnewBeforeTheActivationStopsTheFounding() {
         assertEquals(
-                NEW_C + " was formatted anew after founding " + FOUNDING
-                        + " was adopted; no vote was cast in it yet: format every founding member anew",
+                NEW_C + " was reformatted after founding " + FOUNDING
+                        + " was adopted; no member has voted yet, so reformat all founding members",
                 stop(start(adopted(A)).hear(NEW_C, greeting(FoundingId.NONE))));
         assertEquals(
                 "founding " + FOUNDING + " of " + A + " names another incarnation of this node than " + NEW_C
-                        + ": this directory was formatted anew after the founder heard of it",
+                        + ": this directory was reformatted after its first contact with the founder",
                 stop(start(fresh(NEW_C)).hear(A, new FoundingOffer(OURS))));
     }
 
@@ -283,7 +283,7 @@ class FoundingAgreementTest {
                 stop(start(fresh(B)).hear(STRANGER, greeting(FoundingId.NONE))));
         Founding otherAlpha = new Founding(FOUNDING, members(3, MAJORITY, 7));
         assertEquals(
-                A + " founds with another plan than this node's: " + PLAN,
+                A + " offers a founding that differs from this node's plan: " + PLAN,
                 stop(start(fresh(B)).hear(A, new FoundingOffer(otherAlpha))));
     }
 

@@ -186,7 +186,7 @@ class InvariantsTest {
     void commandsWaitOnlyAtWhoeverStands() {
         Roles roles = roles();
         roles.pending.offer(List.of(command(1, "x")));
-        violates("commands wait although nobody stands here", roles.invariants(Limits.DEFAULT));
+        violates("an idle proposer has queued commands", roles.invariants(Limits.DEFAULT));
     }
 
     @Test

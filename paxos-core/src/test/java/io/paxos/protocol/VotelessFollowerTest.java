@@ -145,8 +145,8 @@ class VotelessFollowerTest {
         Stepper c = start(following());
         FoundingId other = new FoundingId(9, 9);
         Effects conflict = c.hear(A, new FollowAnswer(new Founding(other, THREE), SEVEN, 2));
-        wanted().notice(new Notice.MustStop(A + " is of founding " + other + " but this node follows " + FOUNDING
-                        + ": the cluster was founded anew; format this node's directory anew"))
+        wanted().notice(new Notice.MustStop(A + " belongs to founding " + other + " but this node follows " + FOUNDING
+                        + ": the cluster was founded again; reformat this node's directory"))
                 .of(conflict);
         Founding otherAlpha = new Founding(FOUNDING, members(3, Given.MAJORITY, 7));
         wanted().notice(new Notice.MustStop("this directory is not the one that n3 founded the cluster with, and n1"
