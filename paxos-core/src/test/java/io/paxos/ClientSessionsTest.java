@@ -260,7 +260,7 @@ class ClientSessionsTest {
             }
             eventually("it stops", () -> !cluster.node(odd).health().isLive());
             eventually("and says why", () -> failures.size() == 1);
-            assertTrue(failures.get(0).contains("is not what a majority came to"), failures.get(0));
+            assertTrue(failures.get(0).contains("differs from the majority's"), failures.get(0));
             assertEquals("y", text(cluster.node(3).submitAndWait(bytes("y"), Duration.ofSeconds(30))));
             assertEquals(List.of(), cluster.node(1).health().reasons());
         }

@@ -6,11 +6,11 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.util.OptionalLong;
 
-/** The host application's state machine as the driver sees it. One call at a time, from whoever applies. */
+/** The driver's view of the application's state machine. The applying thread makes one call at a time. */
 @FunctionalInterface
 public interface Application {
 
-    /** Applies an entry and returns its result, never null. Whatever it throws stops the node. */
+    /** Applies an entry and returns its result, never null. Any exception stops the node. */
     byte[] apply(Entry entry);
 
     /** Throws if the command must not enter the log. Unlike the other methods, any thread may call it at any time. */
@@ -21,29 +21,31 @@ public interface Application {
         return 0;
     }
 
-    /** Whether {@link #apply} never takes longer than a few tens of microseconds, and waits for nothing. */
+    /** Whether {@link #apply} never blocks and takes at most a few tens of microseconds. */
     default boolean isQuick() {
         return false;
     }
 
-    /** A hash of the state as it is now, the same on every replica; empty if it gives none. Cheap: called now and then. */
+    /**
+     * Returns a hash of the state that is equal on all replicas, or empty. Called periodically, so it must be cheap.
+     */
     default OptionalLong digest() {
         return OptionalLong.empty();
     }
 
     /**
-     * Captures the state as it is now.
+     * Captures the current state.
      *
-     * @throws UnsupportedOperationException if it takes no snapshots: then none are ever taken
+     * @throws UnsupportedOperationException if the application does not support snapshots, which disables them
      */
     default CapturedState capture() {
         throw new UnsupportedOperationException("this application takes no snapshots");
     }
 
     /**
-     * Replaces the whole state by one that was captured, here or on another member.
+     * Replaces the whole state with one that this member or another one captured.
      *
-     * @throws IOException if the input ends early or is not what it wrote
+     * @throws IOException if the input is truncated or malformed
      */
     default void restore(DataInput in) throws IOException {
         throw new UnsupportedOperationException("this application takes no snapshots");

@@ -5,17 +5,17 @@ import io.paxos.session.SessionResult;
 import java.util.List;
 
 /**
- * What the apply side tells the driver after some slots.
+ * The report that the driver receives after slots have been applied.
  *
- * @param slot every slot up to here is applied
- * @param bytes size of the values it was done with since the last report
- * @param results results of this boot's own commands, in the order of their sequences, without a gap
- * @param gapExpected if a command of this boot's own session came too early: the sequence that is due; else 0
- * @param superseded whether a later boot of this node opened its session: this process is a copy that must stop
+ * @param slot the last applied slot
+ * @param bytes size of the values applied since the last report
+ * @param results results for this boot of the node's session, with consecutive sequence numbers
+ * @param gapExpected the expected sequence number if a command of that session arrived out of order; otherwise 0
+ * @param superseded whether a later boot of this node has opened its session, so this process must stop
  * @param ownProcessId the process that opened the session of this boot; see {@link NodeProcesses#processOf}
- * @param agreedTimeMillis agreed time at that slot
- * @param nothingExpiresBeforeMillis no session expires before agreed time reaches this
- * @param digests of the state after slots that were due for one, ascending
+ * @param agreedTimeMillis agreed time at the slot
+ * @param nothingExpiresBeforeMillis the earliest agreed time at which a session can expire
+ * @param digests the state digests computed since the last report, in slot order
  */
 public record AppliedReport(
         long slot,
@@ -28,7 +28,7 @@ public record AppliedReport(
         long nothingExpiresBeforeMillis,
         List<StateDigest> digests) {
 
-    /** Whether somebody waits for what it says, so that the driver is to hear of it at once. */
+    /** Whether the report concerns the node's session, so the driver must process it at once. */
     public boolean isWaitedFor() {
         return !results.isEmpty() || gapExpected != 0 || superseded;
     }

@@ -4,8 +4,8 @@ package io.paxos.driver;
 import io.paxos.model.Position;
 
 /**
- * The state machine threw. The node stops with the slot not applied; after a restart it meets the same entry again. If the
- * entry is to blame, and not this machine, every member stops at the same slot.
+ * Thrown when the state machine throws. The node stops without completing the slot, and applies the same entry again
+ * after a restart. If the entry itself causes the failure, every member stops at this slot.
  */
 public final class ApplyFailedException extends RuntimeException {
 

@@ -8,15 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds chosen slots to the state machine, in order and without a gap, and holds at most a bounded number of bytes for
- * it. What does not fit is dropped and read from the journal again later (hazard V1); the replay of the log at a start
- * takes the same path, since nothing of it was ever fed.
- *
+ * Feeds chosen slots to the state machine in order, with a backlog that is bounded in bytes. Values that do not fit are
+ * dropped and later read from the journal. Log replay at startup uses the same path.
  * <pre>
- *   chosen here ──▶ room, and nothing left out before it? ──yes──▶ apply
- *                                  │ no                             ▲
- *                                  ▼                                │
- *                              dropped ── room again ──▶ journal ───┘
+ *   chosen ──▶ fits, and no earlier slot was dropped? ──yes──▶ apply
+ *                         │ no                                   ▲
+ *                         ▼                                      │
+ *                      dropped ── backlog shrinks ──▶ journal ───┘
  * </pre>
  */
 final class ApplyFeed {
@@ -25,7 +23,7 @@ final class ApplyFeed {
     private final int pageBytesMax;
     private final int pageSlotsMax;
 
-    /** The next slot the state machine is to see. */
+    /** The next slot to feed. */
     private long next;
 
     /** Every slot up to here is known chosen. */
@@ -38,8 +36,8 @@ final class ApplyFeed {
     private long readAgainAtMillis = Long.MIN_VALUE;
 
     /**
-     * @param restored the slot that the state machine stands at
-     * @param knownChosen as remembered
+     * @param restored the last slot that the restored state includes
+     * @param knownChosen the known-chosen prefix recovered from the journal
      */
     ApplyFeed(long restored, long knownChosen, long backlogBytesMax, int pageBytesMax, int pageSlotsMax) {
         this.next = restored + 1;
@@ -51,9 +49,9 @@ final class ApplyFeed {
     }
 
     /**
-     * Slots that the core found chosen. Returns those that are to be applied now; the rest is left to the journal.
+     * Takes newly chosen slots and returns those to apply at once. The others are later read from the journal.
      *
-     * @throws IllegalStateException if they do not go on where the last ones ended
+     * @throws IllegalStateException if the slots do not continue the previous ones
      */
     List<Proposal> chosen(List<Proposal> chosen) {
         List<Proposal> fed = new ArrayList<>(chosen.size());
@@ -80,7 +78,7 @@ final class ApplyFeed {
         fed.add(proposal);
     }
 
-    /** What to read from the journal now, or null: one page at a time, once half of the room is free. */
+    /** Returns the next journal read, or null. Reads one page at a time, when the backlog is at most half full. */
     @Nullable
     JournalRead nextRead(long id, long nowMillis) {
         if (reading
@@ -96,8 +94,8 @@ final class ApplyFeed {
     }
 
     /**
-     * A page came. The journal returns nothing for slots whose known-chosen mark it has not got yet; then it is asked
-     * again a little later.
+     * Takes a page from the journal and returns the slots to apply. The page is empty if the journal's known-chosen
+     * mark does not cover the slots yet. The read is then retried at {@code readAgainAtMillis}.
      */
     List<Proposal> read(List<Proposal> page, long readAgainAtMillis) {
         reading = false;
@@ -116,7 +114,7 @@ final class ApplyFeed {
         return fed;
     }
 
-    /** The state machine is done with the slots up to that one. */
+    /** Records that all slots up to the given one are applied. */
     void applied(long slot, long bytes) {
         if (slot < applied || slot >= next || bytes > backlogBytes) {
             throw new IllegalStateException("slot " + slot + " was reported applied after slot " + applied
@@ -126,28 +124,28 @@ final class ApplyFeed {
         backlogBytes -= bytes;
     }
 
-    /** Nothing more is fed: a snapshot is on its way to the state machine, or it has no state to go on from. */
+    /** Stops feeding while a snapshot is being installed or the state machine has no valid state. */
     void suspend() {
         suspended = true;
     }
 
-    /** The snapshot was older than what was applied meanwhile: goes on where it was. */
+    /** Resumes feeding after a snapshot was skipped because the applied state was at least as new. */
     void resume() {
         suspended = false;
     }
 
     /**
-     * The state machine stands at that slot now, by a snapshot, and sees nothing at or below it any more (hazard R1).
+     * Continues after an installed snapshot. Slots that the snapshot covers are never fed again.
      *
-     * @throws IllegalStateException if it was beyond that before
+     * @throws IllegalStateException if the slot is already applied or the backlog is not empty
      */
     void installed(long slot) {
         if (slot <= applied || backlogBytes != 0) {
             throw new IllegalStateException("a snapshot of slot " + slot + " was installed after slot " + applied
-                    + " was applied, with " + backlogBytes + " bytes still to be");
+                    + " was applied, with " + backlogBytes + " bytes still queued");
         }
         suspended = false;
-        reading = false; // what is being read is in the snapshot, and will not be handed in here
+        reading = false; // the caller discards the result of a read in progress
         applied = slot;
         next = slot + 1;
         knownChosen = Math.max(knownChosen, slot);
@@ -157,7 +155,7 @@ final class ApplyFeed {
         return applied;
     }
 
-    /** Every slot up to here was handed to the state machine, or is in what it was restored from. */
+    /** Returns the last slot that was fed or restored. */
     long handed() {
         return next - 1;
     }
@@ -166,7 +164,7 @@ final class ApplyFeed {
         return knownChosen;
     }
 
-    /** Whether everything known chosen was handed to the state machine. */
+    /** Whether all known-chosen slots have been fed. */
     boolean isCaughtUp() {
         return next > knownChosen;
     }

@@ -23,13 +23,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies chosen slots one after another: asks the session table about each command, calls the state machine for those
- * that are due, and tells what became of the commands of the sessions that are attached here. Every node applies the same
- * log, so a session may be attached to any, and its results need no message between nodes. This node's own session is
- * attached from the start, and its news go to the driver; those of clients go straight to their receivers.
+ * Applies chosen slots in order. Checks each command against the session table, calls the state machine, and reports
+ * outcomes to the sessions attached to this node.
  *
- * <p>Owned by whoever applies, one thread at a time. Whatever is thrown in here, by the state machine or by a check, ends the node with the
- * applied slot unchanged; nothing may be applied afterwards.
+ * <p>Every node applies the same log, so a session may attach to any node and results never travel between nodes. The
+ * node's own session is always attached, and its results go to the driver. Client results go directly to their
+ * receivers.
+ *
+ * <p>Only one thread may use it at a time. Any exception stops the node and leaves the failed slot unapplied. Nothing
+ * may be applied afterwards.
  */
 public final class ApplySequence {
 
@@ -52,15 +54,15 @@ public final class ApplySequence {
     private boolean superseded;
     private List<StateDigest> digests = new ArrayList<>();
 
-    /** A sequence that tells a digest every {@link StateDigest#EVERY_SLOTS} slots. */
+    /** Reports a digest every {@link StateDigest#EVERY_SLOTS} slots. */
     public ApplySequence(Application application, SessionId ownSession, long ownBoot) {
         this(application, ownSession, ownBoot, StateDigest.EVERY_SLOTS);
     }
 
     /**
      * @param ownSession the session of this node
-     * @param ownBoot this start's number
-     * @param digestEverySlots how often a digest of the state is told
+     * @param ownBoot the boot number of this process
+     * @param digestEverySlots the number of slots between regular digests
      */
     public ApplySequence(Application application, SessionId ownSession, long ownBoot, long digestEverySlots) {
         this.application = application;
@@ -73,14 +75,14 @@ public final class ApplySequence {
     }
 
     /**
-     * Applies neighbouring slots, tells the receivers of attached sessions, and reports the last slot.
+     * Applies consecutive slots, notifies the receivers of attached sessions, and returns the report for the driver.
      *
-     * @throws IllegalStateException if a slot is not the one after the last applied one, or if this version does not know how to apply a command
-     * @throws ApplyFailedException if the state machine threw
+     * @throws IllegalStateException if a slot is out of order, or this version does not support a command
+     * @throws ApplyFailedException if the state machine throws
      */
     public AppliedReport apply(List<Proposal> chosen) {
         if (broken) {
-            throw new IllegalStateException("apply stopped for good at slot " + (applied + 1));
+            throw new IllegalStateException("apply stopped permanently at slot " + (applied + 1));
         }
         broken = true;
         long bytes = 0;
@@ -103,7 +105,7 @@ public final class ApplySequence {
         return report;
     }
 
-    /** Digests since the last call; not written to any more, as another thread reads them. */
+    /** Returns the digests since the last call. The list is never modified again, because another thread reads it. */
     private List<StateDigest> takeDigests() {
         if (digests.isEmpty()) {
             return List.of();
@@ -116,18 +118,16 @@ public final class ApplySequence {
     private void applySlot(Proposal proposal) {
         long slot = proposal.slot();
         if (slot != applied + 1) {
-            throw new IllegalStateException("slot " + slot + " was handed to apply after slot " + applied);
+            throw new IllegalStateException("slot " + slot + " was passed to apply after slot " + applied);
         }
         Batch batch = Batch.decode(proposal.value());
         if (batch.group() != 0 || batch.featureLevel() != 0) {
             throw new IllegalStateException("slot " + slot + ": group " + batch.group() + " at feature level "
                     + batch.featureLevel() + " is unknown to this version");
         }
-        // A stamp may lie behind the one before it, and rightly so. L0 stamps 400 into slot 12 and dies. L1, whose
-        // promises
-        // did not come from L0, stamps 500 into slot 11 and dies. L2 hears of both, and has to propose both as they
-        // are.
-        // Every replica takes the same maximum, so agreed time does not go back.
+        // Timestamps in the log can decrease. Leader A proposes time 400 in slot 12 and crashes. B, elected without A,
+        // proposes time 500 in slot 11 and crashes. C finds both votes and must propose them unchanged. Every replica
+        // takes the same maximum, so agreed time never decreases.
         agreedTimeMillis = Math.max(agreedTimeMillis, batch.agreedTimeMillis());
         sessions.timeIs(agreedTimeMillis);
         List<Command> commands = batch.commands();
@@ -167,25 +167,25 @@ public final class ApplySequence {
         if (command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0) {
             processes.onOpening(command);
         }
-        AttachedSession told = attached.find(command.session());
+        AttachedSession local = attached.find(command.session());
         if (verdict == SessionTable.Verdict.APPLY) {
             SessionResult result = take(position, command);
-            if (told != null && told.boot() == command.boot()) {
-                attached.result(told, result);
+            if (local != null && local.boot() == command.boot()) {
+                attached.result(local, result);
             }
-            // The directory was copied: another process runs at a later boot, and speaks for this node from now on.
-            superseded |= told == own && command.boot() > ownBoot;
-        } else if (told != null && told.boot() == command.boot()) {
+            // A later boot means that another process runs on a copy of this directory and has replaced this one.
+            superseded |= local == own && command.boot() > ownBoot;
+        } else if (local != null && local.boot() == command.boot()) {
             SessionResult refused = refusal(verdict, position, command);
             if (refused != null) {
-                attached.result(told, refused);
+                attached.result(local, refused);
             } else if (verdict == SessionTable.Verdict.GAP || verdict == SessionTable.Verdict.NOT_OPEN) {
-                attached.gap(told, sessions.nextSequence(command.session(), command.boot()));
+                attached.gap(local, sessions.nextSequence(command.session(), command.boot()));
             }
         }
     }
 
-    /** It is the next one of its session. */
+    /** Executes a command that is the next in its session. */
     private SessionResult take(Position position, Command command) {
         if (command.kind() == Command.Kind.SESSION_CLOSE) {
             if (command.session().owner() != 0) {
@@ -199,8 +199,8 @@ public final class ApplySequence {
     }
 
     /**
-     * What a client is told of a command that is not the next one; null if nothing, or if it is to send again. A client sends
-     * commands only after its opening was answered, so one that is not open any more has expired.
+     * Returns the client's result for a skipped command, or null if it needs no answer or must be resent. A client
+     * sends commands only after its opening is confirmed, so a session that is not open has expired.
      */
     private @Nullable SessionResult refusal(SessionTable.Verdict verdict, Position position, Command command) {
         if (command.session().owner() != 0) {
@@ -233,17 +233,14 @@ public final class ApplySequence {
 
     // ---- sessions -------------------------------------------------------------------------------------------
 
-    /**
-     * Tells a receiver from now on what becomes of the commands of a session, beginning with how it stands. An earlier
-     * receiver of the session is told nothing more.
-     */
+    /** Sends the receiver the session's current state, and then all later outcomes. Replaces any earlier receiver. */
     public void attach(SessionId session, long boot, SessionReceiver receiver) {
         AttachedSession fresh = new AttachedSession(session, boot, receiver);
         attached.put(fresh);
         tellStanding(fresh, receiver);
     }
 
-    /** The receiver is told nothing more; no effect if it is not the one that is attached. */
+    /** Detaches the receiver. Does nothing if another receiver has replaced it. */
     public void detach(SessionId session, SessionReceiver receiver) {
         attached.remove(session, receiver);
     }
@@ -253,7 +250,7 @@ public final class ApplySequence {
                 sessions.nextSequence(session.id(), session.boot()), sessions.resultsOf(session.id(), session.boot()));
     }
 
-    /** What is known here and now of that command. */
+    /** Returns the status of a command as of the last applied slot. */
     public SessionFate fateOf(SessionId session, long boot, long sequence) {
         SessionTable.Fate fate = sessions.fateOf(session, boot, sequence);
         if (fate != SessionTable.Fate.TOOK_EFFECT) {
@@ -270,9 +267,9 @@ public final class ApplySequence {
     // ---- snapshots ------------------------------------------------------------------------------------------
 
     /**
-     * Captures the state behind the last applied slot: it falls between slots, never inside a batch.
+     * Captures the state after the last applied slot, never inside a batch.
      *
-     * @throws UnsupportedOperationException if the application takes no snapshots
+     * @throws UnsupportedOperationException if the application does not support snapshots
      */
     public Capture capture() {
         ByteArrayOutputStream table = new ByteArrayOutputStream();
@@ -286,16 +283,16 @@ public final class ApplySequence {
     }
 
     /**
-     * Replaces the state, as one step between slots, unless the snapshot is not newer than what is applied (hazards R1, R3).
+     * Replaces the state in one step between slots. Skips a snapshot that is not newer than the applied state.
      *
-     * @param chainThere as in {@link Capture#chain}
-     * @param state what {@link CapturedState#writeTo} wrote
-     * @throws IOException if the snapshot cannot be read to its end; nothing may be applied afterwards
+     * @param snapshotChain see {@link Capture#chain}
+     * @param state the output of {@link CapturedState#writeTo}
+     * @throws IOException if the snapshot cannot be read completely; nothing may be applied afterwards
      */
-    public InstallReport restore(SnapshotId id, long slotTimeMillis, long chainThere, byte[] table, DataInput state)
+    public InstallReport restore(SnapshotId id, long slotTimeMillis, long snapshotChain, byte[] table, DataInput state)
             throws IOException {
         if (broken) {
-            throw new IllegalStateException("apply stopped for good at slot " + (applied + 1));
+            throw new IllegalStateException("apply stopped permanently at slot " + (applied + 1));
         }
         boolean older = id.slot() <= applied;
         if (!older) {
@@ -306,7 +303,7 @@ public final class ApplySequence {
             application.restore(state);
             applied = id.slot();
             agreedTimeMillis = slotTimeMillis;
-            chain = new AppliedChain(chainThere, applied % digestEverySlots == 0);
+            chain = new AppliedChain(snapshotChain, applied % digestEverySlots == 0);
             broken = false;
             attached.forEachReceiver(this::tellStanding);
         }
@@ -326,7 +323,7 @@ public final class ApplySequence {
         return agreedTimeMillis;
     }
 
-    /** The last slot that was applied whole. */
+    /** Returns the last completely applied slot. */
     public long applied() {
         return applied;
     }

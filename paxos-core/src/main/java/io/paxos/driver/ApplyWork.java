@@ -11,78 +11,78 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** What is done beside the core, one after another: so a snapshot falls between slots, and an install is one step. */
+/** A task for the applying thread. Tasks run sequentially, so snapshots are captured and installed between slots. */
 public sealed interface ApplyWork {
 
     /**
-     * Apply.
+     * Applies slots.
      *
-     * @param chosen neighbouring slots
+     * @param chosen consecutive chosen slots
      */
     record Slots(List<Proposal> chosen) implements ApplyWork {}
 
     /**
-     * Capture the state for a snapshot.
+     * Captures the state for a snapshot.
      *
-     * @param founding whose log it is of
+     * @param founding the founding that the log belongs to
      */
     record Take(Founding founding) implements ApplyWork {}
 
     /**
-     * Replace the state.
+     * Replaces the state with a snapshot.
      *
-     * @param id by what; durable and verified
+     * @param id a durable and verified snapshot
      */
     record Install(SnapshotId id) implements ApplyWork {}
 
     /**
-     * Attach a client's session.
+     * Attaches a client session.
      *
-     * @param session whose
-     * @param boot of its owner
-     * @param receiver told what becomes of its commands
+     * @param session the session
+     * @param boot the boot number of the session's owner
+     * @param receiver receives the outcomes of its commands
      */
     record Attach(SessionId session, long boot, SessionReceiver receiver) implements ApplyWork {}
 
     /**
-     * Detach it.
+     * Detaches a client session.
      *
-     * @param session whose
-     * @param receiver the one that is attached
+     * @param session the session
+     * @param receiver the attached receiver
      */
     record Detach(SessionId session, SessionReceiver receiver) implements ApplyWork {}
 
     /**
-     * Look what became of a command.
+     * Looks up the status of a command.
      *
-     * @param session whose
-     * @param boot of its owner
-     * @param sequence within the session
-     * @param answer told at once, by whoever applies
+     * @param session the command's session
+     * @param boot the boot number of the session's owner
+     * @param sequence the command's sequence number
+     * @param answer receives the status on the applying thread
      */
     record Look(SessionId session, long boot, long sequence, Consumer<SessionFate> answer) implements ApplyWork {}
 
     /**
-     * Let some read: everything that they must see was handed over before.
+     * Runs reads. All slots that they must see were queued before this task.
      *
-     * @param id for the report
+     * @param id identifies the task in its report
      */
     record Reads(long id, List<Ready> ready) implements ApplyWork {
 
         /**
-         * One whose moment has come.
+         * A read that is ready to run.
          *
-         * @param read what it is
-         * @param leaseEndMillis if a lease says that it is: when that ends, by the clock of the turns; else 0
-         * @param freshMillis when, by the same clock, nothing was known that is not applied; -1 if that is not known
+         * @param read the read
+         * @param leaseEndMillis when the lease that permits the read ends, by the driver's clock; 0 without a lease
+         * @param freshMillis when the state was last known to be current, by the same clock; -1 if unknown
          */
         public record Ready(Read read, long leaseEndMillis, long freshMillis) {}
 
         /**
-         * Reads, one after another.
+         * Runs the reads in order.
          *
-         * @param applied the last slot that was applied
-         * @param clock the clock of the turns, as it is now and not as the last turn saw it
+         * @param applied the last applied slot
+         * @param clock reads the driver's clock directly, not the cached time of an iteration
          */
         public ReadReport run(long applied, LongSupplier clock) {
             List<Read> again = new ArrayList<>();
@@ -91,7 +91,7 @@ public sealed interface ApplyWork {
                 reader.read();
                 long nowMillis = clock.getAsLong();
                 if (each.leaseEndMillis != 0 && nowMillis >= each.leaseEndMillis) {
-                    again.add(each.read); // it stood still in between, perhaps, and somebody else leads
+                    again.add(each.read); // the lease has ended, so another member may lead
                 } else {
                     reader.answered(applied, ageOf(each, nowMillis));
                 }

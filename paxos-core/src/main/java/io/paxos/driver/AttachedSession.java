@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A session whose news are wanted here, with those that were not told yet. Owned by whoever applies. */
+/** A session attached to this node, with its undelivered results. Used only by the applying thread. */
 final class AttachedSession {
 
     private final SessionId id;
@@ -17,7 +17,7 @@ final class AttachedSession {
     private List<SessionResult> results = new ArrayList<>();
     private long gap;
 
-    /** @param receiver null for this node's own session, whose news go to the driver */
+    /** @param receiver null for the node's own session, whose results go to the driver */
     AttachedSession(SessionId id, long boot, @Nullable SessionReceiver receiver) {
         this.id = id;
         this.boot = boot;
@@ -49,7 +49,7 @@ final class AttachedSession {
         gap = due;
     }
 
-    /** Results since the last call; not written to any more. */
+    /** Returns the results since the last call. The list is never modified again. */
     List<SessionResult> takeResults() {
         if (results.isEmpty()) {
             return List.of();
@@ -59,7 +59,7 @@ final class AttachedSession {
         return taken;
     }
 
-    /** The sequence that is due where a gap was seen since the last call; 0 if none was. */
+    /** Returns the expected sequence number if a gap occurred since the last call, otherwise 0. */
     long takeGap() {
         long due = gap;
         gap = 0;

@@ -11,16 +11,16 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions whose news are wanted here. Owned by whoever applies. */
+/** The sessions attached to this node. Used only by the applying thread. */
 final class AttachedSessions {
 
     private final AttachedSession own;
     private final Map<SessionId, AttachedSession> clients = new LinkedHashMap<>();
 
-    /** Clients' sessions with something to tell, in the order in which it came. */
+    /** Client sessions with undelivered updates, in order of their first update. */
     private final List<AttachedSession> withNews = new ArrayList<>();
 
-    /** Neighbouring commands are often of one session: the last one asked for, and what was found. */
+    /** Caches the last lookup, because consecutive commands often belong to one session. */
     private SessionId lastId;
 
     private @Nullable AttachedSession last;
@@ -74,7 +74,7 @@ final class AttachedSessions {
         }
     }
 
-    /** Tells the receivers of clients' sessions what is new. */
+    /** Delivers new results and gaps to the receivers of client sessions. */
     void tell() {
         if (withNews.isEmpty()) {
             return;

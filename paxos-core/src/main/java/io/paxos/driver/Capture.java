@@ -2,13 +2,13 @@
 package io.paxos.driver;
 
 /**
- * What a snapshot is made of.
+ * The content of a snapshot.
  *
- * @param slot every slot up to here is in it, none above
+ * @param slot the last slot that the snapshot includes
  * @param agreedTimeMillis agreed time at that slot
- * @param chain hash over everything that was applied up to it
+ * @param chain the hash chain over all slots up to that one
  * @param sessions the encoded session table
- * @param state the application's
+ * @param state the application's state
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record Capture(long slot, long agreedTimeMillis, long chain, byte[] sessions, CapturedState state) {}

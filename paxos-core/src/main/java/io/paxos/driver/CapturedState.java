@@ -4,10 +4,10 @@ package io.paxos.driver;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/** The application's state at one slot, captured on the apply thread, written by another while apply goes on. */
+/** The application's state at one slot. The apply thread captures it and continues while another thread writes it. */
 @FunctionalInterface
 public interface CapturedState {
 
-    /** Writes all of it. Called at most once. */
+    /** Writes the whole state. Called at most once. */
     void writeTo(DataOutput out) throws IOException;
 }

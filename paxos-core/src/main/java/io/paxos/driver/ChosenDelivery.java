@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where chosen values go from here: to the state machine, straight from the core or, if there was no room for them then, from
- * the journal; and from the journal to members that ask for what they have missed.
+ * Delivers chosen values to the state machine and to members that catch up. The state machine gets them from the core,
+ * or from the journal if its backlog was full. Other members always get them from the journal.
  *
- * <p>Owned by the driver's thread.
+ * <p>Used only by the driver's thread.
  */
 final class ChosenDelivery {
 
@@ -26,12 +26,12 @@ final class ChosenDelivery {
     private final int pageBytesMax;
     private final int pageSlotsMax;
 
-    /** Members whose request for chosen values is being read, by the id of the read. */
+    /** Catch-up requests with a journal read in progress, by read id. */
     private final Map<Long, Notice.CatchUpRead> catchUpReads = new TreeMap<>();
 
     private long lastReadId;
 
-    /** What is being read for the state machine, or 0. */
+    /** Id of the latest journal read for the state machine, or 0. */
     private long feedReadId;
 
     ChosenDelivery(
@@ -51,7 +51,7 @@ final class ChosenDelivery {
         this.pageSlotsMax = options.limits().pageSlotsMax();
     }
 
-    /** The core found these chosen; they go on where the last ones ended. */
+    /** Delivers newly chosen slots, which must continue the previous ones. */
     void chosen(List<Proposal> chosen) {
         apply(feed.chosen(chosen));
     }
@@ -62,7 +62,7 @@ final class ChosenDelivery {
         }
     }
 
-    /** Reads a page for the state machine, if it has room again for what was left to the journal. */
+    /** Reads the next page for the state machine, if it lags and its backlog has capacity. */
     void readForApply() {
         JournalRead read = feed.nextRead(lastReadId + 1, clock.turnMillis());
         if (read != null) {
@@ -74,8 +74,7 @@ final class ChosenDelivery {
     /**
      * Reads a page for another member.
      *
-     * @return false if one is being read for it already: who asks again before it was answered has lost patience, not the
-     *     answer
+     * @return false if a read for that member is in progress; its earlier request will still be answered
      */
     boolean readFor(Notice.CatchUpRead request) {
         for (Notice.CatchUpRead running : catchUpReads.values()) {
@@ -92,7 +91,7 @@ final class ChosenDelivery {
         return true;
     }
 
-    /** The answer to either. */
+    /** Delivers the result of a journal read to the state machine or to the requesting member. */
     void read(JournalRead read, List<Proposal> chosen) {
         if (read.id() == feedReadId) {
             apply(feed.read(chosen, clock.turnMillis() + retryMillis));
@@ -107,8 +106,8 @@ final class ChosenDelivery {
         }
     }
 
-    /** The state machine stands elsewhere now, by a snapshot. */
+    /** Discards the state machine's read in progress after a snapshot was installed. */
     void replaced() {
-        feedReadId = 0; // what is being read for the state machine is in the snapshot
+        feedReadId = 0;
     }
 }

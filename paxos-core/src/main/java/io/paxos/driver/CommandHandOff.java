@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Hands commands to the core, once at the end of each turn, in chunks that a leader's queue can hold: those of this node's own
- * session, and those of clients whose sessions are attached here.
+ * Passes commands of the node's session and of attached clients to the core at the end of each iteration. Splits them
+ * into chunks that fit into the leader's queue.
  *
- * <p>Owned by the driver's thread.
+ * <p>Used only by the driver's thread.
  */
 final class CommandHandOff {
 
@@ -20,7 +20,7 @@ final class CommandHandOff {
     private final TurnClock clock;
     private final int chunkBytesMax;
 
-    /** Commands of clients that came in this turn. */
+    /** Client commands that arrived in this iteration. */
     private final List<Command> ofClients = new ArrayList<>();
 
     CommandHandOff(CoreSteps core, OwnSession session, TurnClock clock, int chunkBytesMax) {

@@ -19,20 +19,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steps the core, and does what it asks for in the order that keeps it safe: what reveals a write leaves when that and all
- * before it are forced. Messages that the core addresses to its own member go the same way, and come back as events of their
- * own: a leader's vote for itself is a vote, and counts when it is durable (hazard S6).
+ * Steps the core and executes its effects in a safe order. A message that reveals a write waits until that write and
+ * all earlier ones are forced. The core's messages to itself follow the same rule and return as events. So a leader's
+ * own vote counts only when it is durable.
  *
- * <p>Owned by the driver's thread.
+ * <p>Used only by the driver's thread.
  */
 final class CoreSteps {
 
-    /** The driver, as far as it is needed here. Nothing of it may step, but {@link #noticed} may stop. */
+    /** Callbacks to the driver. They must not step the core, but {@link #noticed} may stop it. */
     interface Host {
-        /** The core is about to write that it adopts a founding. */
+        /** Called before the adoption of a founding is written. */
         void adopts(Founding founding);
 
-        /** The core leads, and tells another member so. */
+        /** Called for each heartbeat that this node sends as leader. */
         void leads(Heartbeat heartbeat);
 
         void chosen(List<Proposal> chosen);
@@ -60,13 +60,13 @@ final class CoreSteps {
         this.host = host;
     }
 
-    /** Steps with the event, and then with what the core has sent to itself. */
+    /** Processes the event, and then the core's messages to itself. */
     void stepAndDrain(Event event) {
         step(event);
         drainSelf();
     }
 
-    /** Steps with the event alone; nothing happens if the node has stopped. */
+    /** Processes only the event. Does nothing if the node has stopped. */
     void step(Event event) {
         List<Notice> notices = execute(event);
         for (int i = 0; i < notices.size(); i++) {
@@ -103,7 +103,7 @@ final class CoreSteps {
         if (!effects.writes().isEmpty()) {
             write(effects.writes());
         }
-        // By index, here and below: an iterator for each part of each step is an object, even over nothing.
+        // Indexed loops avoid allocating an iterator for each list of each step.
         for (int i = 0; i < effects.sendNow().size(); i++) {
             Effects.Envelope envelope = effects.sendNow().get(i);
             if (envelope.message() instanceof Heartbeat heartbeat) {
@@ -139,7 +139,7 @@ final class CoreSteps {
         ports.append(sequence, records);
     }
 
-    /** Every write up to that one is on the disk. */
+    /** Releases the messages that waited for writes up to this sequence number. */
     void forced(long writeSequence) {
         release.forced(writeSequence);
         disk.forced(writeSequence);
@@ -164,7 +164,7 @@ final class CoreSteps {
         }
     }
 
-    /** Going on would be wrong. */
+    /** Stops the node because continuing would be unsafe. */
     void stop(String reason) {
         if (!stopped) {
             stopped = true;
@@ -172,7 +172,7 @@ final class CoreSteps {
         }
     }
 
-    /** The node closes. */
+    /** Ignores all further events, without reporting a failure. */
     void close() {
         stopped = true;
     }

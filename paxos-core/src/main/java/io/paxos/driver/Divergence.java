@@ -32,7 +32,7 @@ public record Divergence(Subject subject, long slot, long here, MemberId member,
 
     /** The message of a member that stops because this number of voters has the other hash. */
     String reasonToStop(int voters) {
-        return "this member's state is not what a majority came to: " + subject.label + " " + Long.toHexString(here)
+        return "this member's state differs from the majority's: " + subject.label + " " + Long.toHexString(here)
                 + " at slot " + slot + " here, " + Long.toHexString(there) + " on " + voters + " members. " + causes()
                 + ". To replace this node's state, write and call snapshot() on the healthy nodes until their logs"
                 + " begin after this node's last slot. Then start this node. See docs/operations.md";

@@ -26,20 +26,18 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives one {@link Replica}: carries what happens to it, and does what it asks for, in the order that keeps it safe.
- * Owned by one thread, which turns it:
- *
+ * Drives one {@link Replica}: delivers events to it and executes its effects in a safe order. One thread at a time runs
+ * the driver, in iterations:
  * <pre>{@code
  * driver.beginTurn(now);
- * driver.receive(…); driver.forced(…); driver.applied(…); driver.chosenRead(…); driver.submit(…);   // what came in
+ * driver.receive(…); driver.forced(…); driver.applied(…); driver.chosenRead(…); driver.submit(…);   // the input
  * driver.endTurn();
  * }</pre>
  *
- * <p>Everything submitted during a turn goes to the core as one event, and so into few slots. Messages that the replica
- * addresses to itself come back as events of their own, through a queue and after the writes they wait for (hazard S6).
+ * <p>Commands submitted during an iteration reach the core together, so they share few slots. The replica's messages to
+ * itself return as events, after the writes that they wait for.
  *
- * <p>An exception out of any method means that the node must stop: nothing may be called afterwards but {@link
- * #status()} and {@link #close()}.
+ * <p>If any method throws, the node must stop. Only {@link #status()} and {@link #close()} may be called afterwards.
  */
 public final class Driver {
 
@@ -74,14 +72,14 @@ public final class Driver {
     private @Nullable MemberId refusedBy;
     private @Nullable Membership refusingMembership;
 
-    /** When sessions expire by agreed time, as the core was last told. */
+    /** Agreed time of the next session expiry, as last reported to the core. */
     private long nextExpiryMillis = Long.MAX_VALUE;
 
     /**
-     * @param replica built on {@code remembered}
-     * @param restored what the state machine stands at; if that is below the floor of what is remembered, its state has to
-     *     come from another member
-     * @param window where room for submissions is reserved
+     * @param replica a replica created from {@code remembered}
+     * @param restored the position of the state machine; if it is below the journal's floor, the driver fetches a
+     *     snapshot from another member
+     * @param window limits the submitted commands in flight
      * @param seed for the jitter of retries and for the process id; must differ between processes
      */
     public Driver(
@@ -110,7 +108,7 @@ public final class Driver {
                 options.applyBacklogBytesMax(),
                 options.limits().pageBytesMax(),
                 options.limits().pageSlotsMax());
-        // A leader takes a run whole or not at all, so one that its queue cannot hold would never be taken.
+        // A leader accepts a session's chunk only as a whole, so the chunk must fit into its queue.
         int chunkBytesMax =
                 (int) Math.min(options.limits().pageBytesMax(), options.limits().pendingBytesMax());
         this.session = new OwnSession(
@@ -150,15 +148,16 @@ public final class Driver {
         this.chosen = new ChosenDelivery(options, ports, clock, feed, snapshots, outbox);
     }
 
-    // ---- what comes in --------------------------------------------------------------------------------------
+    // ---- input ----------------------------------------------------------------------------------------------
 
     /**
-     * Begins a turn. Time moves first, except after a pause of this thread that is longer than an election timeout: then
-     * what arrived meanwhile is looked at before any timer fires, and the core's time moves by one heartbeat only. (A was
-     * stopped for 5 s by its garbage collector. B is well and its heartbeats lie unread in A's sockets: were A's timers
-     * to fire at once, it would stand against B. Hazard V6.)
+     * Begins an iteration and advances the core's time.
      *
-     * @param nowMillis monotonic, with an arbitrary origin; at most one heartbeat apart while nothing is wrong
+     * <p>After a pause longer than an election timeout, time advances only at the end of the iteration, and only by one
+     * heartbeat. Suppose garbage collection stops A for 5 s, while the heartbeats of leader B wait in A's sockets. If
+     * A's timers fired first, A would start an election against a healthy leader.
+     *
+     * @param nowMillis monotonic time with an arbitrary origin; normally at most one heartbeat after the previous call
      */
     public void beginTurn(long nowMillis) {
         if (divergedReason != null) {
@@ -168,14 +167,14 @@ public final class Driver {
         boolean moved = clock.advance(nowMillis);
         if (!begun) {
             begun = true;
-            snapshots.begin(); // what this writes is timed, and what the core reports chosen goes on behind it
+            snapshots.begin(); // needs the clock for its writes, and must precede the first chosen slot
         }
         if (moved && !clock.wasPaused()) {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
     }
 
-    /** A frame arrived. */
+    /** Processes a received frame. */
     public void receive(Frame frame) {
         if (disk.isBlocked()) { // replies would pile up behind the write that waits for space
             gate.count(DropReason.JOURNAL_FULL, 1);
@@ -211,27 +210,27 @@ public final class Driver {
         }
     }
 
-    /** A peer knows another process of this member: whoever of the two is told so stops. */
+    /** Stops this node, because a peer knows another process with the same member id. */
     public void refusedAsCopy(CopyRefusal refusal) {
         core.stop(refusal.reason());
     }
 
-    /** That many frames were dropped before they reached {@link #receive}. */
+    /** Counts frames that were dropped before they reached {@link #receive}. */
     public void dropped(DropReason reason, long frames) {
         gate.count(reason, frames);
     }
 
-    /** Every write up to that one is on the disk. */
+    /** Reports that all writes up to this sequence number are durable. */
     public void forced(long writeSequence) {
         core.forced(writeSequence);
     }
 
     /**
-     * Whether the journal has room to go on. Without it this member hands leadership over, promises nothing, votes for
-     * nothing and takes no value in; what it wrote holds. Said once when it changes, or as often as one likes.
+     * Reports whether the journal has space. Without space, this member transfers leadership and stops promising,
+     * voting and catching up. Its earlier writes stay valid. Repeating an unchanged report is harmless.
      *
-     * @param hasNextSegment whether there is a segment to go on in when the current one is full
-     * @param detail what is missing, for the operator: which path, how many bytes; not looked at if there is room
+     * @param hasNextSegment whether a segment is ready for when the current one is full
+     * @param detail the path and the missing bytes, for the operator; ignored if there is space
      */
     public void journalSpace(boolean hasNextSegment, String detail) {
         disk.space(hasNextSegment, detail);
@@ -239,15 +238,15 @@ public final class Driver {
     }
 
     /**
-     * The host wants another member to lead. A {@link Notice.HandOverEnded} tells how it ended.
+     * Requests a leadership transfer. A {@link Notice.HandOverEnded} reports the outcome.
      *
-     * @param target who, or null for the member that is best prepared
+     * @param target the new leader, or null for the most up-to-date member
      */
     public void handOver(@Nullable NodeId target) {
         core.stepAndDrain(new Event.HandOverAsked(target));
     }
 
-    /** The apply side is done with some slots. */
+    /** Reports applied slots. */
     public void applied(AppliedReport report) {
         if (core.isStopped()) {
             return;
@@ -266,78 +265,78 @@ public final class Driver {
     }
 
     /**
-     * The answer to a read.
+     * Delivers the result of a journal read.
      *
-     * @param chosen as many of the first slots as the journal had and as fit the bound, perhaps none
+     * @param chosen the first requested slots, as far as they were available and fit the bound; may be empty
      */
     public void chosenRead(JournalRead read, List<Proposal> chosen) {
         this.chosen.read(read, chosen);
     }
 
     /**
-     * The answer to a read whose first values were in the journal and cannot be read any more.
+     * Reports that a journal read failed because its first values are lost.
      *
-     * @param unknown they; they will be fetched from another member
+     * @param unknown the lost slots, which the core then fetches from another member
      */
     public void chosenUnknown(JournalRead read, SlotRange unknown) {
         chosen.read(read, List.of());
         core.stepAndDrain(new Event.ValuesUnknown(unknown));
     }
 
-    /** Where snapshots are asked for, and what was asked of the {@link SnapshotPorts} is answered; within a turn. */
+    /** Returns the receiver of snapshot requests and {@link SnapshotPorts} results. Use it only within an iteration. */
     public SnapshotDuties snapshots() {
         return snapshots;
     }
 
-    /** A caller of this node submitted a command. */
+    /** Submits a command through this node's session. */
     public void submit(Submission submission) {
         session.submit(submission, clock.turnMillis());
     }
 
     /**
-     * A caller asks again what became of a command of this node's session, at this boot.
+     * Requests the outcome of an earlier command from this boot of the node's session.
      *
-     * @return whether it will be told; false if nothing is known of it here
+     * @return whether the completion will be called; false if the session cannot answer
      */
     public boolean ask(long sequence, long timeoutMillis, Submission.Completion completion) {
         return session.ask(sequence, clock.turnMillis() + timeoutMillis, completion);
     }
 
     /**
-     * A caller waits for something that is looked up on the apply side.
+     * Registers a caller that waits for a lookup on the applying thread.
      *
-     * @param completion told once: by {@link #found}, or when the time is over
-     * @param otherwise what it is told then
-     * @return the name of the look-up
+     * @param completion called once, by {@link #found} or at the timeout
+     * @param otherwise the outcome at the timeout
+     * @return the id of the lookup
      */
     public long lookUp(long timeoutMillis, Submission.Completion completion, Outcome otherwise) {
         return lookups.begin(clock.turnMillis() + timeoutMillis, completion, otherwise);
     }
 
-    /** What the look-up of that name found. */
+    /** Completes the lookup with this id. */
     public void found(long lookup, Outcome outcome) {
         lookups.found(lookup, outcome);
     }
 
     /**
-     * Commands of clients whose sessions are attached to this node. They are handed on once, at the end of the turn; what
-     * becomes of them is told on the apply side, and refusals by {@link DriverPorts#notice}.
+     * Submits commands of attached client sessions. They reach the core at the end of the iteration and are not
+     * retried. The applying thread reports outcomes, and {@link DriverPorts#notice} reports refusals.
      */
     public void submitForClients(List<Command> commands) {
         this.commands.ofClients(commands);
     }
 
-    /** A caller of this node wants to read. */
+    /** Schedules a read. */
     public void read(Read read) {
         reads.add(read, clock.turnMillis());
     }
 
-    /** The apply side is done with some reads. */
+    /** Reports that the applying thread has run a group of reads. */
     public void readsDone(ReadReport report) {
         reads.done(report);
     }
 
-    /** Ends a turn: timers after a pause, own commands, deadlines, reads. */
+    /** Ends an iteration. Handles timers after a pause, deadlines, commands, snapshots, reads and disk health. */
     public void endTurn() {
         if (clock.wasPaused()) {
             core.step(new Event.TimeWasLost());
@@ -382,14 +381,14 @@ public final class Driver {
         }
     }
 
-    /** The node closes: tells every caller how its command stands. */
+    /** Stops the core and completes all pending commands and reads. */
     public void close() {
         core.close();
         session.close();
         reads.close();
     }
 
-    // ---- what the core says, and what the parts ask for ---------------------------------------------------------
+    // ---- callbacks ------------------------------------------------------------------------------------------
 
     private void noticed(Notice notice) {
         if (notice instanceof Notice.LeaderChanged changed) {
@@ -425,7 +424,7 @@ public final class Driver {
         ports.notice(notice);
     }
 
-    /** As the log is applied here, sessions expire when agreed time reaches this. */
+    /** Reports a changed session expiry time to the core. */
     private void nextExpiry(long agreedMillis) {
         if (agreedMillis != nextExpiryMillis) {
             nextExpiryMillis = agreedMillis;
@@ -463,11 +462,11 @@ public final class Driver {
         }
     }
 
-    // ---- what it says of itself -----------------------------------------------------------------------------
+    // ---- status ---------------------------------------------------------------------------------------------
 
     /**
-     * Whether commands submitted now are likely to succeed: a leader is known, this node's session is open, the journal
-     * has room to take their values in, and the state machine has been handed everything known chosen.
+     * Whether new commands are likely to succeed. This requires a known leader, an open node session and journal space.
+     * All known-chosen slots must also have been fed to the state machine.
      */
     public boolean isReady() {
         return !core.isStopped() && leader.isKnown() && session.isOpen() && disk.mayVote() && feed.isCaughtUp();

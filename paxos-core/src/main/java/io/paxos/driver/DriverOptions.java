@@ -6,18 +6,18 @@ import io.paxos.protocol.Limits;
 import io.paxos.protocol.Timing;
 
 /**
- * What a driver is configured with.
+ * The configuration of a driver.
  *
- * @param timing the core's
- * @param limits the core's
- * @param retryMillis a session whose oldest command is not applied for so long sends again; doubled each time, jittered
- * @param retryMillisMax where the doubling ends
- * @param applyBacklogBytesMax chosen values that wait for the state machine
- * @param journalBacklogBytesMax records that wait for the disk; beyond it, frames that carry values are dropped, and a leader
+ * @param timing the core's intervals and timeouts
+ * @param limits the core's size limits
+ * @param retryMillis initial delay before a session resends its oldest unapplied command; doubles, with jitter
+ * @param retryMillisMax upper bound of that delay
+ * @param applyBacklogBytesMax maximum size of the chosen values that wait for the state machine
+ * @param journalBacklogBytesMax maximum size of unforced records; above it, frames with values are dropped and a leader
  *     opens no slots
- * @param disk how slow the disk may be
- * @param snapshots when they are taken, and how they travel
- * @param leases the core's
+ * @param disk the timeouts for a slow disk
+ * @param snapshots the settings for taking and transferring snapshots
+ * @param leases the core's lease durations
  */
 public record DriverOptions(
         Timing timing,
@@ -37,7 +37,7 @@ public record DriverOptions(
         require("journalBacklogBytesMax", journalBacklogBytesMax, 1, 1L << 40);
     }
 
-    /** As below, with a patience that suits the timing. */
+    /** Derives the retry delays and the disk timeouts from the timing. */
     public static DriverOptions of(
             Timing timing,
             Limits limits,
@@ -48,7 +48,7 @@ public record DriverOptions(
                 timing, limits, applyBacklogBytesMax, journalBacklogBytesMax, DiskPatience.of(timing, stopAfterMillis));
     }
 
-    /** Retries that suit the timing: one election after the first attempt, then up to eight times as long. */
+    /** Derives the retry delays from the timing: one election timeout at first, and eight at most. */
     public static DriverOptions of(
             Timing timing, Limits limits, long applyBacklogBytesMax, long journalBacklogBytesMax, DiskPatience disk) {
         long retryMillis = Math.min(3_600_000, timing.electionTimeoutMaxMillis());
@@ -64,7 +64,7 @@ public record DriverOptions(
                 LeaseTerms.OFF);
     }
 
-    /** The same with other options for snapshots. */
+    /** Returns a copy with other snapshot options. */
     public DriverOptions with(SnapshotOptions other) {
         return new DriverOptions(
                 timing,
@@ -78,7 +78,7 @@ public record DriverOptions(
                 leases);
     }
 
-    /** The same with other terms of leases. */
+    /** Returns a copy with other lease durations. */
     public DriverOptions with(LeaseTerms other) {
         return new DriverOptions(
                 timing,

@@ -10,20 +10,20 @@ import io.paxos.protocol.Notice;
 import java.util.List;
 
 /**
- * What a driver asks of whoever turns it. Called on the driver's thread, in the middle of a turn; nothing may call the
- * driver back from in here, and nothing may wait.
+ * The operations that a driver needs from its runtime. Called on the driver's thread during an iteration.
+ * Implementations must not block, and must call the driver only after they have returned.
  */
 public interface DriverPorts {
 
     /**
-     * Append the records after those of all earlier calls, force them, then call {@link Driver#forced}. Several may be
-     * forced at once, and reported as the highest.
+     * Appends the records in call order, forces them, and then calls {@link Driver#forced}. One force may cover several
+     * calls and report only the highest sequence number.
      *
-     * @param writeSequence one higher with each call
+     * @param writeSequence increases by one with each call
      */
     void append(long writeSequence, List<DurableRecord> records);
 
-    /** Send the frame; it may be lost. */
+    /** Sends the frame, without a delivery guarantee. */
     void send(NodeId to, Frame frame);
 
     /** The highest frame version that can be sent to the node. The default suits members that all run this code. */
@@ -32,31 +32,31 @@ public interface DriverPorts {
     }
 
     /**
-     * Hand the values to {@link ApplySequence#apply} after those of all earlier calls, then call {@link Driver#applied}.
+     * Passes the values to {@link ApplySequence#apply} in call order, and then calls {@link Driver#applied}.
      *
-     * @param chosen neighbouring slots, ascending, going on where the last call ended
+     * @param chosen consecutive slots that continue those of the previous call
      */
     void apply(List<Proposal> chosen);
 
-    /** Run them behind everything that earlier calls gave to the apply side, then call {@link Driver#readsDone}. */
+    /** Runs the reads after all earlier tasks of the applying thread, and then calls {@link Driver#readsDone}. */
     void read(ApplyWork.Reads reads);
 
-    /** Read from the journal, then call {@link Driver#chosenRead}. */
+    /** Reads from the journal, and then calls {@link Driver#chosenRead}. */
     void readChosen(JournalRead read);
 
-    /** Who keeps the snapshots of this member. */
+    /** Returns the operations on this member's snapshots. */
     SnapshotPorts snapshots();
 
-    /** Something rare happened that an operator or the host application may want to know. */
+    /** Reports an event of interest to the operator or the application. */
     void notice(Notice notice);
 
     /** This member differs from another one, and continues. Called once while the difference lasts. */
     void diverged(Divergence divergence);
 
     /**
-     * Stop the node: going on would be wrong. The driver does nothing more.
+     * Stops the node because continuing would be unsafe. The driver no longer steps the core.
      *
-     * @param reason a sentence for the operator
+     * @param reason a message for the operator
      */
     void mustStop(String reason);
 }

@@ -7,24 +7,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a driver says of itself and its replica at one moment.
+ * The status of a driver and its replica at one moment.
  *
- * @param replica what the core says
+ * @param replica the core's status
  * @param self this member
- * @param boot number of this start
- * @param applied every slot up to here is applied
- * @param sessionOpen whether this node's own session is open, as applied here
- * @param ready leader known, own session open, everything known chosen handed to the state machine
- * @param oldestUnforcedMillis age of the oldest write that is not forced yet; 0 if there is none
- * @param disk what the disk allows
- * @param submittedCommands commands of this node's callers that are not applied or given up yet
- * @param submittedBytes their size
- * @param refusedBy the last member that said that this one is not of its founding, or null
- * @param floor everything at or below is in snapshots, and not in the log
- * @param snapshots how they stand
+ * @param boot the boot number of this process
+ * @param applied the last applied slot
+ * @param sessionOpen whether this node has applied the opening of its own session
+ * @param ready see {@link Driver#isReady}
+ * @param oldestUnforcedMillis age of the oldest unforced write, or 0
+ * @param disk the disk's health
+ * @param submittedCommands locally submitted commands that are neither applied nor discarded
+ * @param submittedBytes their total size
+ * @param refusedBy the last member that refused this one as not part of its founding, or null
+ * @param floor the slot up to which snapshots replace the log
+ * @param snapshots the snapshot status
+ * @param divergence the currently reported difference from another member, or null
  * @param heartbeatGapMillis longest time between two heartbeats of the leader within the last ten seconds
- * @param heartbeatsLate how many came more than one interval late, since the start
- * @param dropped frames dropped so far, for every reason; not modifiable
+ * @param heartbeatsLate heartbeats since startup that were more than one interval late
+ * @param dropped unmodifiable counts of dropped frames, by reason
  * @param cluster what this node knows about the members
  */
 public record DriverStatus(

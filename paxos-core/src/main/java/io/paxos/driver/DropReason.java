@@ -1,27 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
-/** Why a frame was dropped before the core saw it. The protocol repeats what matters. */
+/** Why a frame was dropped before it reached the core. The protocol retransmits the messages that it needs. */
 public enum DropReason {
-    /** The sender is of another founding, or of none yet. */
+    /** The sender and this node do not share a founding. */
     OTHER_FOUNDING,
-    /**
-     * The sender is no voter of the founding: a learner, or one whose directory stands in the place of one that was lost. It
-     * may ask for what was chosen, and send commands; this is something else, such as a promise or a vote.
-     */
+    /** The sender is not a voter, but the message is reserved for voters, such as a promise or a vote. */
     NO_VOTE,
-    /** The frame is about a group that this node does not carry. */
+    /** The frame belongs to a group that this node does not host. */
     OTHER_GROUP,
-    /** An earlier boot of a member that was heard since at a higher one. */
+    /** A frame from a later boot of the sender has already arrived. */
     OLDER_BOOT,
-    /** The sender calls itself by this node's id. */
+    /** The sender uses this node's id. */
     OWN_NAME,
     /** The core's inbox was full. */
     INBOX_FULL,
-    /** It carries values, and too much waits for the disk already. */
+    /** The frame carries values, and the journal's backlog is too large. */
     JOURNAL_BEHIND,
-    /** It asks for a promise or a vote, or brings values, and the journal has no room to go on. */
+    /** The frame needs a write while the journal has no space, or a write is already blocked for lack of space. */
     JOURNAL_FULL,
-    /** A request for chosen values, while as many reads as allowed are under way. */
+    /** The frame requests chosen values or a snapshot piece, and too many reads are in progress. */
     READS_BUSY
 }

@@ -15,22 +15,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which frames reach the core. What is dropped here is counted, and the protocol repeats what matters.
- *
- * <p>A message of the protocol passes only if its sender is of this node's founding; messages of the founding itself
- * always pass, for it is they that make the founding known. Of a sender that is no voter of it, a learner or one whose
- * directory stands in the place of one that was lost, only requests for what was chosen and commands pass, and of a learner
- * what it has and how far it is: a vote of it must not even be looked at (hazard S18). Frames of an earlier boot than the
- * same member was heard at since are a previous life's (hazard V11).
+ * Decides which frames reach the core, and counts the dropped ones.
+ * <ul>
+ *   <li>The sender must belong to this node's founding. Messages that establish the founding are exempt.
+ *   <li>A non-voter may only send requests for data, commands and state hashes. Its votes must never reach the core.
+ *   <li>A learner may also report its progress and serve values and snapshots.
+ *   <li>Frames from an earlier boot of a member are dropped, because they come from a previous process.
+ * </ul>
  */
 final class FrameGate {
 
-    /** Founding messages come from strangers too, so what is remembered of senders is bounded. */
+    /** Maximum number of tracked senders. Any unknown node can send founding messages, so the map needs a bound. */
     private static final int MEMBERS_MAX = 1_024;
 
     private final NodeId self;
     private final Map<DropReason, Long> dropped = new EnumMap<>(DropReason.class);
-    private @Nullable Map<DropReason, Long> asTold;
+    private @Nullable Map<DropReason, Long> droppedCopy;
     private final TreeMap<MemberId, Long> boots = new TreeMap<>();
 
     FrameGate(NodeId self) {
@@ -41,11 +41,11 @@ final class FrameGate {
     }
 
     /**
-     * Whether the frame may go on to the core; counts it if not.
+     * Returns whether the frame may reach the core. Otherwise counts it as dropped.
      *
-     * @param founding this node's founding, or null while it has none that is durable
-     * @param journalBehind whether too much waits for the disk to take more values in
-     * @param journalFull whether there is no room for what a promise, a vote or a value would write
+     * @param founding this node's durable founding, or null
+     * @param journalBehind whether the write backlog is too large for more values
+     * @param journalFull whether the journal lacks space for promises, votes and values
      */
     boolean admits(Frame frame, @Nullable Founding founding, boolean journalBehind, boolean journalFull) {
         DropReason reason = reasonToDrop(frame, founding, journalBehind, journalFull);
@@ -116,14 +116,14 @@ final class FrameGate {
                 || (membership.isLearner(sender.node()) && isOfLearner(message));
     }
 
-    /** What a learner may say beside: how far it is, and what it has. */
+    /** Whether a learner may send the message, in addition to those of every non-voter. */
     private static boolean isOfLearner(Message message) {
         return message instanceof Message.Learned
                 || message instanceof Message.CatchUpPage
                 || message instanceof Message.SnapshotPiece;
     }
 
-    /** What one without a vote may say once it has the founding. Its digest counts for nothing, but it is told ours. */
+    /** Whether any non-voter of the founding may send the message. Its hashes do not count, but they get a reply. */
     private static boolean isOfFollower(Message message) {
         return message instanceof Message.StateHashes
                 || message instanceof Message.AppliedDigest
@@ -133,7 +133,7 @@ final class FrameGate {
                 || message instanceof Message.ReadPointRequest;
     }
 
-    /** Whether taking the message in would add values to what waits for the disk. */
+    /** Whether processing the message would add values to the write backlog. */
     private static boolean bringsValues(Message message) {
         return message instanceof Message.Accept
                 || message instanceof Message.CatchUpPage
@@ -142,16 +142,16 @@ final class FrameGate {
 
     void count(DropReason reason, long frames) {
         dropped.merge(reason, frames, Long::sum);
-        asTold = null;
+        droppedCopy = null;
     }
 
-    /** How many, for every reason; does not change any more. */
+    /** Returns an immutable copy of the drop counts. */
     Map<DropReason, Long> dropped() {
-        Map<DropReason, Long> told = asTold;
-        if (told == null) {
-            told = Collections.unmodifiableMap(new EnumMap<>(dropped));
-            asTold = told;
+        Map<DropReason, Long> copy = droppedCopy;
+        if (copy == null) {
+            copy = Collections.unmodifiableMap(new EnumMap<>(dropped));
+            droppedCopy = copy;
         }
-        return told;
+        return copy;
     }
 }

@@ -4,33 +4,33 @@ package io.paxos.driver;
 import java.util.ArrayDeque;
 
 /**
- * How old the state here may be, as far as this node has heard: at which time a leader with a quorum knew nothing that is not
- * applied here now.
+ * Estimates the staleness of the local state. Tracks the latest time at which a leader with a quorum reported a prefix
+ * that this node has applied.
  */
 final class Freshness {
 
-    /** Words that wait for what they speak of to be applied; when there are more, the newest are not listened to. */
-    private static final int WORDS_MAX = 256;
+    /** Maximum number of samples whose prefix is not yet applied. Further samples are dropped. */
+    private static final int SAMPLES_MAX = 256;
 
     private record Word(long knownChosen, long millis) {}
 
-    private final ArrayDeque<Word> words = new ArrayDeque<>();
+    private final ArrayDeque<Word> samples = new ArrayDeque<>();
     private long freshMillis = -1;
 
-    /** A leader that said it has a quorum knew so much. */
+    /** Records the known-chosen prefix of a leader with a quorum. */
     void heard(long knownChosen, long nowMillis) {
-        if (words.size() < WORDS_MAX) {
-            words.addLast(new Word(knownChosen, nowMillis));
+        if (samples.size() < SAMPLES_MAX) {
+            samples.addLast(new Word(knownChosen, nowMillis));
         }
     }
 
-    /** The latest time at which nothing more was known than is applied; -1 if there is none. */
+    /** Returns the time of the latest sample whose prefix is applied, or -1. */
     long millis(long applied) {
-        Word first = words.peekFirst();
+        Word first = samples.peekFirst();
         while (first != null && first.knownChosen <= applied) {
             freshMillis = first.millis;
-            words.removeFirst();
-            first = words.peekFirst();
+            samples.removeFirst();
+            first = samples.peekFirst();
         }
         return freshMillis;
     }

@@ -5,10 +5,10 @@ import io.paxos.model.Ballot;
 import java.util.Arrays;
 
 /**
- * How regularly a follower hears its leader, as its core's thread sees it: a leader that stalls, a network that queues and a
- * follower that stalls look the same, and each brings an election nearer.
+ * Measures the gaps between the leader's heartbeats, as the follower's core sees them. A stalled leader, a congested
+ * network and a stalled follower look the same, and each can cause an election.
  *
- * <p>Owned by the driver's thread.
+ * <p>Used only by the driver's thread.
  */
 final class HeartbeatGaps {
 
@@ -19,17 +19,17 @@ final class HeartbeatGaps {
     private long heardMillis;
     private long late;
 
-    /** The longest gap that ended in a second, for the last ten seconds, in a ring. */
+    /** Ring buffer with the longest gap that ended in each of the last ten seconds. */
     private final long[] longest = new long[SECONDS];
 
     private long second;
 
-    /** @param heartbeatMillis how often a leader sends one */
+    /** @param heartbeatMillis the leader's heartbeat interval */
     HeartbeatGaps(long heartbeatMillis) {
         this.lateAfterMillis = 2 * heartbeatMillis;
     }
 
-    /** A heartbeat came. One of a lower ballot is a former leader's. */
+    /** Records a heartbeat. Ignores lower ballots, which belong to former leaders. */
     void heard(Ballot ballot, long nowMillis) {
         if (ballot.equals(from)) {
             ended(nowMillis - heardMillis, nowMillis);
@@ -40,7 +40,7 @@ final class HeartbeatGaps {
         heardMillis = nowMillis;
     }
 
-    /** This node follows another leader, or nobody, or leads: no heartbeat of the one before is waited for. */
+    /** Ends the open gap when the leader changes, because no further heartbeat of the old leader is expected. */
     void leader(Ballot now, long nowMillis) {
         if (!from.isNone() && !now.equals(from)) {
             ended(nowMillis - heardMillis, nowMillis);
@@ -65,14 +65,14 @@ final class HeartbeatGaps {
         second = Math.max(second, now);
     }
 
-    /** The longest time between two heartbeats that were heard within the last ten seconds, or since the last one. */
+    /** Returns the longest gap of the last ten seconds, including the time since the last heartbeat. */
     long longestMillis(long nowMillis) {
         forgetOld(nowMillis);
         long open = from.isNone() ? 0 : nowMillis - heardMillis;
         return Math.max(open, Arrays.stream(longest).max().orElse(0));
     }
 
-    /** How many came more than one interval late, since the start. */
+    /** Returns the number of heartbeats since startup that were more than one interval late. */
     long late() {
         return late;
     }

@@ -6,14 +6,14 @@ import io.paxos.session.SessionResult;
 import java.util.List;
 
 /**
- * What the apply side says of a snapshot that it was to restore from.
+ * The result of restoring from a snapshot.
  *
- * @param id which
- * @param older whether it was not newer than what is applied, and so was left alone (hazard R3)
- * @param restored what the state machine stands at now; of no meaning if {@code older}
- * @param ownDue the sequence that is due in this boot's own session, by the restored table; 1 if it is not open there
- * @param ownResults the results of this boot's own session that the restored table keeps, ascending
- * @param nothingExpiresBeforeMillis no session expires before agreed time reaches this
+ * @param id the snapshot
+ * @param older whether the snapshot was skipped because it is not newer than the applied state
+ * @param restored the new position of the state machine; meaningless if {@code older}
+ * @param ownDue the next sequence number of this boot's node session in the restored table; 1 if it is not open
+ * @param ownResults the cached results of that session, in sequence order
+ * @param nothingExpiresBeforeMillis the earliest agreed time at which a session can expire
  * @param superseded whether a later boot of this node has opened its session
  * @param ownProcessId the process that opened the session of this boot; see {@link NodeProcesses#processOf}
  */

@@ -4,11 +4,10 @@ package io.paxos.driver;
 import io.paxos.model.SlotRange;
 
 /**
- * A page of chosen values that the driver wants from the journal; the answer comes back through {@link
- * Driver#chosenRead}.
+ * A request to read a page of chosen values from the journal. {@link Driver#chosenRead} receives the result.
  *
- * @param id tells the driver what it wanted it for
- * @param slots what is wanted, all known chosen
- * @param bytesMax bound on the sum of the value lengths; the first value may exceed it
+ * @param id matches the result to the request
+ * @param slots the slots to read, all known chosen
+ * @param bytesMax maximum total size of the values; the first value may exceed it
  */
 public record JournalRead(long id, SlotRange slots, int bytesMax) {}

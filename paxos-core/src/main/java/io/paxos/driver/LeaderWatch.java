@@ -6,10 +6,9 @@ import io.paxos.model.MemberId;
 import io.paxos.protocol.Notice;
 
 /**
- * What this node knows of who leads: whether anybody does, whether it does so itself, how regularly it is heard, and how old
- * by its word the state here may be.
+ * Tracks the current leader, the regularity of its heartbeats, and the staleness of the local state.
  *
- * <p>Owned by the driver's thread.
+ * <p>Used only by the driver's thread.
  */
 final class LeaderWatch {
 
@@ -36,7 +35,9 @@ final class LeaderWatch {
         gaps.leader(changed.leader(), clock.turnMillis());
     }
 
-    /** A heartbeat came. It may have lain in the inbox since the last turn. */
+    /**
+     * Records a received heartbeat. For staleness it counts from the previous iteration, as it may have been queued.
+     */
     void heard(Heartbeat heartbeat) {
         gaps.heard(heartbeat.ballot(), clock.turnMillis());
         if (heartbeat.hasQuorum()) {
@@ -44,14 +45,14 @@ final class LeaderWatch {
         }
     }
 
-    /** This node leads, and sends a heartbeat. */
+    /** Records a heartbeat that this node sends as leader. */
     void sent(Heartbeat heartbeat) {
         if (heartbeat.hasQuorum()) {
             freshness.heard(heartbeat.knownChosen(), clock.turnMillis());
         }
     }
 
-    /** This node leads and is the only voter: it sends no heartbeats, for there is nobody to send them to. */
+    /** Records the prefix of a sole voter, which has no other voter to send heartbeats to. */
     void leadsAlone(long knownChosen) {
         freshness.heard(knownChosen, clock.turnMillis());
     }
@@ -64,12 +65,12 @@ final class LeaderWatch {
         return leadsHere;
     }
 
-    /** Whether there is one that takes commands: one that was elected here has to recover first. */
+    /** Whether a leader is known and takes commands. This node takes none while it transfers leadership. */
     boolean takesCommands() {
         return known && (!electedHere || leadsHere);
     }
 
-    /** The latest time at which a leader with a quorum knew nothing that is not applied here now; -1 if there is none. */
+    /** Returns when the applied state was last known to be current, or -1. See {@link Freshness}. */
     long freshMillis(long applied) {
         return freshness.millis(applied);
     }

@@ -5,38 +5,36 @@ import java.util.Iterator;
 import java.util.TreeMap;
 
 /**
- * Callers who wait for something that is looked up on the apply side, which may stand still: each is told what was found, or,
- * when its time is over, what can be said without it.
+ * Enforces deadlines for outcome lookups, because the applying thread that runs them may be stalled. Each caller gets
+ * the result, or a fallback outcome at its deadline.
  *
- * <p>Owned by the driver's thread.
+ * <p>Used only by the driver's thread.
  */
 final class Lookups {
 
-    /**
-     * @param otherwise what the caller is told if nothing is found in time
-     */
+    /** @param otherwise the outcome if the deadline passes */
     private record Waiting(long deadlineMillis, Submission.Completion completion, Outcome otherwise) {}
 
     private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
     private long lastId;
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
-    /** A caller waits; returns the name under which {@link #found} tells it. */
+    /** Registers a caller and returns the id for {@link #found}. */
     long begin(long deadlineMillis, Submission.Completion completion, Outcome otherwise) {
         waiting.put(++lastId, new Waiting(deadlineMillis, completion, otherwise));
         nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
         return lastId;
     }
 
-    /** That was found; no effect if its caller was told already. */
+    /** Completes a lookup, unless it has expired. */
     void found(long id, Outcome outcome) {
-        Waiting told = waiting.remove(id);
-        if (told != null) {
-            told.completion.complete(outcome);
+        Waiting lookup = waiting.remove(id);
+        if (lookup != null) {
+            lookup.completion.complete(outcome);
         }
     }
 
-    /** Tells those whose time is over. Costs something only when a deadline may have passed. */
+    /** Completes the expired lookups. Scans them only when a deadline may have passed. */
     void expire(long nowMillis) {
         if (nowMillis < nextDeadlineMillis) {
             return;

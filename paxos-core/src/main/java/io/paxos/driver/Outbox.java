@@ -12,10 +12,10 @@ import io.paxos.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames for other members, each in the name of this one, of its boot, and of the founding it belongs to. It belongs to one
- * from when that is durable here: were it to say so before and crash, it would come back as a stranger.
+ * Sends messages in frames that carry this member's id, boot and founding. Frames name a founding only once its
+ * adoption is durable, because a crash could otherwise undo it.
  *
- * <p>Owned by the driver's thread.
+ * <p>Used only by the driver's thread.
  */
 final class Outbox {
 
@@ -47,13 +47,13 @@ final class Outbox {
         }
     }
 
-    /** This member adopts a founding by that write. */
+    /** Records the write that adopts a founding. */
     void adopts(Founding by, long writeSequence) {
         foundingToBe = by;
         foundingWrite = writeSequence;
     }
 
-    /** Every write up to that one is on the disk. */
+    /** Starts using the adopted founding once its write is durable. */
     void forced(long writeSequence) {
         if (foundingToBe != null && writeSequence >= foundingWrite) {
             founding = foundingToBe;

@@ -6,10 +6,10 @@ import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult;
 import org.jspecify.annotations.Nullable;
 
-/** How a submission ended. */
+/** The outcome of a submitted command. */
 public sealed interface Outcome {
 
-    /** What the log says of a command that took effect. */
+    /** Returns the outcome of a command that took effect. */
     static Outcome of(SessionResult result) {
         Position position = result.position();
         return result.status() == SessionResult.Status.APPLIED && position != null
@@ -18,48 +18,48 @@ public sealed interface Outcome {
     }
 
     /**
-     * Applied here, and so chosen.
+     * The command was chosen and applied on this node.
      *
-     * @param result what the state machine returned; owned by the receiver
-     * @param position where
+     * @param result the state machine's result; owned by the receiver
+     * @param position the command's position in the log
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     record Applied(byte[] result, Position position) implements Outcome {}
 
     /**
-     * Applied, and its result is kept no longer.
+     * The command was applied, but its result is no longer cached.
      *
-     * @param position where, or null if that is kept no longer either
+     * @param position the command's position in the log, or null if it is no longer known
      */
     record ResultGone(@Nullable Position position) implements Outcome {}
 
-    /** It was not applied, and never will be: a later boot of its owner has opened the session. */
+    /** The command was not applied and never will be, because a later boot has reopened its session. */
     record NeverApplied() implements Outcome {}
 
-    /** It never left this node: no leader took it before its deadline. */
+    /** The command never left this node, because no leader was available before its deadline. */
     record NoLeader() implements Outcome {}
 
-    /** It never left this node: the leader had no room for it before its deadline. */
+    /** The command never left this node, because the leader had no capacity before its deadline. */
     record Overloaded() implements Outcome {}
 
-    /** It never left this node, which is closed now. */
+    /** The node closed before it sent the command. */
     record Closed() implements Outcome {}
 
     /**
-     * It left, and nobody knows yet.
+     * The command was sent and may or may not take effect.
      *
-     * @param session whose command it is
-     * @param boot of the session's owner
-     * @param sequence within the session
-     * @param closed whether the node was closed, or else the deadline passed
+     * @param session the command's session
+     * @param boot the boot number of the session's owner
+     * @param sequence the command's sequence number
+     * @param closed true if the node closed; false if the deadline passed
      */
     record Unknown(SessionId session, long boot, long sequence, boolean closed) implements Outcome {}
 
     /**
-     * The node stopped for good while the command was on its way; it may have been applied.
+     * The node failed while the command was in flight. The command may have been applied.
      *
-     * @param reason a sentence for the operator
-     * @param cause what was thrown, or null if nothing was
+     * @param reason a message for the operator
+     * @param cause the exception that stopped the node, or null
      */
     record Failed(String reason, @Nullable Throwable cause) implements Outcome {}
 }

@@ -13,22 +13,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's own session: numbers the commands that were submitted here, hands them to the core in order, hands them on
- * again for as long as it takes, and tells their callers how they ended.
- *
- * <p>A submission goes through:
- *
+ * The node's own session. Numbers locally submitted commands, passes them to the core in order, resends them until they
+ * are applied, and reports their outcomes.
  * <pre>
- *   waiting ── handed to the core ──▶ sent ── applied here ──▶ done: Applied, or ResultGone
+ *   waiting ── passed to the core ──▶ sent ── applied here ──▶ done: Applied or ResultGone
  *      │  ▲                             │
  *      │  └── refused here at once ─────┤
- *      │                                └── deadline ──▶ Unknown for the caller; still sent again until it is applied,
- *      └── deadline ──▶ NoLeader             because nothing behind it can be applied before it is
+ *      │                                └── deadline ──▶ Unknown for the caller; still resent until applied,
+ *      └── deadline ──▶ NoLeader or Overloaded           because later commands cannot be applied before it
  * </pre>
  *
- * <p>Everything sent goes out again, in order, from the first that may be lost: when another leader took over, when
- * apply saw a gap, and after a refusal. If the head is just not applied for long, only a page from the head goes out: a
- * slow cluster must not be made slower by its callers (hazard V4).
+ * <p>After a leader change, a gap or a refusal, the session resends all commands from the first that may be lost. After
+ * a mere timeout it resends only the oldest chunk, as a <em>probe</em>. This keeps retries from overloading a slow
+ * cluster.
  */
 final class OwnSession {
 
@@ -41,18 +38,18 @@ final class OwnSession {
     private final SubmissionWindow window;
     private final Backoff backoff;
 
-    /** Never handed to the core, in the order of submission. */
+    /** Commands not yet passed to the core, in submission order. */
     private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
 
-    /** Handed to the core and not applied yet; their sequences are neighbours. */
+    /** Commands passed to the core but not yet applied. Their sequence numbers are consecutive. */
     private final ArrayDeque<Pending> sent = new ArrayDeque<>();
 
     private long nextSequence = 1;
 
-    /** The next sequence to hand to the core; at most {@link #nextSequence}. */
+    /** The next sequence number to pass to the core; at most {@link #nextSequence}. */
     private long cursor = 1;
 
-    /** Where the cursor goes on after a page from the head was sent again; 0 if it goes on where it is. */
+    /** Where the cursor resumes after a probe; 0 if no probe is in progress. */
     private long cursorAfterProbe;
 
     private boolean leaderTakes;
@@ -61,12 +58,12 @@ final class OwnSession {
     private long probeAtMillis = Long.MAX_VALUE;
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
-    /** The gap that commands were sent again for; the same gap is reported by every command behind it. */
+    /** The last gap that caused a resend. Every command after a gap reports it, and one resend is enough. */
     private long gapSentFor;
 
     private boolean open;
 
-    /** What became of commands whose callers had been told that nobody knew, by sequence; bounded. */
+    /** Bounded cache of the final outcomes of commands that were reported as unknown, by sequence number. */
     private final TreeMap<Long, Outcome> askedLater = new TreeMap<>();
 
     OwnSession(SessionId id, long boot, long processId, int chunkBytesMax, SubmissionWindow window, Backoff backoff) {
@@ -85,17 +82,17 @@ final class OwnSession {
         nextDeadlineMillis = Math.min(nextDeadlineMillis, deadline);
     }
 
-    // ---- handing on -----------------------------------------------------------------------------------------
+    // ---- sending --------------------------------------------------------------------------------------------
 
     /**
-     * Another leader, or none.
+     * Handles a change or loss of the leader.
      *
-     * @param takesCommands whether it is known and takes commands
+     * @param takesCommands whether a leader is known and takes commands
      */
     void leaderChanged(boolean takesCommands) {
         leaderTakes = takesCommands;
         if (takesCommands) {
-            // What the old leader held may be lost, all of it. A chosen copy is recognised as a duplicate at apply.
+            // The old leader may have lost any command. The session table skips duplicates of chosen ones.
             sendAgainFrom(head());
             backoff.reset();
             notBeforeMillis = Long.MIN_VALUE;
@@ -104,8 +101,8 @@ final class OwnSession {
     }
 
     /**
-     * The next commands to hand to the core, in order, as many as fit a chunk; empty if there is nothing to hand on, or
-     * nobody to take it. The caller answers with {@link #handedOn} or {@link #refusedHere}, then asks again.
+     * Returns the next chunk of commands for the core, or an empty list if nothing can be sent. The caller must report
+     * the result with {@link #handedOn} or {@link #refusedHere} before it asks again.
      */
     List<Command> nextChunk(long nowMillis) {
         if (!leaderTakes || nowMillis < notBeforeMillis) {
@@ -158,7 +155,7 @@ final class OwnSession {
         return command;
     }
 
-    /** The core took the chunk; it may be lost on its way all the same. */
+    /** Records that the core accepted the chunk. The chunk can still be lost in transit. */
     void handedOn(List<Command> chunk, long nowMillis) {
         long last = chunk.get(chunk.size() - 1).sequence();
         for (Iterator<Pending> newest = sent.descendingIterator(); newest.hasNext(); ) {
@@ -177,8 +174,8 @@ final class OwnSession {
     }
 
     /**
-     * The core refused the chunk in the very step that was to take it, so what was in it for the first time never left:
-     * it goes back to waiting, and its caller can be told so truthfully.
+     * Records that the core refused the chunk immediately. Commands on their first attempt have not left this node.
+     * They return to waiting, so their callers can still get a definite failure.
      */
     void refusedHere(List<Command> chunk, RefusalReason reason, long nowMillis) {
         cursor = chunk.get(0).sequence();
@@ -195,7 +192,7 @@ final class OwnSession {
         holdOff(reason, nowMillis);
     }
 
-    /** Somebody else refused commands that had left. Perhaps another copy of them was taken, so they count as sent. */
+    /** Handles a refusal by another member. The commands stay sent, because another copy may have been accepted. */
     void refusedElsewhere(long firstSequence, RefusalReason reason, long nowMillis) {
         if (firstSequence >= head() && firstSequence < nextSequence) {
             sendAgainFrom(firstSequence);
@@ -205,7 +202,7 @@ final class OwnSession {
 
     private void holdOff(RefusalReason reason, long nowMillis) {
         leaderWasFull = reason == RefusalReason.OVERLOADED;
-        if (nowMillis >= notBeforeMillis) { // else it waits already: the chunks of one burst are refused one by one
+        if (nowMillis >= notBeforeMillis) { // back off once per burst, although each chunk is refused separately
             notBeforeMillis = nowMillis + backoff.nextMillis();
         }
     }
@@ -239,7 +236,7 @@ final class OwnSession {
                 + " Move this directory away, and start with an empty one and rejoin(true)";
     }
 
-    /** Own commands were applied here. */
+    /** Completes the applied commands, and resends after a gap. */
     void applied(AppliedReport report, long nowMillis) {
         for (SessionResult result : report.results()) {
             Pending pending = sent.pollFirst();
@@ -267,10 +264,10 @@ final class OwnSession {
     }
 
     /**
-     * A snapshot took the place of the state: what came of the commands that are in it is in its session table.
+     * Completes the commands that an installed snapshot includes, using its session table.
      *
-     * @param due the sequence that is due by the restored table
-     * @param kept the results that it keeps, ascending, up to the one before {@code due}
+     * @param due the next sequence number in the restored table
+     * @param kept the table's cached results in sequence order, all below {@code due}
      */
     void restored(long due, List<SessionResult> kept, long nowMillis) {
         Iterator<SessionResult> results = kept.iterator();
@@ -294,7 +291,7 @@ final class OwnSession {
         probeAtMillis = sent.isEmpty() ? Long.MAX_VALUE : nowMillis + backoff.nextMillis();
     }
 
-    /** Tells callers whose deadline passed what is known. Costs something only when a deadline may have passed. */
+    /** Completes the commands whose deadline has passed. Scans them only when a deadline may have passed. */
     void expire(long nowMillis) {
         if (nowMillis < nextDeadlineMillis) {
             return;
@@ -324,7 +321,7 @@ final class OwnSession {
         }
     }
 
-    /** The node closes: every caller is told what is known. Nothing may be asked of the session afterwards. */
+    /** Completes all pending commands as unknown or closed. The session must not be used afterwards. */
     void close() {
         for (Pending pending : sent) {
             finish(pending, new Outcome.Unknown(id, boot, pending.sequence, true));
@@ -357,12 +354,13 @@ final class OwnSession {
         pending.saidUnknown |= outcome instanceof Outcome.Unknown;
     }
 
-    // ---- asking again ---------------------------------------------------------------------------------------
+    // ---- outcome queries ------------------------------------------------------------------------------------
 
     /**
-     * A caller asks again what became of a command of this boot, of which it was told that nobody knew.
+     * Requests the final outcome of a command of this boot that was reported as unknown.
      *
-     * @return whether it is told, now or when it is known or the deadline passed; false if nothing is known of it here
+     * @return whether the completion is called, at the deadline at the latest; false if the command is not tracked or
+     *     another caller waits for it
      */
     boolean ask(long sequence, long deadlineMillis, Submission.Completion completion) {
         Outcome known = askedLater.get(sequence);
@@ -376,7 +374,7 @@ final class OwnSession {
         for (Pending pending : sent) {
             if (pending.sequence == sequence) {
                 if (pending.completion != null) {
-                    return false; // its first caller waits still
+                    return false; // another caller is still waiting
                 }
                 pending.completion = completion;
                 pending.deadlineMillis = deadlineMillis;
@@ -405,10 +403,10 @@ final class OwnSession {
         private final Command.Kind kind;
         private final byte[] payload;
         private long deadlineMillis;
-        /** Null once its caller was told, and for the opening of the session. */
+        /** Null once the caller has an outcome, and for the opening of the session. */
         private Submission.@Nullable Completion completion;
 
-        /** Its caller was told that nobody knew, and may ask again. */
+        /** Whether the caller received an unknown outcome and may ask again. */
         private boolean saidUnknown;
 
         private long sequence;

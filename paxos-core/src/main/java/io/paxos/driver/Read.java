@@ -2,50 +2,53 @@
 package io.paxos.driver;
 
 /**
- * A read of the state machine on its way to its moment.
+ * A pending read of the state machine.
  *
- * @param kind what it promises
- * @param slot for {@link Kind#AT_LEAST} the slot that must be applied, else 0
- * @param timeoutMillis how long it may wait
- * @param reader reads, and is told
+ * @param kind the consistency level
+ * @param slot the slot that must be applied for {@link Kind#AT_LEAST}; otherwise 0
+ * @param timeoutMillis how long the read may wait
+ * @param reader performs the read and receives the outcome
  */
 public record Read(Kind kind, long slot, long timeoutMillis, Reader reader) {
 
-    /** What a read promises. */
+    /** The consistency level of a read. */
     public enum Kind {
-        /** It sees all that was answered before it was asked for. */
+        /** Sees every command that completed before the read was requested. */
         LINEARIZABLE,
-        /** The same, by a lease if there is one. */
+        /** Like {@link #LINEARIZABLE}, but relies on the leader's lease if this node holds one. */
         LEASED,
-        /** It sees everything up to a slot. */
+        /** Sees all slots up to a given one. */
         AT_LEAST,
-        /** It sees what is there. */
+        /** Sees the local state, which may be stale. */
         LOCAL
     }
 
-    /** One that reads: {@link #read}, perhaps again, then {@link #answered}; or {@link #failed} at any time. */
+    /**
+     * The callbacks of a read: {@link #read} once or more, then {@link #answered}. {@link #failed} may be called at any
+     * time.
+     */
     public interface Reader {
 
         /**
-         * Reads the state, and keeps what it saw. On the apply thread, between slots. What it throws stops the node, so an
-         * exception of the host's code is kept like an answer.
+         * Reads the state and stores the result. Runs on the apply thread, between slots. An exception stops the node,
+         * so the implementation must store the application's exceptions as results.
          */
         void read();
 
-        /** How many reads of the state it does: so much it counts against what may wait. */
+        /** Returns the number of queries in this read. Each counts against the limit of pending reads. */
         default int weight() {
             return 1;
         }
 
         /**
-         * What it saw last is the answer.
+         * Confirms that the last stored result is the answer.
          *
-         * @param slot the last slot that was applied
-         * @param ageMillis how old the state may be as far as is known; -1 if nothing is, 0 if it is not old
+         * @param slot the last applied slot
+         * @param ageMillis estimated staleness of the state; 0 if it is current, -1 if unknown
          */
         void answered(long slot, long ageMillis);
 
-        /** There will be no answer. */
+        /** Reports that the read has failed. */
         void failed(ReadFailure failure);
     }
 }

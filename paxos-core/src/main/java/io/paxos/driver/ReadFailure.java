@@ -4,26 +4,26 @@ package io.paxos.driver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a read has no answer.
+ * The reason why a read failed.
  *
- * @param kind what happened
- * @param detail a sentence
- * @param cause what was thrown, if the node failed by that
+ * @param kind the kind of failure
+ * @param detail a message for the caller
+ * @param cause the exception that stopped the node, or null
  */
 public record ReadFailure(
         Kind kind, String detail, @Nullable Throwable cause) {
 
-    /** What can happen to a read. */
+    /** The ways in which a read can fail. */
     public enum Kind {
         /** No leader confirmed a read point before the deadline. */
         NO_LEADER,
-        /** What it must see was not applied, or the state machine did not come to it, before the deadline. */
+        /** The deadline passed before the required slot was applied or before the read ran. */
         TIMED_OUT,
-        /** Too many wait. */
+        /** Too many reads are pending. */
         OVERLOADED,
         /** The node is closed. */
         CLOSED,
-        /** The node stopped for good. */
+        /** The node has failed permanently. */
         FAILED
     }
 

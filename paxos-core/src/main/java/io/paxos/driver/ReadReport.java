@@ -4,9 +4,9 @@ package io.paxos.driver;
 import java.util.List;
 
 /**
- * What the apply side tells the driver after some reads.
+ * The report that the driver receives after a group of reads has run.
  *
- * @param id of the {@link ApplyWork.Reads}
- * @param again those whose lease was over when they had read; what they saw does not count
+ * @param id the id of the {@link ApplyWork.Reads}
+ * @param again the reads that must be repeated, because their lease ended before they finished
  */
 public record ReadReport(long id, List<Read> again) {}

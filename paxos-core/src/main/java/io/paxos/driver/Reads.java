@@ -12,22 +12,21 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The reads of this node, from when they are asked for until the state machine is handed them.
- *
+ * Holds this node's reads until they may run, and dispatches them to the applying thread.
  * <pre>
- *   LINEARIZABLE ──▶ arrived ── no request is under way ──▶ asking ── the leader's read point ──▶ parked at that slot
- *                       ▲                                                                              │
- *                       │ no lease                                                                     │ handed to apply
- *   LEASED ──▶ by lease ┴── the leader is here, and holds one ────────▶ parked at its prefix ──────────┤
- *   AT_LEAST ──▶ parked at its slot ───────────────────────────────────────────────────────────────────┤
- *   LOCAL ─────────────────────────────────────────────────────────────────────────────────────────────▼
- *                                                                        handed: read behind everything up to the slot
+ *   LINEARIZABLE ──▶ arrived ── no request in flight ──▶ asking ── the leader's read point ──▶ parked at that slot
+ *                       ▲                                                                         │
+ *                       │ no lease                                                                │ slot is fed
+ *   LEASED ──▶ by lease ┴── this node leads and holds a lease ──▶ parked at its prefix ───────────┤
+ *   AT_LEAST ──▶ parked at its slot ──────────────────────────────────────────────────────────────┤
+ *   LOCAL ────────────────────────────────────────────────────────────────────────────────────────▼
+ *                                                                   dispatched: runs after the slot is applied
  * </pre>
  *
- * <p>All that arrive while a request is under way share the next one. A request is repeated under a new nonce until one is
- * answered; whichever is, it was sent after all that share it were asked for.
+ * <p>Reads that arrive while a request is in flight share the next request. A request is retried with a new nonce until
+ * one attempt is answered. Any attempt's answer is valid, because every attempt was sent after its reads arrived.
  *
- * <p>Owned by the driver's thread.
+ * <p>Used only by the driver's thread.
  */
 final class Reads {
 
@@ -42,7 +41,7 @@ final class Reads {
         }
     }
 
-    /** Groups that the apply side has and is not done with; while it stands still, no more are heaped up there. */
+    /** Maximum number of dispatched, unfinished groups. Bounds the queue while the state machine is stalled. */
     static final int HANDED_MAX = 16;
 
     /** Steps the core, which may call {@link #ready} during the step. */
@@ -67,8 +66,8 @@ final class Reads {
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
     /**
-     * @param retryMillis a request that is not answered for so long is repeated
-     * @param nonce where the nonces begin; no other boot of this node may come near it
+     * @param retryMillis delay before an unanswered request is retried
+     * @param nonce the start of the nonce sequence, which must not overlap that of another boot
      */
     Reads(Consumer<Event.ReadPointWanted> step, Consumer<ApplyWork.Reads> execute, long retryMillis, long nonce) {
         this.step = step;
@@ -77,9 +76,9 @@ final class Reads {
         this.lastNonce = nonce;
     }
 
-    // ---- what comes in ---------------------------------------------------------------------------------------
+    // ---- input -----------------------------------------------------------------------------------------------
 
-    /** A caller wants to read. */
+    /** Adds a read. */
     void add(Read read, long nowMillis) {
         Waiting waiting = new Waiting(read, nowMillis + read.timeoutMillis());
         nextDeadlineMillis = Math.min(nextDeadlineMillis, waiting.deadlineMillis);
@@ -95,15 +94,15 @@ final class Reads {
         parked.computeIfAbsent(slot, none -> new ArrayList<>()).add(waiting);
     }
 
-    /** Another leader, or none: what was asked of the one before may be lost. */
+    /** Retries the current request at once, because the previous leader may have dropped it. */
     void leaderChanged(long nowMillis) {
         retryAtMillis = nowMillis;
     }
 
     /**
-     * A read point.
+     * Parks the reads that waited for this read point.
      *
-     * @param leaseEnd when the lease ends by which it is one, by the clock of the turns; 0 if it is not by a lease
+     * @param leaseEnd when the lease that justifies the point ends, by the driver's clock; 0 without a lease
      */
     void ready(long nonce, long point, long leaseEnd) {
         if (nonce == leaseNonce) {
@@ -121,7 +120,7 @@ final class Reads {
         }
     }
 
-    /** The apply side is done with some. */
+    /** Removes a finished group. Reads whose lease has ended start again as linearizable reads. */
     void done(ReadReport report) {
         List<Waiting> group = handed.remove(report.id());
         if (group == null || report.again().isEmpty()) {
@@ -138,16 +137,16 @@ final class Reads {
         }
     }
 
-    // ---- at the end of a turn --------------------------------------------------------------------------------
+    // ---- end of an iteration ---------------------------------------------------------------------------------
 
     /**
-     * Asks for read points, and hands over whatever can be read.
+     * Requests read points, and dispatches the reads that are ready.
      *
-     * @param leaderKnown whether there is anybody to ask
-     * @param handedSlot the state machine was handed everything up to there
-     * @param freshMillis when nothing was known that is not applied
+     * @param leaderKnown whether there is a leader to ask
+     * @param fedSlot the last slot that was fed to the state machine
+     * @param freshMillis when the applied state was last known to be current
      */
-    void endTurn(long nowMillis, boolean leaderKnown, long handedSlot, long freshMillis) {
+    void endTurn(long nowMillis, boolean leaderKnown, long fedSlot, long freshMillis) {
         if (nowMillis >= nextDeadlineMillis) {
             expire(nowMillis);
         }
@@ -157,7 +156,7 @@ final class Reads {
         if (leaderKnown) {
             ask(nowMillis);
         }
-        hand(handedSlot, freshMillis);
+        hand(fedSlot, freshMillis);
     }
 
     private void wantByLease() {
@@ -181,12 +180,12 @@ final class Reads {
         }
     }
 
-    private void hand(long handedSlot, long freshMillis) {
-        if (parked.isEmpty() || parked.firstKey() > handedSlot || handed.size() >= HANDED_MAX) {
+    private void hand(long fedSlot, long freshMillis) {
+        if (parked.isEmpty() || parked.firstKey() > fedSlot || handed.size() >= HANDED_MAX) {
             return;
         }
         List<Waiting> group = new ArrayList<>();
-        while (!parked.isEmpty() && parked.firstKey() <= handedSlot) {
+        while (!parked.isEmpty() && parked.firstKey() <= fedSlot) {
             group.addAll(parked.pollFirstEntry().getValue());
         }
         List<ApplyWork.Reads.Ready> ready = new ArrayList<>(group.size());
@@ -197,11 +196,11 @@ final class Reads {
         execute.accept(new ApplyWork.Reads(lastId, ready));
     }
 
-    // ---- those that get no answer ----------------------------------------------------------------------------
+    // ---- failures --------------------------------------------------------------------------------------------
 
     private void expire(long nowMillis) {
         nextDeadlineMillis = Long.MAX_VALUE;
-        String unconfirmed = "no leader confirmed within the deadline that what would be read is not old";
+        String unconfirmed = "no leader confirmed the read within the deadline";
         ReadFailure noLeader = ReadFailure.of(ReadFailure.Kind.NO_LEADER, unconfirmed);
         expire(byLease, noLeader, nowMillis);
         expire(arrived, noLeader, nowMillis);
@@ -210,11 +209,11 @@ final class Reads {
                 waiting,
                 ReadFailure.of(
                         ReadFailure.Kind.TIMED_OUT,
-                        "the state machine did not come to slot " + slot + " within the deadline"),
+                        "the state machine did not reach slot " + slot + " within the deadline"),
                 nowMillis));
         parked.values().removeIf(List::isEmpty);
         ReadFailure busy = ReadFailure.of(
-                ReadFailure.Kind.TIMED_OUT, "the state machine did not come to the read within the deadline");
+                ReadFailure.Kind.TIMED_OUT, "the state machine did not run the read within the deadline");
         handed.values().forEach(waiting -> expire(waiting, busy, nowMillis));
     }
 
@@ -230,7 +229,7 @@ final class Reads {
         }
     }
 
-    /** The node closes. Nothing may be asked of the reads afterwards. */
+    /** Fails all pending reads. This object must not be used afterwards. */
     void close() {
         ReadFailure closed = ReadFailure.of(ReadFailure.Kind.CLOSED, "the node was closed");
         List<Waiting> all = new ArrayList<>(byLease);

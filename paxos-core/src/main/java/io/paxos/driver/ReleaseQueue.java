@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that wait for the disk. A message of step k leaves when the writes of step k <em>and of all earlier steps</em>
- * are forced, and messages leave in the order in which they were made.
+ * Holds messages that wait for the disk, and releases them in order. A step's messages are released when the writes of
+ * that step <em>and of all earlier steps</em> are forced.
  *
- * <p>Why all earlier steps, and why also if step k wrote nothing: B gets {@code Prepare(7)} and queues its promise; the
- * same prepare comes again, B has nothing to write, and would answer at once. If B crashes before the force it has told A
- * of a promise it does not remember (hazard S1).
+ * <p>This also holds for a step that writes nothing. Suppose B receives {@code Prepare(7)} from A and queues the write
+ * of its promise. A duplicate prepare needs no write. If B answered it at once and crashed, A would count a promise
+ * that B has forgotten.
  */
 final class ReleaseQueue {
 
@@ -20,36 +20,35 @@ final class ReleaseQueue {
     private long handedOver;
     private long forced;
 
-    /** Numbers the next write: the records of one step. */
+    /** Returns the sequence number of the next write, which holds the records of one step. */
     long nextWrite() {
         return ++handedOver;
     }
 
-    /** Whether every write handed over so far is forced. */
+    /** Whether all submitted writes are forced. */
     boolean isAllForced() {
         return forced == handedOver;
     }
 
-    /** Holds the messages of a step until everything handed over by now is forced. */
+    /** Holds the messages of a step until all writes submitted so far are forced. */
     void hold(List<Envelope> messages) {
         held.addLast(new Held(handedOver, messages));
     }
 
     /**
-     * Notes that the writes up to that one are forced. A completion that is late or comes twice changes nothing (hazard
-     * S7).
+     * Records that all writes up to this one are forced. A late or duplicate report changes nothing.
      *
-     * @throws IllegalStateException if that write was never handed over
+     * @throws IllegalStateException if the write was never submitted
      */
     void forced(long writeSequence) {
         if (writeSequence > handedOver) {
             throw new IllegalStateException(
-                    "write " + writeSequence + " was reported forced, but only " + handedOver + " were handed over");
+                    "write " + writeSequence + " was reported forced, but only " + handedOver + " were submitted");
         }
         forced = Math.max(forced, writeSequence);
     }
 
-    /** The messages of the oldest step that are free to go, or null if there are none. */
+    /** Removes and returns the oldest step's messages if they may be sent. Otherwise returns null. */
     @Nullable
     List<Envelope> poll() {
         Held first = held.peekFirst();

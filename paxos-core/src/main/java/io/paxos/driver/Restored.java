@@ -2,9 +2,9 @@
 package io.paxos.driver;
 
 /**
- * What a state machine was restored from.
+ * The point in the log to which a state machine was restored.
  *
- * @param slot everything at or below is in it; 0 if it was not restored from anything
+ * @param slot the last slot in the snapshot; 0 without a snapshot
  * @param agreedTimeMillis agreed time at that slot
  * @param bytes size of the snapshot
  */

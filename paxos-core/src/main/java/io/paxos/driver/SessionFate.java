@@ -6,9 +6,9 @@ import io.paxos.session.SessionTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a command stands that was sent at any time before.
+ * The status of an earlier command.
  *
- * @param fate what is known of it
- * @param result what came of it, if it took effect; else null
+ * @param fate whether the command took effect
+ * @param result its result if it took effect; otherwise null
  */
 public record SessionFate(SessionTable.Fate fate, @Nullable SessionResult result) {}

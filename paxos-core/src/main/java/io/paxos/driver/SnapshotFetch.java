@@ -14,20 +14,19 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Fetches a snapshot from another member when what is missing here is in nobody's log any more.
- *
+ * Fetches a snapshot from another member when the missing slots have been trimmed from the log.
  * <pre>
- *   NONE ── needed ──▶ ASKING ── "this is my newest" ──▶ OPENING ── begun, or gone on with ──▶ FETCHING
- *    ▲        ▲          │ no answer, or nothing that helps: ask the next member                 │ │
- *    │        │          └───────────────────────────────────────────────────────────────────────┘ │
- *    │        └── the source fell silent or has it no more: the others are asked for the same one, │
- *    │            and what is stored is not fetched again, also after a restart                     │ all stored
- *    └────────────── installed, not needed any more, or it could not be stored ── INSTALLING ◀─────┘
+ *   NONE ── needed ──▶ ASKING ── source names a snapshot ──▶ OPENING ── file created or resumed ──▶ FETCHING
+ *    ▲                  │ ▲ ▲                                                                        │ │
+ *    │    no answer, or └─┘ └── the source is silent or has deleted the snapshot: ask the others ────┘ │
+ *    │    too old: ask the      for the same one; stored pieces are kept, even across a restart        │ all
+ *    │    next member                                                                                  │ stored
+ *    └────────────── installed, no longer needed, or could not be stored ─────────── INSTALLING ◀──────┘
  * </pre>
  *
- * <p>It asks for pieces, a bounded number at a time, and for the next one when one is stored: so the memory it takes does not
- * depend on the snapshot, a slow disk here slows the sender, and the sender keeps nothing. Pieces are of one snapshot, known
- * by its {@link SnapshotId}: a piece of another is never mixed in (hazard R5).
+ * <p>The receiver requests a bounded number of pieces, and one more whenever a piece is stored. So memory use is
+ * independent of the snapshot's size, a slow disk throttles the transfer, and the sender needs no state. Every piece
+ * carries its {@link SnapshotId}, so pieces of different snapshots are never mixed.
  */
 final class SnapshotFetch {
 
@@ -40,14 +39,14 @@ final class SnapshotFetch {
     }
 
     /**
-     * @param nonces of the latest requests for the piece; an answer to any of them is as good
-     * @param atMillis when the last one was sent
+     * @param nonces the nonces of the latest requests for the piece; an answer to any of them is accepted
+     * @param atMillis when the last request was sent
      */
     private record Asked(List<Long> nonces, int length, long atMillis) {}
 
     private static final int NONCES_MAX = 4;
 
-    /** How often the source is asked for the last byte while the whole is installed; it keeps what was asked for lately. */
+    /** Interval of keepalive requests during the installation. The source retains recently requested snapshots. */
     private static final int KEEP_MILLIS = 1_000;
 
     private final SnapshotOptions options;
@@ -62,20 +61,20 @@ final class SnapshotFetch {
     private NodeId leader = NodeId.NONE;
     private SnapshotId id = SnapshotId.NONE;
 
-    /** What an earlier process of this member has received a part of; none once a transfer has begun. */
+    /** The snapshot that an earlier process received in part; none once a transfer has begun. */
     private SnapshotId partly = SnapshotId.NONE;
 
     /** Whether the files are open for {@link #id}. */
     private boolean opened;
 
-    /** So many were asked for {@link #id} since it last went on. */
+    /** Number of members asked for {@link #id} since the transfer last started or resumed. */
     private int askedForIt;
 
     private long floor;
     private long nonce;
     private long askedMillis;
 
-    /** So many were asked since time last made it ask, and had nothing that helps. */
+    /** Number of members without a suitable snapshot since the last timeout. */
     private int inVain;
 
     private long progressMillis;
@@ -85,12 +84,14 @@ final class SnapshotFetch {
     private long budgetMillis;
     private long budgetBytes;
 
-    /** What was asked for and did not come yet, and what came and waits for what is before it; by offset. */
+    /** Outstanding requests by offset. {@link #arrived} holds the pieces that wait for an earlier one. */
     private final TreeMap<Long, Asked> asked = new TreeMap<>();
 
     private final TreeMap<Long, Value> arrived = new TreeMap<>();
 
-    /** Where the next request begins, where the next piece to be stored begins, and what is stored. */
+    /**
+     * Offset of the next request. {@link #storing} is the next offset to write, and {@link #stored} the written size.
+     */
     private long nextOffset;
 
     private long storing;
@@ -109,25 +110,25 @@ final class SnapshotFetch {
         this.random = new SplittableRandom(seed);
     }
 
-    /** A part of that one is here from before the start. */
+    /** Records a partial snapshot found at startup, so that its transfer can resume. */
     void partlyHere(SnapshotId which) {
         partly = which;
     }
 
-    /** Who may have snapshots. */
+    /** Sets the members that can serve snapshots. */
     void members(List<NodeId> others) {
         members = List.copyOf(others);
     }
 
-    /** The leader is asked last, so that it stays free. */
+    /** Sets the leader, which is asked last to spare it the load. */
     void leader(NodeId now) {
         leader = now;
     }
 
     /**
-     * Everything up to that slot is in a snapshot of that member, and not in its log.
+     * Starts fetching a snapshot that covers slot {@code atLeast}, which {@code from} has trimmed from its log.
      *
-     * @param applied what the state machine has here
+     * @param applied the last slot applied on this node
      */
     void needed(NodeId from, long atLeast, long applied, long nowMillis) {
         if (atLeast <= applied || state == State.INSTALLING) {
@@ -139,7 +140,7 @@ final class SnapshotFetch {
         }
     }
 
-    /** What was needed was applied some other way. */
+    /** Cancels the fetch if the needed slots have been applied from the log. */
     void applied(long slot) {
         if (floor > 0 && slot >= floor && state != State.INSTALLING) {
             letGo();
@@ -166,7 +167,7 @@ final class SnapshotFetch {
         arrived.clear();
     }
 
-    /** The next one after that, in cyclic order, the leader last: it may be the only one that has what is needed. */
+    /** Returns the next source in cyclic order. The leader is included last, because it may be the only source. */
     private NodeId next(NodeId after) {
         List<NodeId> order = new ArrayList<>(members);
         if (order.remove(leader)) {
@@ -175,12 +176,12 @@ final class SnapshotFetch {
         return order.isEmpty() ? after : order.get((order.indexOf(after) + 1) % order.size());
     }
 
-    private void ask(NodeId whom, long nowMillis) {
-        if (whom.isNone()) {
-            return; // nobody else is of the founding
+    private void ask(NodeId target, long nowMillis) {
+        if (target.isNone()) {
+            return; // the cluster has no other member
         }
         state = State.ASKING;
-        source = whom;
+        source = target;
         asked.clear();
         arrived.clear();
         if (!opened) {
@@ -189,7 +190,7 @@ final class SnapshotFetch {
         askedForIt++;
         nonce = newNonce();
         askedMillis = nowMillis;
-        send.accept(whom, new SnapshotRequest(nonce, id, stored, options.pieceBytes()));
+        send.accept(target, new SnapshotRequest(nonce, id, stored, options.pieceBytes()));
     }
 
     private long newNonce() {
@@ -208,7 +209,7 @@ final class SnapshotFetch {
                 return;
             }
             if (!piece.id().equals(id) || piece.piece().length() == 0) {
-                ask(next(source), nowMillis); // it has it no more
+                ask(next(source), nowMillis); // the source has deleted the snapshot
                 return;
             }
             asked.remove(piece.offset());
@@ -225,20 +226,20 @@ final class SnapshotFetch {
         }
     }
 
-    /** The answer to "which have you got?". Its bytes are asked for again, in their order. */
+    /** Handles a source's first answer, which names its snapshot. The bytes are discarded and requested again. */
     private void chose(SnapshotPiece piece, long nowMillis) {
         if (opened && piece.id().equals(id)) {
-            state = State.FETCHING; // another member has the same one: go on
+            state = State.FETCHING; // this member has the same snapshot, so resume
             askedForIt = 0;
             progressMillis = nowMillis;
             nextOffset = storing;
             fill(nowMillis);
         } else if (!id.isNone() && !piece.id().equals(id)) {
             if (askedForIt < members.size()) {
-                ask(next(source), nowMillis); // what is stored is of use if anybody has that one
+                ask(next(source), nowMillis); // another member may have the partly stored snapshot
                 return;
             }
-            partly = SnapshotId.NONE; // nobody has it any more: then the newest
+            partly = SnapshotId.NONE; // no member has it, so fetch the newest instead
             letGo();
             stored = 0;
             ask(source, nowMillis);
@@ -251,7 +252,7 @@ final class SnapshotFetch {
             startedMillis = nowMillis;
             ports.receive(id);
         } else if (++inVain < members.size()) {
-            ask(next(source), nowMillis); // it has nothing that helps; once round, then with patience
+            ask(next(source), nowMillis); // try each member once, then wait for the timeout
         }
     }
 
@@ -291,8 +292,8 @@ final class SnapshotFetch {
         }
         long passed = Math.min(1_000, nowMillis - budgetMillis);
         budgetMillis = nowMillis;
-        long most = Math.max(options.pieceBytes(), options.bytesPerSecond() / 10);
-        budgetBytes = Math.min(most, budgetBytes + passed * options.bytesPerSecond() / 1_000);
+        long burstBytesMax = Math.max(options.pieceBytes(), options.bytesPerSecond() / 10);
+        budgetBytes = Math.min(burstBytesMax, budgetBytes + passed * options.bytesPerSecond() / 1_000);
     }
 
     private void store() {
@@ -305,7 +306,7 @@ final class SnapshotFetch {
         }
     }
 
-    /** Everything before that offset is stored. */
+    /** Records that all bytes before the offset are stored. */
     void stored(SnapshotId which, long offset, long nowMillis) {
         if (!which.equals(id)) {
             return;
@@ -329,7 +330,7 @@ final class SnapshotFetch {
         }
     }
 
-    /** It could not be stored, or was not what it should have been: begin anew, a little later. */
+    /** Restarts the fetch after a delay, because storing or verifying the snapshot failed. */
     void notStored(SnapshotId which, long nowMillis) {
         if (which.equals(id)) {
             long needed = floor;
@@ -341,7 +342,7 @@ final class SnapshotFetch {
         }
     }
 
-    /** Installed, or older than what is applied here. */
+    /** Ends the fetch after the snapshot was installed or skipped as too old. */
     void installed(SnapshotId which) {
         if (which.equals(id)) {
             reset();
@@ -360,8 +361,8 @@ final class SnapshotFetch {
             askOverdueAgain(nowMillis);
             fill(nowMillis);
         } else if (state == State.INSTALLING && nowMillis - askedMillis >= KEEP_MILLIS) {
-            // It is verified and restored, which may take long, and what comes behind it is needed then: the source is
-            // to keep both.
+            // Verifying and restoring may take long. This request makes the source retain the snapshot and the log
+            // after it.
             askedMillis = nowMillis;
             send.accept(source, new SnapshotRequest(newNonce(), id, Math.max(0, id.bytes() - 1), 1));
         }
@@ -373,12 +374,11 @@ final class SnapshotFetch {
             return;
         }
         if (nowMillis - progressMillis >= 4 * patienceMillis) {
-            ask(next(source), nowMillis); // perhaps another one has it too
+            ask(next(source), nowMillis); // another member may have the same snapshot
             return;
         }
-        // While pieces come, those that are asked for behind them may only be slow; one that was overtaken is lost. If
-        // none comes, one
-        // is enough to find out whether they are lost: see askForLost.
+        // While pieces arrive, later ones may only be slow, but an overtaken one is lost. If none arrives, repeating
+        // the first request is enough to detect the losses: see askForLost.
         boolean stalled = nowMillis - progressMillis >= patienceMillis;
         long overtaken = arrived.isEmpty() ? 0 : arrived.lastKey();
         for (Map.Entry<Long, Asked> each : List.copyOf(asked.entrySet())) {
@@ -390,7 +390,7 @@ final class SnapshotFetch {
         }
     }
 
-    /** A request is answered; answers come in the order of requests, so what was asked for before it and did not come is lost. */
+    /** Repeats the requests sent before an answered one. Answers arrive in order, so these requests are lost. */
     private void askForLost(long beforeMillis, long nowMillis) {
         for (Map.Entry<Long, Asked> each : List.copyOf(asked.entrySet())) {
             if (each.getValue().atMillis() < beforeMillis) {
@@ -403,7 +403,7 @@ final class SnapshotFetch {
         return state == State.INSTALLING;
     }
 
-    /** Which one is under way, or none. */
+    /** Returns the snapshot being fetched, or {@link SnapshotId#NONE}. */
     SnapshotId fetching() {
         return id;
     }
@@ -416,7 +416,7 @@ final class SnapshotFetch {
         return stored;
     }
 
-    /** What came and waits for what is before it, or is being stored. */
+    /** Returns the size of the pieces that have arrived but are not yet stored. */
     long bufferedBytes() {
         long bytes = opened && state != State.OPENING ? storing - stored : 0;
         for (Value piece : arrived.values()) {

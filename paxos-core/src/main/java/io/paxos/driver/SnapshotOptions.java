@@ -2,24 +2,24 @@
 package io.paxos.driver;
 
 /**
- * When snapshots are taken, and how they travel.
+ * Settings for taking and transferring snapshots.
  *
- * @param everyBytes after so many bytes of log a snapshot is taken, give or take a quarter, so that members do not all do it
- *     at once; 0 for never
- * @param everySlots the same in slots; 0 for no such rule
- * @param retainedBytesMax so many bytes of log are kept at most for a member that is fetching a snapshot
- * @param pieceBytes size of the pieces in which one is fetched
- * @param piecesMax so many pieces are asked for and not stored yet, at most: with {@code pieceBytes}, the memory a transfer
- *     takes. As much as is forced at once, or the sender has nothing to do meanwhile
- * @param bytesPerSecond a fetch goes no faster; 0 for as fast as it can
+ * @param everyBytes log bytes between snapshots, or 0 to disable this trigger; varies by up to 25 percent, so that
+ *     members take snapshots at different times
+ * @param everySlots slots between snapshots, or 0 to disable this trigger; varies in the same way
+ * @param retainedBytesMax maximum log size retained for a member that is fetching a snapshot
+ * @param pieceBytes size of one transferred piece
+ * @param piecesMax maximum number of pieces requested but not yet stored, which bounds a transfer's memory. It should
+ *     cover the bytes of one force, or the sender is idle during the force
+ * @param bytesPerSecond maximum fetch rate; 0 for unlimited
  */
 public record SnapshotOptions(
         long everyBytes, long everySlots, long retainedBytesMax, int pieceBytes, int piecesMax, long bytesPerSecond) {
 
-    /** Every 64 MiB of log; 1 GiB kept at most; 32 pieces of 128 KiB; as fast as it can. */
+    /** A snapshot every 64 MiB of log, at most 1 GiB retained, 32 pieces of 128 KiB, and no rate limit. */
     public static final SnapshotOptions DEFAULT = new SnapshotOptions(64L << 20, 0, 1L << 30, 128 << 10, 32, 0);
 
-    /** Never taken, but fetched and served. */
+    /** Takes no automatic snapshots, but still fetches and serves snapshots. */
     public static final SnapshotOptions NEVER = new SnapshotOptions(0, 0, 1L << 30, 128 << 10, 32, 0);
 
     public SnapshotOptions {

@@ -6,43 +6,44 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 
 /**
- * What a driver asks of whoever keeps the snapshots of this member. Called on the driver's thread; nothing may wait, and
- * nothing may call the driver back from in here. Calls are carried out in their order, and answered later.
+ * The snapshot operations that a driver needs from its runtime. Called on the driver's thread. Implementations must not
+ * block or re-enter the driver. They execute the calls in order and report the results later.
  */
 public interface SnapshotPorts {
 
     /**
-     * Capture the state behind everything that was handed to apply so far, write it, and make it durable; then call {@link
-     * SnapshotDuties#taken}, or {@link SnapshotDuties#notTaken}.
+     * Captures the state after all slots queued so far, and writes it durably. Then calls {@link SnapshotDuties#taken}
+     * or {@link SnapshotDuties#notTaken}.
      *
-     * @param founding whose log it is of, with the membership in force
+     * @param founding the founding that the log belongs to, with the current membership
      */
     void take(Founding founding);
 
-    /** Read a piece for another member, then call {@link SnapshotDuties#read}. */
+    /** Reads a piece for another member, and then calls {@link SnapshotDuties#read}. */
     void read(SnapshotRead read);
 
     /**
-     * Keep that snapshot however many newer ones there are, and no longer the one that was to be kept before; {@link
-     * SnapshotId#NONE} for none. It may be gone already. Not answered.
+     * Protects this snapshot from deletion and releases the previously held one. {@link SnapshotId#NONE} only releases.
+     * The snapshot may already be deleted. Reports no result.
      */
     void hold(SnapshotId id);
 
     /**
-     * Begin to receive that snapshot, or go on where an earlier attempt ended; then call {@link SnapshotDuties#stored} with
-     * where, or {@link SnapshotDuties#notStored}.
+     * Starts or resumes receiving a snapshot. Then calls {@link SnapshotDuties#stored} with the offset to continue at,
+     * or {@link SnapshotDuties#notStored}.
      */
     void receive(SnapshotId id);
 
-    /** Store a piece behind the last one, then call {@link SnapshotDuties#stored} or {@link SnapshotDuties#notStored}. */
+    /** Appends a piece, and then calls {@link SnapshotDuties#stored} or {@link SnapshotDuties#notStored}. */
     void store(SnapshotId id, long offset, Value piece);
 
-    /** What is being received is not needed any more: let go of its files, and leave in them what is there. Not answered. */
+    /** Closes the files of the snapshot being received, and keeps their content. Reports no result. */
     void stopReceiving();
 
     /**
-     * All pieces are stored: verify the whole and make it durable, then restore from it behind everything that was handed to
-     * apply so far, unless that is newer; then call {@link SnapshotDuties#installed}, or {@link SnapshotDuties#notStored}.
+     * Verifies a completely received snapshot and makes it durable. Restores from it after all slots queued so far,
+     * unless the state is then at least as new. Then calls {@link SnapshotDuties#installed} or
+     * {@link SnapshotDuties#notStored}.
      */
     void install(SnapshotId id);
 }

@@ -4,11 +4,11 @@ package io.paxos.driver;
 import io.paxos.model.SnapshotId;
 
 /**
- * A piece of a snapshot to be read for another member.
+ * A request to read a snapshot piece for another member.
  *
- * @param id which of the reads that are under way
- * @param wanted which snapshot; {@link SnapshotId#NONE} for the newest
- * @param offset where the piece begins
- * @param length at most so many bytes
+ * @param id matches the result to the request
+ * @param wanted the snapshot, or {@link SnapshotId#NONE} for the newest
+ * @param offset the byte offset of the piece
+ * @param length maximum size of the piece in bytes
  */
 public record SnapshotRead(long id, SnapshotId wanted, long offset, int length) {}

@@ -5,16 +5,16 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 
 /**
- * How snapshots stand, for status pages.
+ * The snapshot status, for monitoring.
  *
- * @param slot of the newest snapshot of this member; 0 for none
- * @param bytes its size
- * @param taking whether one is being taken
- * @param fetching what is being fetched, or {@link SnapshotId#NONE}
- * @param from from whom; {@link NodeId#NONE} if nothing is
- * @param fetchedBytes how much of it is stored
- * @param fetchedBytesPerSecond at which rate, since the fetch began
- * @param bufferedBytes of pieces that came and are not stored yet
+ * @param slot the slot of this member's newest snapshot, or 0
+ * @param bytes the size of that snapshot
+ * @param taking whether a snapshot is being taken
+ * @param fetching the snapshot being fetched, or {@link SnapshotId#NONE}
+ * @param from the source of the fetch, or {@link NodeId#NONE}
+ * @param fetchedBytes the fetched bytes that are stored
+ * @param fetchedBytesPerSecond the average rate since the fetch began
+ * @param bufferedBytes the fetched bytes that are not yet stored
  */
 public record SnapshotReport(
         long slot,

@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers requests for pieces of snapshots, a bounded number at a time. It keeps nothing of a transfer: whoever fetches says
- * what it wants, and how fast.
+ * Serves a bounded number of concurrent requests for snapshot pieces. Keeps no state per transfer, because the receiver
+ * chooses the pieces and the rate.
  */
 final class SnapshotServing {
 
-    /** Reads under way for all members together. */
+    /** Maximum number of reads in progress, across all members. */
     private static final int READS_MAX = 64;
 
     private final int pieceBytesMax;
@@ -24,14 +24,14 @@ final class SnapshotServing {
 
     private record Asked(NodeId by, long nonce) {}
 
-    /** @param to who asked */
+    /** @param to the requesting node */
     record Answer(NodeId to, SnapshotPiece piece) {}
 
     SnapshotServing(int pieceBytesMax) {
         this.pieceBytesMax = pieceBytesMax;
     }
 
-    /** What to read for that request, or null if there is no room for it: it will come again. */
+    /** Returns the read for a request, or null if too many are in progress. The requester then retries. */
     @Nullable
     SnapshotRead read(NodeId by, SnapshotRequest request) {
         if (asked.size() >= READS_MAX) {
@@ -42,7 +42,7 @@ final class SnapshotServing {
         return new SnapshotRead(lastId, request.wanted(), request.offset(), Math.min(request.length(), pieceBytesMax));
     }
 
-    /** What to answer; null if nobody asked. */
+    /** Returns the answer for a finished read, or null if the read is unknown. */
     @Nullable
     Answer answer(SnapshotRead read, SnapshotId id, Value piece) {
         Asked by = asked.remove(read.id());

@@ -13,14 +13,14 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Which state a start begins with: the newest snapshot that is whole, if it reaches up to where the log begins. A damaged one
- * falls back to the one before it and the log; if none is left that reaches the log, the state comes from another member. It
- * is never empty where it was not (hazard R5).
+ * Selects the state to restore at startup: the newest intact snapshot that reaches the start of the log. If a snapshot
+ * is damaged, the node uses an older one and replays more log. If none reaches the log, the node fetches the state from
+ * another member. It never replaces a lost state with an empty one.
  *
- * @param snapshot to restore from; {@link SnapshotId#NONE} for a fresh state machine
- * @param isLost whether the log begins behind a floor that no snapshot here reaches
- * @param damaged what was found damaged, and is not used
- * @param partly of which a part was received before; {@link SnapshotId#NONE} if of none
+ * @param snapshot the snapshot to restore, or {@link SnapshotId#NONE} for a fresh state machine
+ * @param isLost whether no local snapshot reaches the log's floor
+ * @param damaged the snapshots that were skipped as damaged
+ * @param partly a partly received snapshot, or {@link SnapshotId#NONE}
  */
 public record StartingState(SnapshotId snapshot, boolean isLost, List<DamagedSnapshot> damaged, SnapshotId partly) {
 
@@ -29,7 +29,7 @@ public record StartingState(SnapshotId snapshot, boolean isLost, List<DamagedSna
     }
 
     /**
-     * Reads the snapshots of the directory, from the newest on, up to the first good one.
+     * Checks the directory's snapshots, newest first, until it finds an intact one.
      *
      * @throws SnapshotException if the directory cannot be read
      */
@@ -43,9 +43,9 @@ public record StartingState(SnapshotId snapshot, boolean isLost, List<DamagedSna
     }
 
     /**
-     * Restores the state machine from it.
+     * Restores the state machine from the selected snapshot.
      *
-     * @throws IOException if a snapshot that was good a moment ago cannot be read, or the state machine does not take it
+     * @throws IOException if the snapshot has become unreadable, or the state machine rejects it
      */
     public Restored into(ApplySequence sequence, SnapshotFiles files, DurableState remembered) throws IOException {
         if (snapshot.isNone()) {

@@ -2,16 +2,16 @@
 package io.paxos.driver;
 
 /**
- * A command that a caller of this node submitted, with room for it reserved in the {@link SubmissionWindow}.
+ * A locally submitted command, with capacity reserved in the {@link SubmissionWindow}.
  *
- * @param payload owned by the driver from now on
- * @param timeoutMillis how long the caller waits, counted from the turn that takes it in
- * @param completion told once how it ended
+ * @param payload the command; the driver takes ownership of the array
+ * @param timeoutMillis how long the caller waits, from the iteration that accepts the command
+ * @param completion receives the outcome once
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record Submission(byte[] payload, long timeoutMillis, Completion completion) {
 
-    /** Where the outcome goes. */
+    /** Receives the outcome of a command. */
     @FunctionalInterface
     public interface Completion {
 

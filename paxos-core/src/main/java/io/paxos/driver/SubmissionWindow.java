@@ -4,9 +4,9 @@ package io.paxos.driver;
 import io.paxos.model.Command;
 
 /**
- * How much callers of this node may have on its way at once, in commands and in bytes. Room is reserved at submit, by
- * any thread, and given back when the command is applied or never left; a command whose caller gave up keeps its room,
- * because the session must go on sending it. Nothing waits in here.
+ * Limits the number and size of this node's commands in flight. Submitting reserves capacity, which is released when
+ * the command is applied or discarded unsent. A sent command keeps its capacity after a timeout, because the session
+ * must continue to resend it. Thread-safe, and never waits for capacity.
  */
 public final class SubmissionWindow {
 
@@ -20,7 +20,7 @@ public final class SubmissionWindow {
         this.bytesMax = bytesMax;
     }
 
-    /** Reserves room for a command of that many bytes, or returns false and reserves nothing. Any thread. */
+    /** Reserves capacity for one command. Returns false, and reserves nothing, if it does not fit. */
     public synchronized boolean tryReserve(int payloadBytes) {
         int size = payloadBytes + Command.OVERHEAD_BYTES;
         if (commands == commandsMax || bytes + size > bytesMax) {
@@ -31,7 +31,7 @@ public final class SubmissionWindow {
         return true;
     }
 
-    /** Gives the room back. */
+    /** Releases the capacity of one command. */
     public synchronized void release(int payloadBytes) {
         commands--;
         bytes -= payloadBytes + Command.OVERHEAD_BYTES;

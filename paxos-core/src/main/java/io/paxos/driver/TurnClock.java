@@ -2,8 +2,8 @@
 package io.paxos.driver;
 
 /**
- * Turns the time of the turns into the core's time: the same, except that a pause of the driver's thread longer than an
- * election timeout counts as one heartbeat only. The members did not fall silent while this node was not listening.
+ * Derives the core's time from the start times of the driver's iterations. A pause longer than an election timeout
+ * counts as only one heartbeat. Otherwise the core would mistake its own pause for silence of the other members.
  */
 final class TurnClock {
 
@@ -16,8 +16,8 @@ final class TurnClock {
     private boolean paused;
 
     /**
-     * @param pauseMillis turns further apart than this are a pause
-     * @param countedMillis what a pause counts as
+     * @param pauseMillis a longer time between two iterations is a pause
+     * @param countedMillis how far the core's time advances for a pause
      */
     TurnClock(long pauseMillis, long countedMillis) {
         this.pauseMillis = pauseMillis;
@@ -25,10 +25,10 @@ final class TurnClock {
     }
 
     /**
-     * A turn begins.
+     * Begins an iteration.
      *
-     * @return whether the core's time moved
-     * @throws IllegalArgumentException if time went back
+     * @return whether the core's time advanced
+     * @throws IllegalArgumentException if time went backwards
      */
     boolean advance(long nowMillis) {
         if (!started) {
@@ -49,17 +49,17 @@ final class TurnClock {
         return passed > 0;
     }
 
-    /** Whether a pause lay before this turn. */
+    /** Whether a pause preceded this iteration. */
     boolean wasPaused() {
         return paused;
     }
 
-    /** When this turn began. */
+    /** Returns when this iteration began. */
     long turnMillis() {
         return turnMillis;
     }
 
-    /** When the turn before this one began. */
+    /** Returns when the previous iteration began. */
     long lastTurnMillis() {
         return lastTurnMillis;
     }

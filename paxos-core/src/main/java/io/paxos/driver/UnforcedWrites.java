@@ -6,10 +6,10 @@ import io.paxos.model.Proposal;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** What waits for the disk, for how long and how much: the health of the journal as the driver sees it. */
+/** Tracks the size and age of unforced writes, from which the driver judges the disk's health. */
 final class UnforcedWrites {
 
-    /** What a record without a value weighs, in bytes; only an order of magnitude. */
+    /** Rough size of a record without its value. */
     private static final int RECORD_BYTES = 64;
 
     private final ArrayDeque<Write> writes = new ArrayDeque<>();

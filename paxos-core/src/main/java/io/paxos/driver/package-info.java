@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The rules of driving, without a thread: what to write, when to release which message, what to apply, which command to
- * send again. The runtime turns this code with threads and clocks; a simulator can turn the same code with neither.
- *
+ * Connects the protocol core to its environment. Decides what to write, when to send, what to apply and what to retry.
+ * The runtime runs this code with real threads and clocks, and the simulator runs it in virtual time.
  * <pre>
  *   frames, submissions, "forced", "applied"        records to the journal, frames to the transport
  *              │                                                ▲
@@ -12,9 +11,11 @@
  *                   OwnSession ◀── applied ── ApplySequence ◀── ApplyFeed
  * </pre>
  *
- * <p>Owned by one thread, except {@link io.paxos.driver.ApplySequence}, which whoever applies owns, and
- * {@link io.paxos.driver.SubmissionWindow}, which any thread may ask. What must never happen here: a clock, a thread, a
- * file, a logger, a wait; a message released before the writes it reveals; a slot applied twice or out of order.
+ * <p>One thread at a time uses these classes, with two exceptions. {@link io.paxos.driver.ApplySequence} belongs to the
+ * applying thread, and {@link io.paxos.driver.SubmissionWindow} is thread-safe.
+ *
+ * <p>What must never happen here: using a clock, thread, file or logger; blocking; sending a message before the writes
+ * that it reveals are forced; applying a slot twice or out of order.
  */
 @NullMarked
 package io.paxos.driver;
