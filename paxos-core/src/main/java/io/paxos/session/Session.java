@@ -4,7 +4,7 @@ package io.paxos.session;
 import io.paxos.model.SessionId;
 import java.util.ArrayDeque;
 
-/** One session of the {@link SessionTable}, which alone changes it. */
+/** The mutable state of one session in the {@link SessionTable}. */
 final class Session {
 
     private static final SessionOpening NONE = new SessionOpening(0, 0, 0, 0);
@@ -17,24 +17,24 @@ final class Session {
     /** The last sequence that took effect. */
     long last;
 
-    /** The boot before, and its last sequence: what its commands came to is asked for after a restart of their owner. */
+    /** The previous boot. With {@link #lastBefore}, it answers outcome queries after the owner restarts. */
     long bootBefore;
 
     long lastBefore;
 
-    /** What a client asked for; of no meaning for a node's session. */
+    /** The parameters of a client session. Unused for a node's session. */
     SessionOpening opening = NONE;
 
-    /** Agreed time when something of it was last applied. */
+    /** Agreed time of the session's last activity in the log. */
     long activeMillis;
 
-    /** A client closed it; it is remembered so that a late copy of its opening does not open it again. */
+    /** Whether the client closed it. The entry stays, so that a late duplicate of the opening cannot reopen it. */
     boolean closed;
 
-    /** Where it stands among those that can expire: at or before the last moment of its life. */
+    /** The key in the expiry queue; at most {@link #lastMomentMillis}. */
     long queuedAtMillis;
 
-    /** Of the sequences up to {@link #last}, without a gap. */
+    /** Cached results, with consecutive sequence numbers that end at {@link #last}. */
     final ArrayDeque<SessionResult> results = new ArrayDeque<>(2);
 
     long resultBytes;
@@ -54,7 +54,7 @@ final class Session {
         last = 1;
     }
 
-    /** In agreed time; for a client's session only. */
+    /** Returns the agreed time after which a client session is removed. */
     long lastMomentMillis() {
         return closed ? opening.notAfterAgreedMillis() : activeMillis + opening.timeoutMillis();
     }

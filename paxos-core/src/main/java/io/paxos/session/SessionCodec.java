@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a session table in a snapshot ({@code docs/snapshot-format.md}). Level 1 began with the number of sessions and
- * kept no results; later levels begin with the level as a negative number.
+ * Encodes the session table for snapshots ({@code docs/snapshot-format.md}). Format level 1 begins with the number of
+ * sessions and holds no results. Later levels begin with the negated level.
  */
 final class SessionCodec {
 
@@ -23,7 +23,7 @@ final class SessionCodec {
 
     private SessionCodec() {}
 
-    /** What an opening asks for; null if it is none that this version knows. */
+    /** Decodes the parameters of an opening. Returns null if the opening is malformed. */
     static @Nullable SessionOpening openingOf(Command command) {
         try {
             return command.boot() == 1 && command.sequence() == 1 ? SessionOpening.decode(command.payload()) : null;
@@ -32,7 +32,7 @@ final class SessionCodec {
         }
     }
 
-    /** A kept result always says where it took effect. */
+    /** Returns the position of a cached result, which is never null. */
     static Position positionOf(SessionResult kept) {
         Position position = kept.position();
         if (position == null) {
@@ -68,7 +68,7 @@ final class SessionCodec {
         }
     }
 
-    /** @param into takes each session; false if it was there already */
+    /** @param into receives each session, and returns false for a duplicate */
     static void read(DataInput in, Predicate<Session> into) throws IOException {
         int first = in.readInt();
         int level = first < 0 ? -first : 1;
@@ -89,7 +89,7 @@ final class SessionCodec {
             boolean possible = session.boot >= 1 && session.last >= 1 && !session.id.isNone();
             if (!possible || !into.test(session)) {
                 throw new IOException("session table: entry " + i + " of " + count + ", session " + session.id
-                        + " at boot " + session.boot + " with sequence " + session.last + " cannot be");
+                        + " at boot " + session.boot + " with sequence " + session.last + " is invalid");
             }
         }
     }

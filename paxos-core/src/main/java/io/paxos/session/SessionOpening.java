@@ -4,37 +4,35 @@ package io.paxos.session;
 import java.nio.ByteBuffer;
 
 /**
- * What a client asks for when it opens a session: the payload of its {@code SESSION_OPEN}, of sequence 1 and boot 1.
+ * The payload of a client's {@code SESSION_OPEN} command, which has sequence 1 and boot 1. The client resends the same
+ * bytes if the answer is lost, and as a keepalive while it is idle.
  *
- * <p>The same bytes are sent again when the answer was lost, and to keep the session alive while there is nothing else to
- * send. They name the last agreed time at which they may open anything. Why: A's session expires, and with it what its
- * commands have done is forgotten. Were a late copy of its opening to open it again, late copies of its commands would take
- * effect a second time. So a client that has had no answer by then draws another session, and never makes another opening
- * for the same one.
+ * <p>An opening has a deadline in agreed time. Suppose A's session expires, so the table forgets its commands. If a
+ * late duplicate of the opening could reopen it, late duplicates of the commands would take effect again. A client
+ * without an answer by the deadline picks a new session id. It never creates a second opening for the same id.
  *
- * @param nonceHigh with {@code nonceLow} 128 random bits, by which two clients that drew the same session are told apart
- * @param nonceLow the other half
- * @param timeoutMillis the session expires when nothing of it was applied for longer than this, in agreed time; from
- *     {@link #TIMEOUT_MILLIS_MIN} to {@link #TIMEOUT_MILLIS_MAX}
- * @param notAfterAgreedMillis the agreed time that was known when this was made, plus {@code timeoutMillis}; what is later
- *     than that is refused
+ * @param nonceHigh the upper half of 128 random bits that distinguish clients which picked the same session id
+ * @param nonceLow the lower half
+ * @param timeoutMillis the session expires after a longer inactivity, in agreed time; from {@link #TIMEOUT_MILLIS_MIN}
+ *     to {@link #TIMEOUT_MILLIS_MAX}
+ * @param notAfterAgreedMillis the deadline: the agreed time known at creation, plus {@code timeoutMillis}
  */
 public record SessionOpening(long nonceHigh, long nonceLow, long timeoutMillis, long notAfterAgreedMillis) {
 
-    /** Shortest time-out of a session. */
+    /** Minimum session timeout: one second. */
     public static final long TIMEOUT_MILLIS_MIN = 1_000;
 
-    /** Longest time-out of a session: a day. */
+    /** Maximum session timeout: one day. */
     public static final long TIMEOUT_MILLIS_MAX = 24L * 60 * 60 * 1_000;
 
     static final int BYTES = 4 * Long.BYTES;
 
-    /** An opening that is made now. */
+    /** Creates an opening whose deadline is one timeout after the given agreed time. */
     public static SessionOpening at(long agreedMillis, long nonceHigh, long nonceLow, long timeoutMillis) {
         return new SessionOpening(nonceHigh, nonceLow, timeoutMillis, agreedMillis + timeoutMillis);
     }
 
-    /** Whether an opening may ask for this when it is applied at that agreed time. */
+    /** Whether the timeout is in range and the creation time is between 0 and the given agreed time. */
     boolean isWithinBounds(long agreedMillis) {
         return timeoutMillis >= TIMEOUT_MILLIS_MIN
                 && timeoutMillis <= TIMEOUT_MILLIS_MAX
@@ -42,7 +40,7 @@ public record SessionOpening(long nonceHigh, long nonceLow, long timeoutMillis, 
                 && notAfterAgreedMillis - timeoutMillis <= agreedMillis;
     }
 
-    /** Its 32 bytes. */
+    /** Returns the 32-byte encoding. */
     public byte[] encode() {
         return ByteBuffer.allocate(BYTES)
                 .putLong(nonceHigh)
@@ -53,9 +51,9 @@ public record SessionOpening(long nonceHigh, long nonceLow, long timeoutMillis, 
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes the output of {@link #encode}, without validating the fields.
      *
-     * @throws IllegalArgumentException if it is not 32 bytes long; the numbers are not judged
+     * @throws IllegalArgumentException if the payload is not 32 bytes long
      */
     public static SessionOpening decode(byte[] payload) {
         if (payload.length != BYTES) {

@@ -4,44 +4,44 @@ package io.paxos.session;
 import java.util.List;
 
 /**
- * Whoever is told what becomes of a client's commands, on the node that the client's session is attached to. Called on
- * threads of the node, one call at a time but for {@link #refused} and {@link #ended}; must return at once and must not throw.
+ * Receives the outcomes of a client's commands on the node that its session is attached to. The node's threads make one
+ * call at a time, except that {@link #refused} and {@link #ended} may be concurrent. Methods must not block or throw.
  *
- * <p>{@link #attached} comes first. What was applied before it is in its cached results, what is applied later comes by
- * {@link #results}: so nothing is missed, whichever node a command was sent through. It comes again when a snapshot took the
- * place of the state.
+ * <p>{@link #attached} is called first, with the cached results of earlier commands. Later results arrive through
+ * {@link #results}. So the receiver misses no command, whichever node it was sent through. {@link #attached} is called
+ * again after a snapshot is installed.
  */
 public interface SessionReceiver {
 
     /**
-     * How the session stands.
+     * Reports the current state of the session.
      *
-     * @param due the next sequence it takes; 1 if it is not open
-     * @param cached results of lower sequences that are kept, ascending. What is below {@code due} and not in here took effect,
-     *     and its result is kept no longer
+     * @param due the next expected sequence number; 1 if the session is not open
+     * @param cached the cached results in sequence order. Other commands below {@code due} also took effect, but their
+     *     results are no longer available
      */
     void attached(long due, List<SessionResult> cached);
 
-    /** What was applied, or refused by the log, in the order of the log. */
+    /** Reports commands that were applied or that the session table refused, in log order. */
     void results(List<SessionResult> results);
 
-    /** Commands came too early and were skipped: send again, in order, from that sequence on. */
+    /** Reports that commands were skipped as out of order. Resend them in order, starting at {@code due}. */
     void gap(long due);
 
-    /** Why commands were not taken by the leader. */
+    /** Why commands were refused before they entered the log. */
     enum Refusal {
         /** No leader is known. */
         NO_LEADER,
-        /** The leader has no room. */
+        /** The leader's queue is full. */
         OVERLOADED
     }
 
     /**
-     * Commands from that sequence on were not taken, as far as is known here: another copy may have been. Send them again
-     * after a while.
+     * Reports that the commands from {@code firstSequence} were refused. Another copy may still have been accepted.
+     * Resend them after a delay.
      */
     void refused(long firstSequence, Refusal reason);
 
-    /** Nothing more is told: the node stops, or the session was attached anew on this node. */
+    /** Ends the attachment, because the node stops or the session was attached again on this node. */
     void ended(String reason);
 }

@@ -6,36 +6,34 @@ import io.paxos.model.Position;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of one command of a session, as the log says it: the same on every replica.
+ * The outcome of one command of a session. The log determines it, so it is the same on every replica.
  *
- * @param sequence of the command within its session
- * @param status what became of it
- * @param position where it took effect; where it was refused, if it was. Null only for {@link Status#RESULT_GONE}, if the
- *     position is kept no longer either
- * @param result what the state machine returned; empty for everything but {@link Status#APPLIED}. Read only: every retry
- *     is answered with the same bytes
+ * @param sequence the command's sequence number
+ * @param status the kind of outcome
+ * @param position where the command took effect or was refused; may be null only for {@link Status#RESULT_GONE}
+ * @param result the state machine's result; empty unless the status is {@link Status#APPLIED}. Do not modify it,
+ *     because retries receive the same array
  */
 @SuppressWarnings("ArrayRecordComponent") // shared, never written, not compared
 public record SessionResult(
         long sequence, Status status, @Nullable Position position, byte[] result) {
 
-    /** What can become of a command. */
+    /** The kinds of outcome. */
     public enum Status {
-        /** It took effect, once; this is its result. Opening, keeping alive and closing a session are answered so too. */
+        /** The command took effect exactly once. Also confirms an opening, a keepalive or a close. */
         APPLIED(1),
-        /** It took effect, once; its result was too large to keep, or is kept no longer. */
+        /** The command took effect exactly once, but its result was too large to cache or has been evicted. */
         RESULT_GONE(2),
         /**
-         * This copy of the command has no effect: its session expired, or was closed, or never was open. Where it was
-         * answered nothing else before, on an attachment that began before the command was sent, no other copy of it ever
-         * had or will have one.
+         * This copy of the command has no effect, because its session is expired, closed or was never opened. If the
+         * receiver was attached before the command was sent and got no earlier answer, no copy ever takes effect.
          */
         EXPIRED(3),
-        /** The session was not opened, for so many are; an open may be tried again later. */
+        /** The session was not opened, because the table is full. The client may retry later. */
         REFUSED_TOO_MANY_SESSIONS(4),
-        /** The session was not opened: another client uses its name. Draw another one. */
+        /** The session was not opened, because another client uses its id. Pick another id. */
         COLLISION(5),
-        /** The session was not opened: what it asks for is out of range. */
+        /** The session was not opened, because its parameters are out of range. */
         REFUSED_OUT_OF_RANGE(6);
 
         private static final Status[] ALL = values();
@@ -46,7 +44,7 @@ public record SessionResult(
             this.code = (byte) code;
         }
 
-        /** The number that stands for it wherever it is written; it never changes. */
+        /** Returns the code used in snapshots and on the wire. It never changes. */
         public byte code() {
             return code;
         }

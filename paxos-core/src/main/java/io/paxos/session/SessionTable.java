@@ -17,65 +17,62 @@ import java.util.PriorityQueue;
 import java.util.TreeSet;
 
 /**
- * The replicated table of sessions: who may have a command applied, which one is next, and what came of the last ones. It is
- * state of the log like the state machine's own, so every replica that applied the same slots holds the same table and
- * decides alike.
- *
+ * The replicated session table, which makes each command take effect at most once. Holds each session's last sequence
+ * number and recent results. The table depends only on the log, so all replicas decide alike.
  * <pre>
  *   absent ── open(boot b, sequence 1) ──▶ open(b, last 1) ── sequence n + 1 ──▶ open(b, last n + 1)
  *
- *   a node's    open(b) ── open(boot above b) ──▶ open(that boot, last 1); it never expires
- *   a client's  open ── nothing applied for longer than its time-out ──▶ absent
- *               open ── close ──▶ closed ── agreed time passes the opening's last moment ──▶ absent
- *               closed, or absent and later than the opening's last moment ── open ──▶ refused
+ *   node     open(b) ── open(boot above b) ──▶ open(that boot, last 1); never expires
+ *   client   open ── inactive for longer than its timeout ──▶ absent
+ *            open ── close ──▶ closed ── agreed time passes the opening's deadline ──▶ absent
+ *            closed, or absent after the opening's deadline ── open ──▶ refused
  * </pre>
  *
- * <p>Only sequence last + 1 is taken. Slots can be chosen out of order, so a later sequence can reach a lower slot than
- * an earlier one: 5 goes into slot 10 and 6 into slot 11, the leader dies, slot 10 becomes a no-op. Were 6 taken, the
- * retry of 5 would look like a duplicate: lost, yet answered. So 6 is answered {@link Verdict#GAP}, without effect, and
- * the owner sends again from 5.
+ * <p>Only sequence last + 1 is accepted, because commands can reach the log out of order. Suppose a leader proposes
+ * command 5 in slot 10 and command 6 in slot 11. It crashes, and slot 10 becomes a no-op. If 6 were accepted, the retry
+ * of 5 would look like a duplicate and be lost. So 6 is skipped with {@link Verdict#GAP}, and the owner resends from 5.
  *
- * <p>Results are kept until their owner says that it has them, within bounds that are part of the format: a bound of one
- * replica's own would make it answer otherwise than the others. The oldest go first.
+ * <p>Results are cached until their owner acknowledges them. When a limit is exceeded, the oldest are evicted. The
+ * limits are part of the format, because replicas with different limits would answer differently.
  *
- * <p>Owned by the thread that applies.
+ * <p>Used only by the applying thread.
  */
 public final class SessionTable {
 
-    /** Sessions of clients, the closed ones included that are remembered yet. */
+    /** Maximum number of client sessions, including closed ones that are still in the table. */
     public static final int CLIENT_SESSIONS_MAX = 65_536;
 
-    /** Results kept of one session. */
+    /** Maximum number of cached results per session. */
     public static final int SESSION_RESULTS_MAX = 16_384;
 
-    /** What the kept results of one session may cost, each with {@link #RESULT_OVERHEAD_BYTES}. */
+    /** Maximum size of one session's cached results, including {@link #RESULT_OVERHEAD_BYTES} for each. */
     public static final int SESSION_RESULT_BYTES_MAX = 4 << 20;
 
-    /** What all kept results may cost; beyond it an eighth is let go of at once. */
+    /** Maximum size of all cached results. When it is exceeded, the cache shrinks to seven eighths of it. */
     public static final int RESULT_BYTES_MAX = 32 << 20;
 
-    /** What a kept result costs beside its bytes. */
+    /** Bytes counted for each cached result in addition to its length. */
     public static final int RESULT_OVERHEAD_BYTES = 48;
 
-    /** What the table says of a command. */
+    /** The table's decision about a command. */
     public enum Verdict {
-        /** It is the next one of its session; the table moved on, and waits for its result. */
+        /** The command is next in its session. The table has advanced and expects the result. */
         APPLY(1),
-        /** It took effect before. */
+        /** The command has already taken effect. */
         DUPLICATE(2),
-        /** An earlier one of its session is missing; see {@link SessionTable#nextSequence}. */
+        /** An earlier command of the session is missing. See {@link SessionTable#nextSequence}. */
         GAP(3),
-        /** It is of an earlier boot than the session's; it never takes effect any more. */
+        /** The command belongs to an earlier boot of the session and can no longer take effect. */
         CLOSED(4),
-        /** Its session, or its boot of it, is not open: not yet, or, of a client, not any more. */
+        /** The session is not yet open at the command's boot, or a client session has expired or closed. */
         NOT_OPEN(5),
-        /** An opening that came too late, or after the session was closed. */
+        /** The opening arrived after its deadline, or after the session was closed. */
         TOO_LATE(6),
-        /** An opening for which there is no room. */
+        /** The opening would exceed the limit of client sessions. */
         TOO_MANY(7),
-        /** An opening of a session that another client has open. */
+        /** The opening uses the session id of another client. */
         COLLISION(8),
-        /** An opening that asks for what cannot be. */
+        /** The opening is malformed, or its parameters are out of range. */
         OUT_OF_RANGE(9);
 
         private final byte code;
@@ -84,21 +81,21 @@ public final class SessionTable {
             this.code = (byte) code;
         }
 
-        /** The number that stands for it in hashes over what was applied; it never changes. */
+        /** Returns the code used in state hashes. It never changes. */
         public byte code() {
             return code;
         }
     }
 
-    /** How a command stands that may have been sent at any time before. */
+    /** The status of an earlier command. */
     public enum Fate {
         /** It took effect. */
         TOOK_EFFECT,
-        /** It has not taken effect, and may yet. */
+        /** It has not taken effect, but still may. */
         NOT_YET,
         /** It did not take effect, and never will. */
         NEVER,
-        /** What became of it is remembered no longer. */
+        /** The table no longer knows the outcome. */
         FORGOTTEN
     }
 
@@ -111,15 +108,15 @@ public final class SessionTable {
     private final Map<SessionId, Session> sessions = new HashMap<>();
 
     /**
-     * Sessions that can expire, by a moment at or before the last one of their life. Activity does not move them in here;
-     * that is looked at when their turn comes.
+     * Client sessions, ordered by a lower bound of their expiry time. Activity does not reorder them. A session that is
+     * still active when it becomes due is queued again.
      */
     private final TreeSet<Session> byDeadline = new TreeSet<>(BY_DEADLINE);
 
     private int clients;
     private long resultBytes;
 
-    /** The session of the last command: neighbours are often of one session. Absent ones too. */
+    /** The session of the last command, even if absent. Consecutive commands often belong to one session. */
     private Session last = new Session(SessionId.NONE);
 
     /** An empty table. */
@@ -128,10 +125,10 @@ public final class SessionTable {
     // ---- commands ---------------------------------------------------------------------------------------------
 
     /**
-     * Judges a command that belongs to a session, and moves on if it is the next one; then {@link #applied} must follow
-     * before anything else is judged.
+     * Decides whether a session's command takes effect. After {@link Verdict#APPLY}, the caller must call
+     * {@link #applied} or {@link #closed} before it judges another command.
      *
-     * @param agreedMillis agreed time of its slot, which {@link #timeIs} was told before
+     * @param agreedMillis agreed time of the command's slot, already passed to {@link #timeIs}
      */
     public Verdict judge(Command command, long agreedMillis) {
         Session session = find(command.session());
@@ -158,7 +155,7 @@ public final class SessionTable {
         return Verdict.APPLY;
     }
 
-    /** What came of the command that was judged last, which was the next one: kept until its owner has it. */
+    /** Caches and returns the result of the command that was just accepted. */
     public SessionResult applied(Position position, byte[] result) {
         Session session = last;
         SessionResult all = new SessionResult(session.last, Status.APPLIED, position, result);
@@ -173,7 +170,7 @@ public final class SessionTable {
         return all;
     }
 
-    /** The command that was judged last was the next one, and closes its session. */
+    /** Closes the session whose close command was just accepted. */
     public SessionResult closed(Position position, long agreedMillis) {
         Session session = last;
         SessionResult answer = new SessionResult(session.last, Status.APPLIED, position, NO_RESULT);
@@ -262,7 +259,7 @@ public final class SessionTable {
         resultBytes -= cost;
     }
 
-    /** Lets go of an eighth of everything, the oldest first, so that it need not be done for every command. */
+    /** Evicts the oldest eighth of the cache at once, so that this scan is not needed for every command. */
     private void letGoOfOldest() {
         PriorityQueue<Session> byOldest = new PriorityQueue<>(BY_OLDEST);
         for (Session session : sessions.values()) {
@@ -291,7 +288,7 @@ public final class SessionTable {
 
     // ---- time -------------------------------------------------------------------------------------------------
 
-    /** Agreed time is now this: sessions of clients expire that nothing was applied of for longer than their time-out. */
+    /** Advances agreed time, and expires the client sessions that were inactive for longer than their timeout. */
     public void timeIs(long agreedMillis) {
         while (!byDeadline.isEmpty() && byDeadline.first().queuedAtMillis < agreedMillis) {
             Session session = byDeadline.pollFirst();
@@ -322,27 +319,27 @@ public final class SessionTable {
         }
     }
 
-    // ---- questions --------------------------------------------------------------------------------------------
+    // ---- queries ----------------------------------------------------------------------------------------------
 
-    /** The sequence that is due in that boot of the session: 1 if it is not open. */
+    /** Returns the next expected sequence number, or 1 if the session is not open at this boot. */
     public long nextSequence(SessionId id, long boot) {
         Session session = sessions.get(id);
         return session == null || session.closed || session.boot != boot ? 1 : session.last + 1;
     }
 
-    /** The results that are kept of that boot of the session, ascending. */
+    /** Returns the cached results of the session at this boot, in sequence order. */
     public List<SessionResult> resultsOf(SessionId id, long boot) {
         Session session = sessions.get(id);
         return session == null || session.boot != boot ? List.of() : List.copyOf(session.results);
     }
 
-    /** The boot that the session is open in; 0 if it is not. */
+    /** Returns the boot at which the session is open, or 0 if it is not open. */
     public long bootOf(SessionId id) {
         Session session = sessions.get(id);
         return session == null || session.closed ? 0 : session.boot;
     }
 
-    /** How that command stands. */
+    /** Returns the status of a command. */
     public Fate fateOf(SessionId id, long boot, long sequence) {
         Session session = sessions.get(id);
         if (session == null || session.closed || boot > session.boot) {
@@ -357,12 +354,12 @@ public final class SessionTable {
         return Fate.FORGOTTEN;
     }
 
-    /** How many sessions the table holds, the closed ones included that it remembers. */
+    /** Returns the number of sessions, including closed ones that are still in the table. */
     public int size() {
         return sessions.size();
     }
 
-    /** What the kept results cost. */
+    /** Returns the size of all cached results, including their overhead. */
     public long resultBytes() {
         return resultBytes;
     }
@@ -377,9 +374,9 @@ public final class SessionTable {
     }
 
     /**
-     * Reads what {@link #writeTo} wrote, in this version or an earlier one.
+     * Reads the output of {@link #writeTo} from this version or an earlier one.
      *
-     * @throws IOException if it is not that
+     * @throws IOException if the input is truncated or malformed
      */
     public static SessionTable readFrom(DataInput in) throws IOException {
         SessionTable table = new SessionTable();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Exactly once: the replicated table of sessions. Every replica keeps it by the same rules from the same log, so every
- * replica decides alike whether a command is new, a duplicate, or came too early.
+ * The replicated session table, which provides exactly-once execution. Every replica derives it from the same log by
+ * the same rules. So all replicas agree on whether a command is new, a duplicate or out of order.
  */
 @NullMarked
 package io.paxos.session;
