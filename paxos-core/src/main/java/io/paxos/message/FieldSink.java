@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Takes the fields of a message one after another. There are two: {@link FieldMeter} counts what {@link FieldWriter}
- * writes, so that the layout of a message stands in one place and a length can never differ from what is written.
+ * Receives the fields of a message in order. {@link FieldMeter} measures them, and {@link FieldWriter} writes them.
+ * Both use one definition of the layout, so the measured length always matches the output.
  */
 interface FieldSink {
 
@@ -30,7 +30,7 @@ interface FieldSink {
 
     FieldSink putCommand(Command command);
 
-    /** Length and checksum stand among the fields, the bytes themselves behind all fields. */
+    /** Puts the value's length and checksum among the fields. Its bytes follow the last field. */
     FieldSink putValue(Value value);
 
     default FieldSink putBoolean(boolean value) {

@@ -23,10 +23,12 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Gives back, in the same order, what a {@link FieldWriter} wrote. Every count and length is compared with the bytes
- * that are there before anything is allocated by it. What does not fit ends in a {@link MalformedFrameException}, a
- * {@link CorruptValueException}, a {@link BufferUnderflowException}, or the {@link IllegalArgumentException} of a record
- * that refuses to exist; {@link FrameCodec} turns them all into the first.
+ * Reads the fields that a {@link FieldWriter} wrote. Checks every count and length against the remaining bytes before
+ * it allocates.
+ *
+ * <p>Malformed input causes a {@link MalformedFrameException}, a {@link CorruptValueException}, a
+ * {@link BufferUnderflowException} or a record's {@link IllegalArgumentException}. {@link FrameCodec} converts them all
+ * to the first.
  */
 final class FieldSource {
 
@@ -38,9 +40,9 @@ final class FieldSource {
     private int nextValue;
 
     /**
-     * @param fields big-endian, from the first field to the end of the last
-     * @param valuesStart where in the same buffer, behind its limit, the bytes of values begin
-     * @param valuesEnd where they end
+     * @param fields a big-endian buffer whose position and limit enclose the fields
+     * @param valuesStart the index in the same buffer, at or after its limit, where the value bytes begin
+     * @param valuesEnd the index where they end
      */
     FieldSource(ByteBuffer fields, int valuesStart, int valuesEnd) {
         this.fields = fields;
@@ -141,7 +143,7 @@ final class FieldSource {
         return getList("commands", Command.OVERHEAD_BYTES, this::getCommand);
     }
 
-    /** Reads a count and then so many items, each of at least {@code itemBytesMin} bytes. */
+    /** Reads a count and then the items, each of at least {@code itemBytesMin} bytes. */
     private <T> List<T> getList(String what, int itemBytesMin, Supplier<T> item) {
         int count = getInt();
         if (count < 0 || (long) count * itemBytesMin > fields.remaining()) {

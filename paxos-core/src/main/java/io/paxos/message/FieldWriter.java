@@ -10,13 +10,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes fields, big-endian, and behind them the bytes of values. */
+/** Writes the fields of a message in big-endian order, followed by the bytes of its values. */
 final class FieldWriter implements FieldSink {
 
     private final ByteBuffer out;
     private List<Value> values = List.of();
 
-    /** @param out big-endian, at where the fields are to begin */
+    /** @param out a big-endian buffer, positioned at the first field */
     FieldWriter(ByteBuffer out) {
         this.out = out;
     }
@@ -55,7 +55,7 @@ final class FieldWriter implements FieldSink {
     public FieldSink putValue(Value value) {
         out.putInt(value.length()).putInt(value.checksum());
         if (values.isEmpty()) {
-            values = new ArrayList<>(1); // most messages carry none, and most others one
+            values = new ArrayList<>(1); // most messages carry at most one value
         }
         values.add(value);
         return this;

@@ -5,14 +5,13 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
 
 /**
- * A message with what every frame says about its sender. A transport carries frames; it looks at the sender, never at
- * the message.
+ * A message with the identity of its sender. A transport delivers frames without interpreting the message.
  *
- * @param founding the founding the sender adopted, or {@link FoundingId#NONE}
- * @param group the log it is about; 0 for now
- * @param sender whose message it is
- * @param boot the sender's boot, from 1
- * @param message what it says
+ * @param founding the founding that the sender adopted, or {@link FoundingId#NONE}
+ * @param group the log that the message belongs to; nodes use only group 0
+ * @param sender the sending member
+ * @param boot the sender's boot number, from 1
+ * @param message the content
  */
 public record Frame(FoundingId founding, int group, MemberId sender, long boot, Message message) {
 

@@ -13,8 +13,7 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * The binary form of a {@link Frame}, frozen (big-endian, whatever the order of the buffer):
- *
+ * Encodes and decodes {@link Frame}s. The layout is fixed and big-endian, regardless of the buffer's byte order:
  * <pre>
  * offset  0  magic u32            f1 'P' 'X' 'S'
  *         4  version u16          of the message's layout, {@value #VERSION} to {@value #VERSION_MAX}
@@ -28,20 +27,20 @@ import java.util.zip.CRC32C;
  *        48  sender's boot u64
  *        56  fields checksum u32  CRC32C of the fields
  *        60  header checksum u32  CRC32C of the 60 bytes before it
- *        64  fields               of the message; a value stands here as its length and its checksum
+ *        64  fields               of the message; a value appears here as its length and checksum
  *            value bytes          of all values, one after another
  * </pre>
  *
- * <p>Every byte is covered by one checksum, and every checksum by the one before it: the header's covers the fields', the
- * fields' covers the values'. A value's own checksum was computed once, when its batch was encoded, and is neither
- * computed again to send it nor replaced on any hop. The layout of each message is in {@code docs/wire-format.md}.
+ * <p>Checksums cover every byte and form a chain. The header's checksum covers that of the fields, which covers those
+ * of the values. A value's checksum is computed when its batch is encoded, and travels unchanged across all hops.
+ * {@code docs/wire-format.md} describes the layout of each message.
  *
- * <p>Without state; any thread. A buffer that is given is read and written in place, without a view of it, and so must be nobody
- * else's meanwhile; but for its position it is left as it was.
+ * <p>Stateless and thread-safe. Works directly on the given buffer, so no other thread may use the buffer during a
+ * call. Restores the buffer's limit and byte order.
  */
 public final class FrameCodec {
 
-    /** First four bytes of every frame. The first is no ASCII, so that no text protocol starts like this. */
+    /** First four bytes of every frame. The first byte is not ASCII, which distinguishes frames from text protocols. */
     public static final int MAGIC = 0xF1_50_58_53;
 
     /** The lowest frame version. Every member reads it. */
@@ -50,7 +49,7 @@ public final class FrameCodec {
     /** The highest frame version that this class reads and writes. */
     public static final int VERSION_MAX = 2;
 
-    /** Bytes before the fields; also the shortest frame, and what {@link #lengthOf} needs. */
+    /** Size of the header. This is the minimum frame size and the input that {@link #lengthOf} needs. */
     public static final int HEADER_BYTES = 64;
 
     private static final int VERSION_OFFSET = 4;
@@ -87,9 +86,9 @@ public final class FrameCodec {
     }
 
     /**
-     * Bytes that {@link #encode} writes for this frame.
+     * Returns the number of bytes that {@link #encode} writes for this frame.
      *
-     * @throws IllegalArgumentException if they are more than an {@code int} can count
+     * @throws IllegalArgumentException if the length exceeds {@link Integer#MAX_VALUE}
      */
     public static int encodedLength(Frame frame) {
         FieldMeter meter = new FieldMeter();
@@ -103,20 +102,20 @@ public final class FrameCodec {
     }
 
     /**
-     * Writes the frame at the buffer's position and moves the position behind it.
+     * Writes the frame at the buffer's position and advances the position.
      *
-     * @throws BufferOverflowException if it does not fit; nothing was written
-     * @throws IllegalArgumentException if it is longer than an {@code int} can count
+     * @throws BufferOverflowException if the frame does not fit; nothing is written
+     * @throws IllegalArgumentException if the length exceeds {@link Integer#MAX_VALUE}
      */
     public static void encode(Frame frame, ByteBuffer out) {
         encode(frame, encodedLength(frame), out);
     }
 
     /**
-     * The same for a frame that was measured before.
+     * Writes a frame whose length is already known, and advances the buffer's position.
      *
-     * @param length its {@link #encodedLength}
-     * @throws BufferOverflowException if it does not fit; nothing was written
+     * @param length the frame's {@link #encodedLength}
+     * @throws BufferOverflowException if the frame does not fit; nothing is written
      */
     public static void encode(Frame frame, int length, ByteBuffer out) {
         if (out.remaining() < length) {
@@ -135,7 +134,7 @@ public final class FrameCodec {
             body.endWithValues();
             if (out.hasRemaining()) {
                 throw new IllegalArgumentException("frame length: " + length + " bytes, but only "
-                        + (out.position() - start) + " bytes were to write");
+                        + (out.position() - start) + " bytes were written");
             }
             writeHeader(frame, kind, out, start, fieldsEnd);
             end = start + length;
@@ -144,7 +143,7 @@ public final class FrameCodec {
         }
     }
 
-    /** @param out from there to its limit the whole frame, of which all but the header is written */
+    /** @param out holds the frame from {@code start} to its limit, complete except for the header */
     private static void writeHeader(Frame frame, MessageKind kind, ByteBuffer out, int start, int fieldsEnd) {
         int end = out.limit();
         int fieldsChecksum = checksumOf(out, start + HEADER_BYTES, fieldsEnd);
@@ -160,14 +159,14 @@ public final class FrameCodec {
     }
 
     /**
-     * Length of the whole frame that starts at the buffer's position, for a transport that finds frames in a stream.
-     * Magic, version and range are checked before the length is believed, and then the header's checksum, so that a
-     * damaged length is not waited for. Reads absolutely: the position does not move.
+     * Returns the length of the frame at the buffer's position, so that a transport can split a stream into frames.
+     * Checks the magic, version, length and header checksum, so the transport never waits on a damaged length. The
+     * position does not move.
      *
      * @param header at least {@link #HEADER_BYTES} bytes
-     * @param frameBytesMax longest frame to allow, in bytes
-     * @throws MalformedFrameException if no frame of a known version and an allowed length starts here. The next frame
-     *     cannot be found, so the connection must be closed
+     * @param frameBytesMax maximum frame size
+     * @throws MalformedFrameException if a check fails. The next frame cannot be found, so the connection must be
+     *     closed
      */
     public static int lengthOf(ByteBuffer header, int frameBytesMax) {
         if (header.remaining() < HEADER_BYTES) {
@@ -184,7 +183,7 @@ public final class FrameCodec {
         }
     }
 
-    /** Leaves position and limit anywhere. */
+    /** Changes the position and limit, which the caller restores. */
     private static int checkedLength(ByteBuffer in, int start, int frameBytesMax) {
         int magic = in.getInt(start);
         if (magic != MAGIC) {
@@ -207,11 +206,11 @@ public final class FrameCodec {
     }
 
     /**
-     * Reads the one frame that fills the buffer from position to limit, and moves the position to the limit. What is
-     * allocated is at most a small multiple of the bytes that are there, whatever they say.
+     * Decodes the frame between the buffer's position and limit, and moves the position to the limit. For any input, it
+     * allocates at most a small multiple of the input size.
      *
-     * @throws MalformedFrameException if the bytes are not exactly one frame of a known kind; nothing else is thrown,
-     *     and the position stays where it was
+     * @throws MalformedFrameException if the bytes are not exactly one frame of a known kind. No other exception is
+     *     thrown, and the position is unchanged
      */
     public static Frame decode(ByteBuffer in) {
         int start = in.position();
@@ -223,7 +222,7 @@ public final class FrameCodec {
             end = limit;
             return frame;
         } catch (CorruptValueException | BufferUnderflowException | IllegalArgumentException malformed) {
-            // The records' own checks say what is wrong with a field; here it only becomes one kind of failure.
+            // The records validate their own fields. Report all such failures as one exception type.
             throw new MalformedFrameException("frame: " + malformed);
         } finally {
             in.order(order).limit(limit).position(end);
@@ -263,7 +262,7 @@ public final class FrameCodec {
         return new Frame(founding, group, sender, in.getLong(), message);
     }
 
-    /** Leaves position and limit behind those bytes: a view of them would be an object for every checksum. */
+    /** Moves the position and limit to {@code to}, which avoids allocating a view for each checksum. */
     private static int checksumOf(ByteBuffer whole, int from, int to) {
         CRC32C crc = new CRC32C();
         crc.update(whole.limit(to).position(from));
@@ -277,7 +276,7 @@ public final class FrameCodec {
         }
     }
 
-    /** Strangers mostly speak first, and in text: "GET ", "SSH-". The log line is clearer with it. */
+    /** Shows a printable magic as text, because foreign protocols often start with text such as "GET " or "SSH-". */
     private static String asText(int magic) {
         StringBuilder text = new StringBuilder();
         for (int shift = 24; shift >= 0; shift -= 8) {

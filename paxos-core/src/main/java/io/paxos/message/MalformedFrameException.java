@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.message;
 
-/** Bytes that are not a frame of this version. The connection they came from is closed. */
+/** Thrown for bytes that are not a valid frame. The transport closes the connection that delivered them. */
 public final class MalformedFrameException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -17,37 +17,37 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The messages between members. The frame names the sender. The family is sealed, and tests check that every list
- * that classifies messages covers all of them.
+ * The messages between members. The frame names the sender. The family is sealed, and tests check that every list that
+ * classifies messages covers all of them.
  *
- * <p>Every reply repeats what makes its request unique (ballot and slot, or a nonce), so that late, duplicated and
- * replayed replies change nothing. Every acknowledgement carries the sender's promise; every refusal names the leader
- * the sender follows and its known-chosen prefix.
+ * <p>A reply identifies its request by ballot and slot, or by a nonce. So late and duplicated replies are harmless.
+ * Acknowledgements of accepts and heartbeats carry the sender's promise. Refusals of ballots and commands carry the
+ * sender's leader and its known-chosen prefix (Raft: commit index).
  */
 public sealed interface Message {
 
-    // ---- founding: before anybody may promise --------------------------------------------------------------
+    // ---- founding: precedes all promises -------------------------------------------------------------------
 
     /**
-     * "I am here, and this is how far I am with the founding." Sent to every founding node until activated.
+     * Announces a voter and its founding state. Sent repeatedly to the other founding voters until activation.
      *
-     * @param adopted the founding this member adopted, or {@link FoundingId#NONE}
-     * @param configuration checksum over the founding nodes, quorum system and α that this member was configured with;
-     *     members that differ stop and say so
+     * @param adopted the founding that the sender adopted, or {@link FoundingId#NONE}
+     * @param configuration checksum of the sender's founding plan; a receiver that is not yet activated stops if its
+     *     own differs
      */
     record FoundingGreeting(FoundingId adopted, long configuration) implements Message {}
 
-    /** The founder asks: adopt this. */
+    /** The founder asks the receiver to adopt this founding. */
     record FoundingOffer(Founding founding) implements Message {}
 
-    /** "I adopted it, durably." */
+    /** Confirms that the sender has durably adopted the founding. */
     record FoundingAdopted(FoundingId id) implements Message {
         public FoundingAdopted {
             requireFounding(id);
         }
     }
 
-    /** "Every founding member adopted it: promises and votes are allowed." Relayed by any activated member. */
+    /** Reports that all voters have adopted the founding, so voting may begin. Any activated member can send it. */
     record FoundingActivation(FoundingId id) implements Message {
         public FoundingActivation {
             requireFounding(id);
@@ -55,10 +55,9 @@ public sealed interface Message {
     }
 
     /**
-     * "You are not of this founding": the answer of an activated member to a stranger, such as a wiped member that came
-     * back with another incarnation.
+     * An activated member's answer to a node outside its founding, such as a wiped member with a new incarnation.
      *
-     * @param id the founding of the member that refuses
+     * @param id the sender's founding
      */
     record FoundingRefusal(FoundingId id) implements Message {
         public FoundingRefusal {
@@ -69,19 +68,19 @@ public sealed interface Message {
     // ---- following without a vote --------------------------------------------------------------------------
 
     /**
-     * "I have no vote; what founding do you follow, and how far are you?" Sent to one member at a time, again and again, by a
-     * learner, and by a node whose directory was formatted to follow: the latter is told nothing else.
+     * Asks a voter for its founding, leader and known-chosen prefix. Learners and nodes that have rejoined without a
+     * vote send it periodically, to one voter at a time.
      *
-     * @param adopted the founding it follows already, or {@link FoundingId#NONE}
+     * @param adopted the founding that the sender follows, or {@link FoundingId#NONE}
      */
     record FollowRequest(FoundingId adopted) implements Message {}
 
     /**
      * An activated member's answer to a {@link FollowRequest}.
      *
-     * @param founding of the member
-     * @param leader whom the member follows, or is; its ballot, or {@link Ballot#NONE}
-     * @param knownChosen the member's known-chosen prefix
+     * @param founding the sender's founding
+     * @param leader the ballot of the leader, which may be the sender; {@link Ballot#NONE} if unknown
+     * @param knownChosen the sender's known-chosen prefix
      */
     record FollowAnswer(Founding founding, Ballot leader, long knownChosen) implements Message {
         public FollowAnswer {
@@ -92,9 +91,9 @@ public sealed interface Message {
     // ---- election: nothing durable changes -----------------------------------------------------------------
 
     /**
-     * "Would you promise?"
+     * Asks whether the receiver would promise a new ballot (Raft: pre-vote).
      *
-     * @param nonce of this canvass
+     * @param nonce identifies this canvass
      * @param knownChosen the candidate's known-chosen prefix
      */
     record Canvass(long nonce, long knownChosen) implements Message {
@@ -104,12 +103,12 @@ public sealed interface Message {
     }
 
     /**
-     * Answer to a canvass.
+     * The answer to a canvass.
      *
-     * @param nonce of the canvass
-     * @param granted yes or no
+     * @param nonce the nonce of the canvass
+     * @param granted whether the sender would promise
      * @param promised the sender's promise
-     * @param leader whom the sender follows; its ballot, or {@link Ballot#NONE}
+     * @param leader the ballot of the sender's leader, or {@link Ballot#NONE}
      * @param knownChosen the sender's known-chosen prefix
      */
     record CanvassReply(long nonce, boolean granted, Ballot promised, Ballot leader, long knownChosen)
@@ -122,11 +121,11 @@ public sealed interface Message {
     // ---- phase 1 -------------------------------------------------------------------------------------------
 
     /**
-     * Phase 1a (Paxos Made Simple, section 2.2), for all slots from {@code from} on.
+     * Phase 1a (Paxos Made Simple, section 2.2): requests a promise and the receiver's votes.
      *
-     * @param ballot the attempt's ballot
-     * @param attempt nonce of the attempt
-     * @param from first slot of the page asked for
+     * @param ballot the ballot to promise
+     * @param attempt the nonce of this leadership attempt
+     * @param from the first slot of the requested page
      */
     record Prepare(Ballot ballot, long attempt, long from) implements Message {
         public Prepare {
@@ -136,17 +135,17 @@ public sealed interface Message {
     }
 
     /**
-     * Phase 1b, one page of it. Slots outside {@code covered}, and slots in {@code unknown}, are not promised by this
-     * page. Slots at or below {@code knownChosen} are chosen: they are fetched, never free.
+     * Phase 1b: one page of a promise. The page counts towards a quorum only for slots in {@code covered} that are not
+     * in {@code unknown}. Slots up to {@code knownChosen} are chosen, and the proposer must fetch their values.
      *
-     * @param ballot of the prepare
-     * @param attempt of the prepare
-     * @param covered the slots this page speaks for; up to {@link Slots#MAX} on the last page
-     * @param floor everything at or below is in a snapshot
-     * @param knownChosen the sender's known-chosen prefix at that moment
-     * @param votes the last vote in each covered slot above the prefix that has one, ascending
-     * @param chosen covered slots above the prefix known chosen, with their value, ascending; overrides ballots
-     * @param unknown covered slots whose vote may have been damaged
+     * @param ballot the ballot of the prepare
+     * @param attempt the nonce of the prepare
+     * @param covered the slots that this page reports; ends at {@link Slots#MAX} on the last page
+     * @param floor the slot up to which a snapshot replaces the sender's log
+     * @param knownChosen the part of the known-chosen prefix that the sender can serve
+     * @param votes the sender's last votes in the covered slots above the prefix, in slot order
+     * @param chosen known-chosen values in the covered slots above the prefix, in slot order; they override votes
+     * @param unknown covered slots whose vote or value may have been lost
      */
     record Promise(
             Ballot ballot,
@@ -177,14 +176,14 @@ public sealed interface Message {
 
     // ---- phase 2 -------------------------------------------------------------------------------------------
 
-    /** Phase 2a. */
+    /** Phase 2a: asks the receiver to vote for the proposal. */
     record Accept(Proposal proposal) implements Message {}
 
     /**
-     * Phase 2b: the sender voted at {@code ballot} in every slot of the range, durably.
+     * Phase 2b: the sender has durably voted at {@code ballot} in every slot of the range.
      *
-     * @param ballot of the accepts
-     * @param slots one or more neighbouring slots
+     * @param ballot the ballot of the accepts
+     * @param slots one or more consecutive slots
      * @param promised the sender's promise
      * @param knownChosen the sender's known-chosen prefix
      */
@@ -196,13 +195,14 @@ public sealed interface Message {
     }
 
     /**
-     * A prepare or an accept was refused: the sender promised a higher ballot, or knows the slot chosen already.
+     * Rejects a prepare or an accept. Usually the sender has promised a higher ballot, or knows that the slot is
+     * chosen.
      *
-     * @param ballot of the refused message
-     * @param attempt nonce of the refused prepare; 0 for an accept
-     * @param slot of the refused message
+     * @param ballot the ballot of the rejected message
+     * @param attempt the nonce of the rejected prepare; 0 for an accept
+     * @param slot the slot of the rejected message
      * @param promised the sender's promise
-     * @param leader whom the sender follows; its ballot, or {@link Ballot#NONE} if no live leader
+     * @param leader the ballot of the sender's live leader, or {@link Ballot#NONE}
      * @param knownChosen the sender's known-chosen prefix
      */
     record Rejected(Ballot ballot, long attempt, long slot, Ballot promised, Ballot leader, long knownChosen)
@@ -217,10 +217,10 @@ public sealed interface Message {
     // ---- leading -------------------------------------------------------------------------------------------
 
     /**
-     * "I lead at this ballot."
+     * The leader's periodic announcement of its leadership.
      *
-     * @param ballot the leader's
-     * @param sequence counts the heartbeats of this ballot, from 1
+     * @param ballot the leader's ballot
+     * @param sequence numbers the heartbeats of this ballot, from 1
      * @param hasQuorum whether a phase-2 quorum acknowledged within an election timeout
      * @param knownChosen the leader's known-chosen prefix
      */
@@ -232,14 +232,14 @@ public sealed interface Message {
     }
 
     /**
-     * Answer to a heartbeat. It counts only if {@code promised} is the leader's ballot.
+     * The answer to a heartbeat. It counts only if {@code promised} is the leader's ballot.
      *
-     * @param ballot of the heartbeat
-     * @param sequence of the heartbeat
+     * @param ballot the ballot of the heartbeat
+     * @param sequence the number of the heartbeat
      * @param promised the sender's promise
-     * @param leader whom the sender follows; its ballot, or {@link Ballot#NONE}
+     * @param leader the ballot of the sender's leader, or {@link Ballot#NONE}
      * @param knownChosen the sender's known-chosen prefix
-     * @param fit whether the sender's disk is well, so that it could lead
+     * @param fit whether the sender is healthy enough to lead
      */
     record HeartbeatAck(Ballot ballot, long sequence, Ballot promised, Ballot leader, long knownChosen, boolean fit)
             implements Message {
@@ -250,11 +250,11 @@ public sealed interface Message {
     }
 
     /**
-     * Every slot of the range is chosen at this ballot. A learner believes it only for slots in which it voted at
-     * exactly that ballot (hazard P5).
+     * Reports chosen slots, without their values. The receiver uses its own vote only if it voted at exactly this
+     * ballot. Otherwise it fetches the value.
      *
-     * @param ballot at which they were chosen
-     * @param slots one or more neighbouring slots
+     * @param ballot the ballot at which the slots were chosen
+     * @param slots one or more consecutive slots
      * @param knownChosen the sender's known-chosen prefix
      */
     record ChosenNotice(Ballot ballot, SlotRange slots, long knownChosen) implements Message {
@@ -265,12 +265,12 @@ public sealed interface Message {
     }
 
     /**
-     * "I lead at this ballot and want to lead no longer: stand now, without a canvass." No more than a hint: acceptors
-     * promise a higher ballot as always, whether or not anybody was asked to stand.
+     * The leader asks the receiver to start phase 1 without a canvass (Raft: TimeoutNow). This is only a hint.
+     * Acceptors treat the successor's ballot like any other.
      *
-     * @param ballot the leader's
-     * @param nonce of the hand-over; the same in every repetition of it, another in every other one
-     * @param knownChosen the leader's known-chosen prefix; who knows less is not to stand yet
+     * @param ballot the leader's ballot
+     * @param nonce identifies the transfer; repeated offers have the same nonce
+     * @param knownChosen the prefix that the receiver must reach before it takes over
      */
     record LeadershipOffer(Ballot ballot, long nonce, long knownChosen) implements Message {
         public LeadershipOffer {
@@ -282,12 +282,12 @@ public sealed interface Message {
     // ---- reads ---------------------------------------------------------------------------------------------
 
     /**
-     * The leader asks: "do you still promise nothing above my ballot?" A quorum that answers yes proves that nobody else
-     * could choose anything before this was sent (and, if it grants, before the lease is over).
+     * The leader asks voters to confirm that they have promised no higher ballot. A quorum of confirmations proves that
+     * no later leader chose a value before this was sent. With a lease, the proof lasts until the lease ends.
      *
-     * @param ballot the leader's
-     * @param round counts the rounds of this ballot, from 1; a repetition has the same
-     * @param leaseMillis how long the member shall promise nobody else from when it hears this; 0 if no lease is asked for
+     * @param ballot the leader's ballot
+     * @param round the round's number, from 1; unchanged in a retransmission
+     * @param leaseMillis the requested lease, measured from receipt; 0 for none
      */
     record ReadRound(Ballot ballot, long round, long leaseMillis) implements Message {
         public ReadRound {
@@ -300,11 +300,12 @@ public sealed interface Message {
     }
 
     /**
-     * "When I heard that, I had promised nothing above the ballot." One that has says nothing. It reveals no promise.
+     * Confirms that the sender had promised no higher ballot when it received the {@link ReadRound}. A member with a
+     * higher promise does not answer. The answer reveals no promise.
      *
-     * @param ballot of the round
-     * @param round of the round
-     * @param granted whether the lease was granted that was asked for
+     * @param ballot the ballot of the round
+     * @param round the number of the round
+     * @param granted whether the sender granted the requested lease
      */
     record ReadRoundAnswer(Ballot ballot, long round, boolean granted) implements Message {
         public ReadRoundAnswer {
@@ -313,11 +314,11 @@ public sealed interface Message {
     }
 
     /**
-     * "From which slot on is what I have not old?" Goes to the leader, perhaps over one relay.
+     * Asks the leader for a read point (Raft: read index), directly or through one relay.
      *
-     * @param relays how many members may still pass it on; 1 or 0
-     * @param origin who wants to know; the answer goes there
-     * @param nonce of this request; the origin never uses it again
+     * @param relays how many members may still forward it; 1 or 0
+     * @param origin the requesting node, which receives the answer
+     * @param nonce identifies the request; the origin never reuses it
      */
     record ReadPointRequest(int relays, NodeId origin, long nonce) implements Message {
         public ReadPointRequest {
@@ -329,12 +330,12 @@ public sealed interface Message {
     }
 
     /**
-     * Whatever was answered to anybody before the request was sent is in the slots up to the point.
+     * Delivers a read point. The slots up to it contain every command that completed before the request was sent.
      *
-     * @param origin of the request, for a relay to pass the answer on
-     * @param nonce of the request
-     * @param ballot of the leader that had it confirmed
-     * @param point the slot
+     * @param origin the requesting node, to which a relay forwards the answer
+     * @param nonce the nonce of the request
+     * @param ballot the ballot that a quorum confirmed
+     * @param point the slot to apply before reading
      */
     record ReadPointAnswer(NodeId origin, long nonce, Ballot ballot, long point) implements Message {
         public ReadPointAnswer {
@@ -344,10 +345,10 @@ public sealed interface Message {
     }
 
     /**
-     * "The leader of that ballot reads by its lease no more, and never will again": who granted it is free. Sent by that
-     * leader before it hands over, and by its successor before it asks for promises.
+     * Reports that a leader has permanently given up the lease of its ballot, which releases the grantors. The leader
+     * sends it before a leadership offer, and the successor repeats it before phase 1.
      *
-     * @param ballot the leader's
+     * @param ballot the ballot of the lease
      */
     record LeaseSurrender(Ballot ballot) implements Message {
         public LeaseSurrender {
@@ -358,11 +359,11 @@ public sealed interface Message {
     // ---- catch-up ------------------------------------------------------------------------------------------
 
     /**
-     * "Send me chosen values." Any member answers that knows them.
+     * Requests chosen values from any member that has them.
      *
-     * @param nonce of this request
-     * @param slots what is wanted; the answer may cover less
-     * @param knownChosen the sender's known-chosen prefix: slots in it were here once, and their values are lost
+     * @param nonce identifies the request
+     * @param slots the requested slots; the answer may cover fewer
+     * @param knownChosen the sender's known-chosen prefix; requested slots within it are values that it has lost
      */
     record CatchUpRequest(long nonce, SlotRange slots, long knownChosen) implements Message {
         public CatchUpRequest {
@@ -373,10 +374,10 @@ public sealed interface Message {
     /**
      * A bounded page of chosen values.
      *
-     * @param nonce of the request
-     * @param from first slot wanted
-     * @param chosen values of {@code from}, {@code from} + 1, … without a gap; empty if the sender has none
-     * @param floor everything at or below comes as a snapshot
+     * @param nonce the nonce of the request
+     * @param from the first requested slot
+     * @param chosen the values of consecutive slots starting at {@code from}; empty if the sender has none
+     * @param floor slots up to this one are available only as a snapshot
      * @param knownChosen the sender's known-chosen prefix
      */
     record CatchUpPage(long nonce, long from, List<Proposal> chosen, long floor, long knownChosen) implements Message {
@@ -397,9 +398,9 @@ public sealed interface Message {
     // ---- learners -------------------------------------------------------------------------------------------
 
     /**
-     * A leader tells a learner what it saw chosen a moment ago, values and all: a learner voted for none of them.
+     * The leader pushes newly chosen values to a learner. A notice would not suffice, because a learner has no votes.
      *
-     * @param chosen ascending, at least one; gaps are fetched
+     * @param chosen at least one value, in slot order; the learner fetches the slots in any gaps
      * @param knownChosen the sender's known-chosen prefix
      */
     record ChosenValues(List<Proposal> chosen, long knownChosen) implements Message {
@@ -420,8 +421,8 @@ public sealed interface Message {
     }
 
     /**
-     * A learner says how far it is: it holds every chosen value up to there, durably. It counts for nothing; it bounds what the
-     * leader sends it unasked, and status pages show it.
+     * A learner reports the prefix that it holds durably. The report counts in no quorum. Voters use it for flow
+     * control, for monitoring, and to find a source for catch-up.
      *
      * @param knownChosen the sender's known-chosen prefix
      */
@@ -434,12 +435,12 @@ public sealed interface Message {
     // ---- snapshots -----------------------------------------------------------------------------------------
 
     /**
-     * "Send me a piece of a snapshot." Whoever asks decides how much is under way.
+     * Requests a piece of a snapshot. The requester controls how many pieces are in flight.
      *
-     * @param nonce of this request
-     * @param wanted which; {@link SnapshotId#NONE} for the newest there is
-     * @param offset where the piece begins, in bytes
-     * @param length at most so many bytes
+     * @param nonce identifies the request
+     * @param wanted the snapshot, or {@link SnapshotId#NONE} for the newest
+     * @param offset the byte offset of the piece
+     * @param length maximum size of the piece in bytes
      */
     record SnapshotRequest(long nonce, SnapshotId wanted, long offset, int length) implements Message {
         public SnapshotRequest {
@@ -453,10 +454,10 @@ public sealed interface Message {
     /**
      * A piece of a snapshot.
      *
-     * @param nonce of the request
-     * @param id which it is of; {@link SnapshotId#NONE} if the sender has not got what was asked for
-     * @param offset where the piece begins, in bytes
-     * @param piece its bytes, which may be fewer than asked for; none if {@code id} is none or the offset is its end
+     * @param nonce the nonce of the request
+     * @param id the snapshot, or {@link SnapshotId#NONE} if the sender lacks the requested one
+     * @param offset the byte offset of the piece
+     * @param piece the bytes, possibly fewer than requested; empty without a snapshot or at its end
      */
     record SnapshotPiece(long nonce, SnapshotId id, long offset, Value piece) implements Message {
         public SnapshotPiece {
@@ -470,10 +471,10 @@ public sealed interface Message {
     // ---- forwarding ----------------------------------------------------------------------------------------
 
     /**
-     * Commands on their way to the leader. Nothing is lost if this is: their session sends them again.
+     * Forwards commands to the leader. If the message is lost, their sessions resend them.
      *
-     * @param relays how many members may still pass it on; 1 or 0
-     * @param commands in the order of each session, several sessions mixed; at least one
+     * @param relays how many members may still forward it; 1 or 0
+     * @param commands at least one command; sessions may interleave, but each session's commands are in order
      */
     record Forward(int relays, List<Command> commands) implements Message {
         public Forward {
@@ -487,21 +488,21 @@ public sealed interface Message {
         }
     }
 
-    /** Why a forward went no further. */
+    /** Why forwarded commands were refused. */
     enum RefusalReason {
-        /** The receiver neither leads nor may relay, or knows no leader. */
+        /** The receiver can neither accept the commands nor relay them to a leader. */
         NO_LEADER,
         /** The leader's queue is full. */
         OVERLOADED
     }
 
     /**
-     * Commands of a node's session were refused: those from that sequence on.
+     * Refuses the commands of a node's session, starting at {@code firstSequence}.
      *
-     * @param reason why
-     * @param firstSequence session sequence of the first refused command
-     * @param origin whose session it is, for a relay to pass the refusal on
-     * @param leader whom the sender follows; its ballot, or {@link Ballot#NONE}
+     * @param reason the reason for the refusal
+     * @param firstSequence sequence number of the first refused command
+     * @param origin the session's owner, to which a relay forwards the refusal
+     * @param leader the ballot of the sender's leader, or {@link Ballot#NONE}
      * @param knownChosen the sender's known-chosen prefix
      */
     record ForwardRefused(RefusalReason reason, long firstSequence, MemberId origin, Ballot leader, long knownChosen)
@@ -512,12 +513,13 @@ public sealed interface Message {
     }
 
     /**
-     * Commands of a client were refused: those of that session from that sequence on. A forward may hold several sessions.
+     * Refuses the commands of one client session, starting at {@code firstSequence}. Other sessions in the same forward
+     * are not affected.
      *
-     * @param reason why
-     * @param session whose; its owner is 0
-     * @param firstSequence session sequence of the first refused command
-     * @param leader whom the sender follows; its ballot, or {@link Ballot#NONE}
+     * @param reason the reason for the refusal
+     * @param session the client session, whose owner is 0
+     * @param firstSequence sequence number of the first refused command
+     * @param leader the ballot of the sender's leader, or {@link Ballot#NONE}
      * @param knownChosen the sender's known-chosen prefix
      */
     record ClientRefused(RefusalReason reason, SessionId session, long firstSequence, Ballot leader, long knownChosen)
@@ -527,7 +529,7 @@ public sealed interface Message {
         }
     }
 
-    // ---- what the records check ----------------------------------------------------------------------------
+    // ---- validation ----------------------------------------------------------------------------------------
 
     private static void requireFounding(FoundingId id) {
         if (id.isNone()) {
@@ -535,10 +537,10 @@ public sealed interface Message {
         }
     }
 
-    /** Nobody prepares, votes or leads at {@link Ballot#NONE}. */
+    /** No member prepares, votes or leads at {@link Ballot#NONE}. */
     private static void requireAttempt(Ballot ballot) {
         if (ballot.isNone()) {
-            throw new IllegalArgumentException("ballot: none, where the ballot of an attempt must stand");
+            throw new IllegalArgumentException("ballot: none, where the ballot of an attempt is required");
         }
     }
 
@@ -603,14 +605,14 @@ public sealed interface Message {
         }
     }
 
-    // ---- memory of each other --------------------------------------------------------------------------------
+    // ---- rollback detection ----------------------------------------------------------------------------------
 
     /**
-     * "This is what I saw you make durable." Told to a member that started again, or that answers as if it had
-     * forgotten. One that remembers less was put back from an older copy of its directory, and must stop (hazard S20).
+     * Reports the durable state that the sender has seen of the receiver. Sent after the receiver restarts, or when its
+     * answers suggest lost state. A receiver with an older state was restored from a backup and must stop.
      *
-     * @param promised the highest promise it told the sender
-     * @param slot the highest slot in which it told the sender of a vote; 0 for none
+     * @param promised the highest promise that the receiver has reported
+     * @param slot the highest slot in which it has reported a vote, or 0
      * @param voted the ballot of that vote
      */
     record Remembered(Ballot promised, long slot, Ballot voted) implements Message {

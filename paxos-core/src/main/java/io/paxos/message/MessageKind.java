@@ -8,9 +8,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of messages on the wire: for each its code, which never changes and is never used again, and its fields in
- * their order. {@code FrameCodecTest} fails for a message that has no line here. The layouts in words are in
- * {@code docs/wire-format.md}.
+ * The wire code and field layout of each message. Codes never change and are never reused. {@code FrameCodecTest} fails
+ * for a message without an entry. {@code docs/wire-format.md} describes the layouts.
  */
 @SuppressWarnings("ImmutableEnumChecker") // its functions hold no state
 enum MessageKind {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What travels between members: one record a message, and their binary form.
+ * The messages between members, with one record per message, and their binary encoding.
  *
- * <p>In: the protocol makes messages, a transport carries them. Out: bytes in a {@link io.paxos.message.Frame}. Nothing
- * here decides anything. Decoding trusts nothing: every length is checked before it is allocated by, and whatever is
- * malformed ends in one {@link io.paxos.message.MalformedFrameException}.
+ * <p>The protocol creates messages, and a transport delivers them in {@link io.paxos.message.Frame}s. This package
+ * holds no protocol logic. The decoder checks every length before it allocates, and reports all malformed input as a
+ * {@link io.paxos.message.MalformedFrameException}.
  */
 @NullMarked
 package io.paxos.message;

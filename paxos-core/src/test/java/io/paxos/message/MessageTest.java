@@ -24,7 +24,7 @@ class MessageTest {
 
     @Test
     void nobodyPreparesVotesOrLeadsAtNoBallot() {
-        String refusal = "ballot: none, where the ballot of an attempt must stand";
+        String refusal = "ballot: none, where the ballot of an attempt is required";
         SlotRange slots = new SlotRange(1, 1);
         Ballot none = Ballot.NONE;
         assertRefused(refusal, () -> new Message.Prepare(none, 1, 1));
