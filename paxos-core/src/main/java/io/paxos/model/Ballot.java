@@ -2,18 +2,18 @@
 package io.paxos.model;
 
 /**
- * The number of one attempt to lead (the "proposal number" of Paxos Made Simple, section 2.2). Totally ordered by
- * round, then owner; since the owner carries its incarnation, no two attempts ever share a ballot (hazards S5, P8).
+ * Identifies one leadership attempt (Raft: term; Paxos Made Simple, section 2.2: proposal number). Ballots are ordered
+ * by round, then by owner. The owner includes its incarnation, so even a wiped node never reuses a ballot.
  *
  * @param round from 1 to {@link #ROUND_MAX}; 0 only in {@link #NONE}
- * @param owner the one member that may propose at this ballot
+ * @param owner the only member that may propose at this ballot
  */
 public record Ballot(long round, MemberId owner) implements Comparable<Ballot> {
 
     /** Below every ballot that can be prepared. */
     public static final Ballot NONE = new Ballot(0, MemberId.NONE);
 
-    /** The last usable round; an attempt above it stops the node instead of wrapping (hazard P9). */
+    /** The last usable round. A node that needs a higher one stops instead of overflowing. */
     public static final long ROUND_MAX = Long.MAX_VALUE - 1;
 
     public Ballot {
@@ -44,7 +44,7 @@ public record Ballot(long round, MemberId owner) implements Comparable<Ballot> {
         return byRound != 0 ? byRound : owner.compareTo(other.owner);
     }
 
-    /** As in {@code 7.n2}; the incarnation is left out. */
+    /** Returns text such as {@code 7.n2}, without the incarnation. */
     @Override
     public String toString() {
         return isNone() ? "none" : round + "." + owner.node();

@@ -6,18 +6,17 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What one slot's {@link Value} says: the leader's stamp and some commands, in the order in which they apply. The
- * layout is frozen (big-endian):
- *
+ * The content of one slot's {@link Value}: the leader's timestamp and the commands in apply order. The layout is fixed
+ * and big-endian:
  * <pre>
  * batch    formatLevel u16 | group u32 | agreedTimeMillis u64 | featureLevel u16 | count u32 | command × count
  * command  kind u8 | session.owner u64 | session.tag u64 | boot u64 | sequence u64 | acknowledgedBelow u64
  *          | length u32 | bytes
  * </pre>
  *
- * @param group the log this batch belongs to; 0 until one node carries several
- * @param agreedTimeMillis the leader's stamp; never goes back from slot to slot
- * @param featureLevel what the commands may rely on; 0 for now
+ * @param group the log that this batch belongs to; nodes use only group 0
+ * @param agreedTimeMillis the leader's timestamp; agreed time is the maximum over all batches up to this one
+ * @param featureLevel the feature level that the commands require; nodes use only level 0
  * @param commands at least one, at most {@link #COMMANDS_MAX}
  */
 public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Command> commands) {
@@ -28,7 +27,7 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
     /** Bytes before the first command. */
     public static final int HEADER_BYTES = 2 + 4 + 8 + 2 + 4;
 
-    /** Most commands in one batch. */
+    /** Maximum number of commands in one batch. */
     public static final int COMMANDS_MAX = 65_536;
 
     private static final int TIME_OFFSET = 2 + 4;
@@ -50,7 +49,7 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
         return new Batch(0, agreedTimeMillis, 0, List.of(Command.noOp()));
     }
 
-    /** Encodes the batch; done once in the life of a value. */
+    /** Encodes the batch. The leader does this once, and the bytes then travel unchanged. */
     public Value encode() {
         int length = HEADER_BYTES;
         for (Command command : commands) {
@@ -65,7 +64,7 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
         return Value.of(out.array());
     }
 
-    /** Writes one command as it stands in a batch and in a forward. */
+    /** Writes one command in the layout that batches and forwards use. */
     public static void encode(Command command, ByteBuffer out) {
         out.put(command.kind().code());
         out.putLong(command.session().owner()).putLong(command.session().tag());
@@ -74,9 +73,9 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
     }
 
     /**
-     * Reads one command.
+     * Reads one command. Checks its length before allocating.
      *
-     * @throws CorruptValueException if the bytes are no command; nothing is allocated by an unverified length
+     * @throws CorruptValueException if the bytes are not a valid command
      */
     public static Command decodeCommand(ByteBuffer in) {
         try {
@@ -101,7 +100,7 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
     /**
      * Decodes a value.
      *
-     * @throws CorruptValueException if no version up to this one can have written it
+     * @throws CorruptValueException if the value is malformed or has an unknown format level
      */
     public static Batch decode(Value value) {
         ByteBuffer in = ByteBuffer.wrap(value.bytes());
@@ -131,7 +130,7 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
 
     private static List<Command> decodeCommands(int count, ByteBuffer in) {
         if (count == 1) {
-            return List.of(decodeCommand(in)); // as most batches are where little is going on
+            return List.of(decodeCommand(in)); // the common case under light load
         }
         Command[] commands = new Command[count];
         for (int i = 0; i < count; i++) {
@@ -141,7 +140,7 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
     }
 
     /**
-     * The stamp of an encoded batch, read in place.
+     * Returns the timestamp of an encoded batch without decoding it.
      *
      * @throws CorruptValueException if the value is too short to be a batch
      */

@@ -2,7 +2,7 @@
 package io.paxos.model;
 
 /**
- * The operator's name for a cluster. A node never talks to a member of a cluster of another name.
+ * The operator's name for a cluster. Nodes communicate only if their cluster names are equal.
  *
  * @param name 1 to {@link #LENGTH_MAX} characters of {@code A-Z a-z 0-9 . _ -}
  */

@@ -4,30 +4,30 @@ package io.paxos.model;
 import java.util.Arrays;
 
 /**
- * One command of a batch, with the identity that makes it take effect once.
+ * One command of a batch. Its session, boot and sequence number identify it, so that it takes effect at most once.
  *
- * <p>Ownership: the payload array belongs to the command from construction on and is never written again.
+ * <p>The command takes ownership of the payload array, which must not be modified afterwards.
  */
 public final class Command {
 
-    /** Bytes that a command costs in a batch beside its payload. */
+    /** Encoded size of a command without its payload. */
     public static final int OVERHEAD_BYTES = 1 + 16 + 8 + 8 + 8 + 4;
 
-    /** What a command is for. The codes are part of the format; an unknown one stops the node. */
+    /** The type of a command. The codes are part of the format, and an unknown code in the log stops the node. */
     public enum Kind {
         /** Bytes for the state machine. */
         COMMAND(1),
-        /** Fills a hole, and shows that a new leader can choose. */
+        /** Fills a gap in the log, or shows that a new leader can get values chosen. */
         NO_OP(2),
-        /** Changes the membership. */
+        /** Reserved for membership changes. This version cannot apply it. */
         MEMBERSHIP(3),
         /** Opens a session; closes earlier boots' sessions of the same owner. */
         SESSION_OPEN(4),
         /** Closes a session. */
         SESSION_CLOSE(5),
-        /** Moves agreed time on in an idle cluster. */
+        /** Advances agreed time in an idle cluster. */
         TICK(6),
-        /** Raises the feature level. */
+        /** Reserved for raising the feature level. This version cannot apply it. */
         FEATURE_LEVEL(7);
 
         private static final Kind[] ALL = values();
@@ -65,10 +65,10 @@ public final class Command {
     private final byte[] payload;
 
     /**
-     * @param boot boot of the session's owner; 0 where there is no session
-     * @param sequence from 1 within the session; 0 where there is no session
-     * @param acknowledgedBelow the owner has the results of all sequences below this one
-     * @param payload owned by the command from now on
+     * @param boot the boot number of the session's owner; 0 without a session
+     * @param sequence the sequence number within the session, from 1; 0 without a session
+     * @param acknowledgedBelow the owner has received the results of all lower sequence numbers
+     * @param payload the command's bytes, which are not copied
      */
     public Command(Kind kind, SessionId session, long boot, long sequence, long acknowledgedBelow, byte[] payload) {
         if (boot < 0 || sequence < 0 || acknowledgedBelow < 0) {
@@ -91,7 +91,7 @@ public final class Command {
         return new Command(Kind.NO_OP, SessionId.NONE, 0, 0, 0, new byte[0]);
     }
 
-    /** A command that belongs to no session and does nothing but carry its batch's stamp. */
+    /** Returns a command without a session, which only gets its batch's timestamp into the log. */
     public static Command tick() {
         return new Command(Kind.TICK, SessionId.NONE, 0, 0, 0, new byte[0]);
     }
@@ -116,12 +116,12 @@ public final class Command {
         return acknowledgedBelow;
     }
 
-    /** The payload itself, not a copy: read only. */
+    /** Returns the payload without copying it. Do not modify it. */
     public byte[] payload() {
         return payload;
     }
 
-    /** Bytes it takes in a batch. */
+    /** Returns the encoded size in bytes. */
     public int encodedLength() {
         return OVERHEAD_BYTES + payload.length;
     }

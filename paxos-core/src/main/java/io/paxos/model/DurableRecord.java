@@ -1,30 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
-/**
- * What an acceptor must remember across a crash. The core emits these in the order in which they must reach the disk;
- * the journal keeps them in that order.
- */
+/** A state change that must survive a crash. The journal stores the records in the order that the core emits them. */
 public sealed interface DurableRecord {
 
     /**
-     * No ballot below this one will be promised or accepted any more, in any slot.
+     * A promise to reject all lower ballots, in every slot.
      *
-     * @param ballot the promise
-     * @param attempt nonce of the attempt to lead that asked for it; 0 if an accept raised the promise
+     * @param ballot the promised ballot
+     * @param attempt the nonce of the prepare; 0 if an accept raised the promise
      */
     record Promised(Ballot ballot, long attempt) implements DurableRecord {}
 
-    /** A vote; it raises the promise to its ballot in the same record (hazard S4). */
+    /** A vote. The same record raises the promise to the vote's ballot, so a crash cannot separate the two. */
     record Accepted(Proposal proposal) implements DurableRecord {}
 
-    /** A value known to be chosen that this acceptor did not vote for at that ballot: it was fetched. */
+    /** A chosen value for which the journal holds no readable vote at the chosen ballot. */
     record Chosen(Proposal proposal) implements DurableRecord {}
 
     /**
-     * Every slot up to here is known chosen, and the journal holds the chosen value of each above the floor.
+     * Marks the known-chosen prefix. The journal holds the chosen value of each slot in it above the floor.
      *
-     * @param slot the last of them
+     * @param slot the last slot of the prefix
      */
     record KnownChosen(long slot) implements DurableRecord {
         public KnownChosen {
@@ -33,7 +30,7 @@ public sealed interface DurableRecord {
     }
 
     /**
-     * Everything up to here is in a snapshot and may be gone from the journal.
+     * Marks the slots that a snapshot covers. The journal may delete their values.
      *
      * @param floor the last such slot
      */
@@ -56,9 +53,9 @@ public sealed interface DurableRecord {
         }
     }
 
-    /** This member agreed to be of that founding, and will never be of another. */
+    /** This member has adopted the founding, and will never adopt another. */
     record FoundingAdopted(Founding founding) implements DurableRecord {}
 
-    /** Every founding member adopted it: promises and votes are allowed from here on. */
+    /** All voters have adopted the founding, so this member may take part in the protocol. */
     record FoundingActivated(FoundingId id) implements DurableRecord {}
 }

@@ -5,23 +5,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member remembers when it starts: the sum of its {@link DurableRecord}s.
+ * The state that a member recovers from its {@link DurableRecord}s at startup.
  *
- * @param self node id and incarnation of the directory
- * @param boot this start's number, already durable, from 1
- * @param founding the founding adopted, or null
+ * @param self the node id and the directory's incarnation
+ * @param boot the number of this start, from 1; already durable
+ * @param founding the adopted founding, or null
  * @param activated whether the founding was activated
- * @param promised highest ballot promised or accepted, or {@link Ballot#NONE}
- * @param attempt nonce of the attempt promised to; 0 if an accept raised the promise, or nothing was promised
- * @param floor everything at or below is in a snapshot; 0 for nothing
- * @param knownChosen the last known-chosen mark; 0 for none. The journal holds the chosen value of each slot above the
- *     floor up to it that is not {@code unknown}
- * @param lastChosenTimeMillis stamp of the batch in slot {@code knownChosen}; 0 if there is none
- * @param votes the last vote in each slot above {@code knownChosen} that has one, ascending
- * @param chosen slots above {@code knownChosen} that were recorded as chosen, ascending
- * @param unknown slots above the floor of which something was damaged, ascending: above {@code knownChosen} nobody knows the
- *     last vote, and {@code votes} has none of them; at or below it the chosen value cannot be read
- * @param voteless whether the directory was formatted to follow without a vote, in the place of one that was lost
+ * @param promised the highest ballot promised or accepted, or {@link Ballot#NONE}
+ * @param attempt the nonce of the promised prepare; 0 if an accept raised the promise or there is none
+ * @param floor the slot up to which a snapshot replaces the log, or 0
+ * @param knownChosen the last known-chosen mark, or 0. The journal holds all chosen values above the floor up to this
+ *     slot, except those in {@code unknown}
+ * @param lastChosenTimeMillis the timestamp of the batch in slot {@code knownChosen}, or 0
+ * @param votes the last vote in each slot above {@code knownChosen} that has one, in slot order
+ * @param chosen the values recorded as chosen above {@code knownChosen}, in slot order
+ * @param unknown damaged slots above the floor, in order. Up to {@code knownChosen}, their chosen value is unreadable.
+ *     Above it, their last vote is unknown and absent from {@code votes}
+ * @param voteless whether the directory replaces a lost one and was formatted to follow without a vote
  */
 public record DurableState(
         MemberId self,
@@ -54,7 +54,7 @@ public record DurableState(
         }
     }
 
-    /** What a member remembers that has a vote. */
+    /** Creates a state with {@code voteless} set to false. */
     public DurableState(
             MemberId self,
             long boot,
@@ -84,7 +84,7 @@ public record DurableState(
                 false);
     }
 
-    /** A directory formatted a moment ago. */
+    /** Returns the state of a newly formatted directory. */
     public static DurableState fresh(MemberId self) {
         return new DurableState(self, 1, null, false, Ballot.NONE, 0, 0, 0, 0, List.of(), List.of(), List.of());
     }

@@ -2,7 +2,7 @@
 package io.paxos.model;
 
 /**
- * Who the first voters are, agreed once and for ever.
+ * The result of bootstrapping a cluster: its unique id and its initial membership. It never changes.
  *
  * @param id never {@link FoundingId#NONE}
  * @param membership the founding membership, with the incarnation of every voter

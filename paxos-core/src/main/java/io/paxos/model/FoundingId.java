@@ -4,15 +4,15 @@ package io.paxos.model;
 import java.util.HexFormat;
 
 /**
- * Names one founding of a cluster: 128 random bits that the founder mints together with the founding membership. Two
- * clusters never share one, whatever their operators call them.
+ * Identifies a {@link Founding} by 128 random bits that the founder generates. It distinguishes clusters even if they
+ * have the same name.
  *
- * @param high random
- * @param low random; both halves are 0 only in {@link #NONE}
+ * @param high the upper 64 bits
+ * @param low the lower 64 bits; both halves are 0 only in {@link #NONE}
  */
 public record FoundingId(long high, long low) {
 
-    /** A member that has adopted no founding yet. */
+    /** The id that a member reports before it has adopted a founding. */
     public static final FoundingId NONE = new FoundingId(0, 0);
 
     public boolean isNone() {

@@ -4,11 +4,11 @@ package io.paxos.model;
 import java.util.List;
 
 /**
- * What every founding member is configured with before the founding: the same on each of them.
+ * The configuration for founding a cluster. It must be equal on all founding members.
  *
- * @param voters node ids of the founding voters, ascending, no duplicates, 1 to {@link Membership#VOTERS_MAX}
- * @param learners node ids of the founding learners, ascending, no voter among them, at most {@link Membership#LEARNERS_MAX}
- * @param quorums fits the number of voters
+ * @param voters 1 to {@link Membership#VOTERS_MAX} distinct node ids; stored in ascending order
+ * @param learners at most {@link Membership#LEARNERS_MAX} distinct ids of other nodes; stored in ascending order
+ * @param quorums a quorum system that is valid for the number of voters
  * @param alpha slots that may be open above the chosen prefix, 1 to {@link Membership#ALPHA_MAX}
  */
 public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSystem quorums, int alpha) {
@@ -64,7 +64,7 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
         }
     }
 
-    /** Whether that membership is what this plan leads to, whatever the incarnations. */
+    /** Whether the membership equals this plan, ignoring incarnations. */
     public boolean matches(Membership membership) {
         return membership.voters().stream().map(MemberId::node).toList().equals(voters)
                 && membership.learners().equals(learners)
@@ -72,7 +72,7 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
                 && membership.alpha() == alpha;
     }
 
-    /** Whether that node learns without a vote. */
+    /** Whether the node is a learner. */
     public boolean isLearner(NodeId node) {
         return learners.contains(node);
     }
@@ -82,7 +82,7 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
         return voters.get(0);
     }
 
-    /** The same on two members exactly if their plans are, up to chance: 64 bits of FNV-1a over the plan's text. */
+    /** Returns a 64-bit FNV-1a hash of the plan's text, by which members compare their plans. */
     public long checksum() {
         long hash = 0xcbf29ce484222325L;
         String text = voters + " " + quorums + " " + alpha + (learners.isEmpty() ? "" : " " + learners);

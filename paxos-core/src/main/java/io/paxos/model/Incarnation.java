@@ -4,14 +4,14 @@ package io.paxos.model;
 import java.util.HexFormat;
 
 /**
- * One life of a data directory: 64 random bits minted when it is formatted. A wiped disk under a known node id is
- * another incarnation, and no vote of it counts (hazard S18).
+ * Identifies a data directory by 64 random bits, generated when it is formatted. A node with a wiped disk gets a new
+ * incarnation. Its votes do not count, because it has forgotten its earlier promises.
  *
  * @param bits random; 0 only in {@link #NONE}
  */
 public record Incarnation(long bits) implements Comparable<Incarnation> {
 
-    /** Stands for "no incarnation" in a ballot that nobody owns. */
+    /** The incarnation of {@link MemberId#NONE}. */
     public static final Incarnation NONE = new Incarnation(0);
 
     public boolean isNone() {

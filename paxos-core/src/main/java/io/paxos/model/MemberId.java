@@ -2,11 +2,11 @@
 package io.paxos.model;
 
 /**
- * Who a member is to the protocol: its node id together with the incarnation of its directory. Votes are counted for
- * member ids, never for bare node ids.
+ * The identity of a member: its node id and the incarnation of its directory. Quorums count member ids, never bare node
+ * ids.
  *
- * @param node the operator's name for it
- * @param incarnation the life of its directory
+ * @param node the id that the operator assigned
+ * @param incarnation the incarnation of the node's data directory
  */
 public record MemberId(NodeId node, Incarnation incarnation) implements Comparable<MemberId> {
 

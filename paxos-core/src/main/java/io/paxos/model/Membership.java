@@ -6,22 +6,23 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Who votes, who only learns, what a quorum is, and how far ahead of the chosen prefix a leader may propose. Chosen at
- * slot <i>i</i> it governs slots ≥ <i>i</i> + α (Lamport, Malkhi, Zhou: Reconfiguring a State Machine, 2010).
+ * The voters, learners and quorum system of a cluster. α bounds how far a leader may propose beyond the chosen prefix.
+ * In Lamport, Malkhi and Zhou, Reconfiguring a State Machine (2010), a membership chosen in slot <i>i</i> governs slots
+ * ≥ <i>i</i> + α. This library uses the founding membership for all slots.
  *
- * @param version from 1, one higher with every change
- * @param voters in ascending order of member id, 1 to {@link #VOTERS_MAX}, one incarnation a node
- * @param learners in ascending order, no voter among them; by node alone, for nothing depends on what a learner remembers:
- *     one whose directory was lost is the same learner again
- * @param quorums fits the number of voters
+ * @param version the version of the membership, from 1
+ * @param voters 1 to {@link #VOTERS_MAX} members with distinct nodes; stored in ascending order
+ * @param learners other nodes, stored in ascending order. They have no incarnation here, because safety does not depend
+ *     on their state. A learner with a new directory is still the same learner
+ * @param quorums a quorum system that is valid for the number of voters
  * @param alpha slots that may be open above the chosen prefix, 1 to {@link #ALPHA_MAX}
  */
 public record Membership(long version, List<MemberId> voters, List<NodeId> learners, QuorumSystem quorums, int alpha) {
 
-    /** Most voters a membership can have. */
+    /** Maximum number of voters. */
     public static final int VOTERS_MAX = 31;
 
-    /** Most learners a membership can have. */
+    /** Maximum number of learners. */
     public static final int LEARNERS_MAX = 64;
 
     /** Largest α, in slots. */
@@ -68,7 +69,7 @@ public record Membership(long version, List<MemberId> voters, List<NodeId> learn
         }
     }
 
-    /** The voter's bit in a {@link VoterSet}, or -1 if that member does not vote here. */
+    /** Returns the member's bit in a {@link VoterSet}, or -1 if it is not a voter. */
     public int indexOf(MemberId member) {
         return Math.max(-1, Collections.binarySearch(voters, member));
     }
@@ -77,17 +78,17 @@ public record Membership(long version, List<MemberId> voters, List<NodeId> learn
         return indexOf(member) >= 0;
     }
 
-    /** Whether that node learns without a vote, whatever its incarnation. */
+    /** Whether the node is a learner. */
     public boolean isLearner(NodeId node) {
         return Collections.binarySearch(learners, node) >= 0;
     }
 
-    /** Whether the member votes or learns. */
+    /** Whether the member is a voter or a learner. */
     public boolean contains(MemberId member) {
         return isVoter(member) || isLearner(member.node());
     }
 
-    /** The set with the member's bit set; members that do not vote here change nothing. */
+    /** Returns the set with the member added, or the same set if the member is not a voter. */
     public VoterSet add(VoterSet set, MemberId member) {
         int index = indexOf(member);
         return index < 0 ? set : set.with(index);

@@ -8,19 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The one binary form of a {@link Membership} and of a {@link Founding}: on the wire, in the journal and in the payload
- * of a membership command. The layout is frozen (big-endian, whatever the order of the buffer):
- *
+ * Encodes a {@link Membership} or a {@link Founding} for the wire and for disk. The layout is fixed and big-endian,
+ * regardless of the buffer's byte order:
  * <pre>
  * founding    founding.high u64 | founding.low u64 | membership
  * membership  formatLevel u16 | version u64 | alpha u32 | quorums
  *             | voter count u16 | member × count | learner count u16 | learner × count
  * quorums     kind u8 | parameters     1 majority: none     2 flexible sizes: phase1 u16 | phase2 u16
  * member      node u32 | incarnation u64
- * learner     node u32 | 0 u64: whatever its incarnation
+ * learner     node u32 | 0 u64: the incarnation is not stored
  * </pre>
  *
- * <p>Each membership has exactly one encoding: members that stand out of order are refused, not sorted.
+ * <p>Each membership has exactly one encoding. The decoder rejects members that are out of order.
  */
 public final class MembershipCodec {
 
@@ -45,9 +44,9 @@ public final class MembershipCodec {
     }
 
     /**
-     * Writes the founding at the buffer's position and moves the position behind it.
+     * Writes the founding at the buffer's position and advances the position.
      *
-     * @throws BufferOverflowException if it does not fit; nothing was written
+     * @throws BufferOverflowException if it does not fit; nothing is written
      */
     public static void encode(Founding founding, ByteBuffer out) {
         int length = encodedLength(founding);
@@ -58,9 +57,9 @@ public final class MembershipCodec {
     }
 
     /**
-     * Reads a founding at the buffer's position and moves the position behind it; more bytes may follow.
+     * Reads a founding at the buffer's position and advances the position. More bytes may follow.
      *
-     * @throws CorruptValueException if the bytes are no founding; the position stays where it was
+     * @throws CorruptValueException if the bytes are malformed; the position is unchanged
      */
     public static Founding decodeFounding(ByteBuffer in) {
         ByteBuffer slice = in.slice();
@@ -82,9 +81,9 @@ public final class MembershipCodec {
     }
 
     /**
-     * Writes the membership at the buffer's position and moves the position behind it.
+     * Writes the membership at the buffer's position and advances the position.
      *
-     * @throws BufferOverflowException if it does not fit; nothing was written
+     * @throws BufferOverflowException if it does not fit; nothing is written
      */
     public static void encode(Membership membership, ByteBuffer out) {
         int length = encodedLength(membership);
@@ -93,10 +92,10 @@ public final class MembershipCodec {
     }
 
     /**
-     * Reads a membership at the buffer's position and moves the position behind it; more bytes may follow. Allocates no
-     * more than a few kilobytes, whatever the bytes say.
+     * Reads a membership at the buffer's position and advances the position. More bytes may follow. Allocates at most a
+     * few kilobytes for any input.
      *
-     * @throws CorruptValueException if the bytes are no membership; the position stays where it was
+     * @throws CorruptValueException if the bytes are malformed; the position is unchanged
      */
     public static Membership decode(ByteBuffer in) {
         ByteBuffer slice = in.slice();
@@ -191,7 +190,7 @@ public final class MembershipCodec {
             Incarnation incarnation = new Incarnation(in.getLong());
             if (!incarnation.isNone()) {
                 throw new CorruptValueException("membership learners: " + learner + " with incarnation " + incarnation
-                        + ", where none may stand");
+                        + ", where none is allowed");
             }
             addInOrder("learners", learner, learners);
         }
@@ -209,7 +208,7 @@ public final class MembershipCodec {
 
     private static <T extends Comparable<T>> void addInOrder(String field, T member, List<T> members) {
         if (!members.isEmpty() && member.compareTo(members.get(members.size() - 1)) <= 0) {
-            throw new CorruptValueException("membership " + field + ": " + member + " stands out of order");
+            throw new CorruptValueException("membership " + field + ": " + member + " is out of order");
         }
         members.add(member);
     }

@@ -2,9 +2,8 @@
 package io.paxos.model;
 
 /**
- * The name an operator gives a member: a number from 1, written {@code n1}, {@code n2}, … It stays the same when the
- * member's directory is lost and formatted anew; the {@link Incarnation} does not. Never reuse the id of a member that
- * was removed.
+ * The id that an operator assigns to a node, written {@code n1}, {@code n2} and so on. Unlike the {@link Incarnation},
+ * it stays the same when the node's directory is replaced. Never reuse the id of a removed member.
  *
  * @param number from 1 to {@link #NUMBER_MAX}; 0 only in {@link #NONE}
  */
@@ -13,7 +12,7 @@ public record NodeId(int number) implements Comparable<NodeId> {
     /** Largest allowed number. */
     public static final int NUMBER_MAX = 1_000_000;
 
-    /** Stands for "no node" in a ballot that nobody owns. */
+    /** The absence of a node. */
     public static final NodeId NONE = new NodeId(0);
 
     public NodeId {

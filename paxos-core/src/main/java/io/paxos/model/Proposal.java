@@ -2,11 +2,11 @@
 package io.paxos.model;
 
 /**
- * "At this ballot, this value for this slot": what an {@code Accept} asks for, what a vote says, what is chosen.
+ * A value for a slot at a ballot. Represents a request for votes, a vote or a chosen value.
  *
- * @param slot from 1
+ * @param slot the position in the log (Raft: index), from 1
  * @param ballot never {@link Ballot#NONE}
- * @param value what the slot would hold
+ * @param value the proposed content of the slot
  */
 public record Proposal(long slot, Ballot ballot, Value value) {
 

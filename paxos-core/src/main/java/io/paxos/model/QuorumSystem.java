@@ -2,9 +2,9 @@
 package io.paxos.model;
 
 /**
- * Which sets of voters may promise (phase 1) and which may choose (phase 2). The one law: every phase-1 quorum meets
- * every phase-2 quorum (Howard, Malkhi, Spiegelman: Flexible Paxos, 2016, section 3). A system that breaks it cannot be
- * constructed; {@link Membership} checks the fit to its number of voters.
+ * Defines which sets of voters can elect a leader (phase 1) and which can choose a value (phase 2). Every phase-1
+ * quorum must intersect every phase-2 quorum (Howard, Malkhi, Spiegelman: Flexible Paxos, 2016, section 3).
+ * {@link Membership} rejects a system that violates this for its number of voters.
  */
 public sealed interface QuorumSystem permits QuorumSystem.Majority, QuorumSystem.FlexibleSizes {
 
@@ -13,9 +13,9 @@ public sealed interface QuorumSystem permits QuorumSystem.Majority, QuorumSystem
     boolean isPhase2Quorum(VoterSet set, int voters);
 
     /**
-     * Checks that the system works for that many voters.
+     * Checks that the system is valid for this number of voters.
      *
-     * @throws IllegalArgumentException if some phase-1 quorum would miss some phase-2 quorum, or no quorum exists
+     * @throws IllegalArgumentException if a phase-1 and a phase-2 quorum can be disjoint, or a quorum cannot be formed
      */
     void requireFits(int voters);
 
@@ -42,10 +42,10 @@ public sealed interface QuorumSystem permits QuorumSystem.Majority, QuorumSystem
     }
 
     /**
-     * Any {@code phase1} voters promise, any {@code phase2} voters choose, with {@code phase1 + phase2 > voters}.
+     * Quorums of fixed sizes, with {@code phase1 + phase2 > voters}.
      *
-     * @param phase1 from 1
-     * @param phase2 from 1
+     * @param phase1 the number of promises that elect a leader, from 1
+     * @param phase2 the number of votes that choose a value, from 1
      */
     record FlexibleSizes(int phase1, int phase2) implements QuorumSystem {
 

@@ -4,15 +4,14 @@ package io.paxos.model;
 import java.util.HexFormat;
 
 /**
- * Names a session in the replicated session table. A node's own session is named after its member id; sessions of
- * remote clients get names whose {@code owner} is 0.
+ * Identifies a session in the replicated session table. The id of a node's session derives from its member id.
  *
- * @param owner the node number for a node's own session, else 0
- * @param tag the incarnation's bits for a node's own session, else a number unique in the cluster
+ * @param owner the node number for a node's session; 0 for a remote client
+ * @param tag the incarnation's bits for a node's session; for a client, a number that is unique in the cluster
  */
 public record SessionId(long owner, long tag) implements Comparable<SessionId> {
 
-    /** Entries that belong to no session: no-ops, ticks, membership. */
+    /** The id of commands without a session, such as no-ops and ticks. */
     public static final SessionId NONE = new SessionId(0, 0);
 
     /** The session that a node keeps for the commands submitted through it. */

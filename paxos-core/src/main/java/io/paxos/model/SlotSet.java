@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A set of slots, kept as disjoint ranges that do not touch. One thread at a time. */
+/** A set of slots, stored as disjoint, non-adjacent ranges. Not thread-safe. */
 public final class SlotSet {
 
     private final TreeMap<Long, Long> lastByFirst = new TreeMap<>();
@@ -29,7 +29,7 @@ public final class SlotSet {
         return range == null ? null : new SlotRange(range.getKey(), range.getValue());
     }
 
-    /** The lowest slot of the set that is not below this one; 0 if there is none. */
+    /** Returns the lowest slot in the set at or above the given one, or 0. */
     public long lowestFrom(long slot) {
         Map.Entry<Long, Long> range = lastByFirst.floorEntry(slot);
         if (range != null && range.getValue() >= slot) {
@@ -40,7 +40,7 @@ public final class SlotSet {
     }
 
     /**
-     * The part of the range around a slot that lies within bounds.
+     * Returns the range that contains the slot, clipped to the inclusive bounds.
      *
      * @throws IllegalArgumentException if the slot is not in the set
      */
@@ -76,7 +76,7 @@ public final class SlotSet {
         lastByFirst.put(first, last);
     }
 
-    /** Takes one slot out; returns whether it was in. */
+    /** Removes a slot and returns whether it was present. */
     public boolean remove(long slot) {
         Map.Entry<Long, Long> range = lastByFirst.floorEntry(slot);
         if (range == null || range.getValue() < slot) {
@@ -92,7 +92,7 @@ public final class SlotSet {
         return true;
     }
 
-    /** Takes out every slot up to this one. */
+    /** Removes all slots up to and including this one. */
     public void removeUpTo(long slot) {
         for (Map.Entry<Long, Long> each = lastByFirst.firstEntry();
                 each != null && each.getKey() <= slot;
@@ -105,8 +105,8 @@ public final class SlotSet {
     }
 
     /**
-     * Fills gaps between ranges, from below, until there are at most so many ranges: so the memory is bounded, and the set only
-     * ever grows by it. Whoever calls this must be safe with a set that is too large.
+     * Bounds memory by merging the lowest ranges until at most {@code rangesMax} remain. This adds the slots between
+     * them, so the caller must tolerate a superset.
      */
     public void fillGapsBeyond(int rangesMax) {
         while (lastByFirst.size() > rangesMax) {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
-/** Slots are {@code long}s from 1; this says how far they go. */
+/** Range checks for slots. A slot is a position in the log (Raft: index), numbered from 1. */
 public final class Slots {
 
-    /** The largest slot, also "no upper end" in a range. It is far enough from overflow that sums of it are safe. */
+    /** The largest slot. As the end of a range it means unbounded. Adding a count to it does not overflow. */
     public static final long MAX = 1L << 62;
 
     private Slots() {}
 
     /**
-     * Returns the slot if it can hold a value.
+     * Checks and returns a slot number.
      *
      * @throws IllegalArgumentException if it is outside 1..{@link #MAX}
      */
@@ -22,7 +22,7 @@ public final class Slots {
     }
 
     /**
-     * Returns the prefix if it can be "everything up to here": 0 for nothing, else a slot.
+     * Checks and returns the last slot of a log prefix, which is 0 for the empty prefix.
      *
      * @throws IllegalArgumentException if it is outside 0..{@link #MAX}
      */

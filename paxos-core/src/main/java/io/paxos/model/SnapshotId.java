@@ -4,16 +4,16 @@ package io.paxos.model;
 import java.util.HexFormat;
 
 /**
- * Which snapshot, down to its last byte. Members write their snapshots themselves, so two of one slot need not be equal
- * byte for byte; a transfer goes on from another member only with the same id.
+ * Identifies the exact bytes of a snapshot. Each member writes its own snapshots, so two snapshots of one slot may
+ * differ. A transfer can resume from another member only if the ids are equal.
  *
- * @param slot everything at or below is in it
- * @param bytes length of the whole
- * @param checksum CRC32C of the whole
+ * @param slot the last slot that the snapshot includes
+ * @param bytes the snapshot's length
+ * @param checksum the snapshot's CRC32C
  */
 public record SnapshotId(long slot, long bytes, int checksum) {
 
-    /** No snapshot; in a request, the newest one there is. */
+    /** No snapshot. In a request, it selects the newest one. */
     public static final SnapshotId NONE = new SnapshotId(0, 0, 0);
 
     public SnapshotId {

@@ -7,11 +7,11 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * What a slot holds: the bytes of one encoded {@link Batch} and their CRC32C. The bytes are encoded once, by the leader
- * that first proposes them, and are the same on the wire, on every disk and in catch-up; the checksum travels along.
+ * The content of a slot: one encoded {@link Batch} and its CRC32C. The first leader that proposes the batch encodes it.
+ * Bytes and checksum then stay unchanged on the wire and on every disk.
  *
- * <p>Ownership: the array belongs to the value from construction on and is never written again, by anyone. {@link
- * #bytes()} hands out the same array without a copy, to be read only.
+ * <p>The value takes ownership of its array, which must not be modified afterwards. {@link #bytes()} returns that array
+ * without copying it.
  */
 public final class Value {
 
@@ -29,9 +29,9 @@ public final class Value {
     }
 
     /**
-     * Takes ownership of bytes that came from a wire or a disk, with the checksum that came along.
+     * Takes ownership of bytes from the network or a disk, and verifies their checksum.
      *
-     * @throws CorruptValueException if they do not match: such bytes must go no further (hazard S14)
+     * @throws CorruptValueException if the checksum does not match, so that damaged bytes cannot spread
      */
     public static Value verified(byte[] bytes, int checksum) {
         int actual = checksumOf(bytes);
@@ -48,7 +48,7 @@ public final class Value {
         return (int) crc.getValue();
     }
 
-    /** The bytes themselves, not a copy: read only. */
+    /** Returns the bytes without copying them. Do not modify them. */
     public byte[] bytes() {
         return bytes;
     }

@@ -2,16 +2,16 @@
 package io.paxos.model;
 
 /**
- * Some of the voters of one membership, as bits: bit <i>i</i> is the <i>i</i>-th voter in the membership's order. It
- * means nothing without that membership.
+ * A subset of one membership's voters. Bit <i>i</i> represents the <i>i</i>-th voter, so the set is only meaningful
+ * with that membership.
  *
- * @param bits one bit a voter
+ * @param bits one bit per voter
  */
 public record VoterSet(long bits) {
 
     public static final VoterSet EMPTY = new VoterSet(0);
 
-    /** The first {@code count} voters, that is, all of a membership of that size. */
+    /** Returns all voters of a membership of this size. */
     public static VoterSet all(int count) {
         return new VoterSet(count == 0 ? 0 : -1L >>> (Long.SIZE - count));
     }

@@ -75,14 +75,14 @@ class MembershipCodecTest {
         assertCorrupt(MAJORITY, bytes -> bytes.putInt(10, -1), "membership alpha: -1 slots");
         assertCorrupt(MAJORITY, bytes -> bytes.put(14, (byte) 200), "quorum system kind: 200 is unknown");
         assertCorrupt(MAJORITY, bytes -> bytes.putShort(15, (short) -1), "membership voters: 65535 is outside");
-        assertCorrupt(MAJORITY, bytes -> bytes.putInt(17, 3), "membership voters: n2/0200 stands out of order");
+        assertCorrupt(MAJORITY, bytes -> bytes.putInt(17, 3), "membership voters: n2/0200 is out of order");
         assertCorrupt(FLEXIBLE, bytes -> bytes.putShort(15, (short) 2), "must exceed 4 voters");
         assertCorrupt(FLEXIBLE, bytes -> bytes.putInt(71, 4), "membership: node n4 is named twice");
         assertCorrupt(
                 FLEXIBLE,
                 bytes -> bytes.putLong(75, 7),
-                "membership learners: n9 with incarnation 0000000000000007, where none may stand");
-        assertCorrupt(FLEXIBLE, bytes -> bytes.putInt(83, 9), "membership learners: n9 stands out of order");
+                "membership learners: n9 with incarnation 0000000000000007, where none is allowed");
+        assertCorrupt(FLEXIBLE, bytes -> bytes.putInt(83, 9), "membership learners: n9 is out of order");
     }
 
     @Test
