@@ -12,8 +12,7 @@ import io.paxos.synod.SynodMessage.Rejected;
 import java.util.List;
 
 /**
- * The acceptor of Paxos Made Simple, section 2.2: it keeps its word.
- *
+ * The acceptor of Paxos Made Simple, section 2.2. It never votes below its promise.
  * <pre>
  *   promised b ──Prepare(b' ≥ b)──▶ promised b'         answers Promise with its last vote
  *              ──Accept(b' ≥ b, v)──▶ promised b', voted (b', v)   answers Accepted
@@ -41,7 +40,7 @@ public record Acceptor(Memory memory) {
         return remembers(Memory.voted(vote), from, new Accepted(ballot, accept.value()));
     }
 
-    /** Writes first, answers after. A repeated question writes nothing, and its answer still waits for earlier writes. */
+    /** Answers after the write. A repeated request writes nothing, but its answer still waits for earlier writes. */
     private Step<Acceptor> remembers(Memory next, MemberId to, SynodMessage answer) {
         Effects write = next.equals(memory) ? Effects.NONE : Effects.write(next);
         Effects reply = Effects.afterWrites(List.of(new Envelope(to, answer)));

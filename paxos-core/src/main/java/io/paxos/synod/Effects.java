@@ -6,22 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a step asks of the world, in the order that safety needs; as in {@code protocol}:
- *
+ * The output of one step. As in {@code protocol}, the caller must execute it in a safe order:
  * <ol>
- *   <li>{@code writes} go to the disk, in this order, after those of all earlier steps;
- *   <li>{@code sendNow} may leave at once: it depends on no unforced write of any step;
- *   <li>{@code sendAfterWrites} leaves when the writes of this <em>and all earlier steps</em> are forced, also if this
- *       step wrote nothing. What a member addresses to itself comes back to it then.
+ *   <li>{@code writes} go to the disk in list order, after the writes of all earlier steps.
+ *   <li>{@code sendNow} may be sent at once. It depends on no unforced write of any step.
+ *   <li>{@code sendAfterWrites} waits until the writes of this step <em>and all earlier steps</em> are forced, even if
+ *       this step writes nothing. This includes the member's messages to itself.
  * </ol>
  *
- * @param writes what to remember, the last one counts
- * @param sendNow messages free to go
- * @param sendAfterWrites messages that reveal what this member remembers
+ * @param writes states to store; each replaces the previous one
+ * @param sendNow messages to send at once
+ * @param sendAfterWrites messages that reveal this member's durable state
  */
 public record Effects(List<Memory> writes, List<Envelope> sendNow, List<Envelope> sendAfterWrites) {
 
-    /** Nothing happens. */
+    /** No effects. */
     public static final Effects NONE = new Effects(List.of(), List.of(), List.of());
 
     public Effects {
@@ -58,8 +57,8 @@ public record Effects(List<Memory> writes, List<Envelope> sendNow, List<Envelope
     /**
      * A message with its address.
      *
-     * @param to the receiver, perhaps the sender itself
-     * @param message what it says
+     * @param to the receiver, which may be the sender itself
+     * @param message the message to send
      */
     public record Envelope(MemberId to, SynodMessage message) {}
 }

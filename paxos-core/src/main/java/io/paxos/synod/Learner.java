@@ -14,13 +14,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The learner of Paxos Made Simple, section 2.3. A value is chosen when a phase-2 quorum voted for it at <em>one</em>
- * ballot; nobody needs to know. The learner counts for one ballot at a time, the highest it heard of.
+ * The learner of Paxos Made Simple, section 2.3. A value is chosen when a phase-2 quorum has voted for it at
+ * <em>one</em> ballot, even if no member knows it. The learner counts only the votes of the highest ballot that it has
+ * seen.
  *
- * @param group who votes, and what a quorum is
- * @param ballot whose votes are counted, or {@link Ballot#NONE}
- * @param votes who voted at it
- * @param chosen the chosen value once it is known; never changes
+ * @param group the voters and the quorum system
+ * @param ballot the ballot whose votes are counted, or {@link Ballot#NONE}
+ * @param votes the members that voted at that ballot
+ * @param chosen the chosen value, or null until it is known; never changes afterwards
  */
 public record Learner(
         Membership group,

@@ -15,10 +15,10 @@ import io.paxos.synod.SynodMessage.Rejected;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member in its three roles, as a value. It decides nothing itself: it hands each message to the role it is for, and
- * what its own proposer asks to its own acceptor, whose answer comes back as a message, after the force.
+ * The immutable state of one member with its three roles. Routes each message to its role. The proposer's requests
+ * reach the local acceptor directly, and the answers return as messages after the force.
  *
- * @param self who this is
+ * @param self this member
  * @param acceptor promises and votes
  * @param proposer finds the value that may be proposed
  * @param learner counts votes
@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learner learner) {
 
     /**
-     * A member as it starts, for the first time or after a crash.
+     * Returns the initial state, for a first start or after a crash.
      *
      * @param self one of the group's voters
-     * @param group who votes, and what a quorum is
-     * @param remembered what the disk holds; {@link Memory#BLANK} the first time
+     * @param group the voters and the quorum system
+     * @param remembered the state on disk; {@link Memory#BLANK} at the first start
      */
     public static Member start(MemberId self, Membership group, Memory remembered) {
         if (!group.isVoter(self)) {
@@ -45,9 +45,9 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
     }
 
     /**
-     * Begins an attempt at a new ballot, whatever became of the last one. Nothing to do if the chosen value is known.
+     * Abandons any previous attempt and begins one at a new ballot. Does nothing if the chosen value is known.
      *
-     * @param wish what to propose if phase 1 finds no vote; null to find out only
+     * @param wish the value to propose if phase 1 finds no vote; null for a read
      */
     public Step<Member> begin(@Nullable Value wish) {
         if (learner.chosen() != null) {
@@ -62,9 +62,9 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
     }
 
     /**
-     * Takes a message, perhaps late, twice or out of order; from this member itself, too. Nobody but voters is heard.
+     * Processes a message, which may be late, duplicated, reordered or from this member. Ignores non-voters.
      *
-     * @throws IllegalStateException if two values turn out to be chosen; this member must then stop
+     * @throws IllegalStateException if two different values are reported as chosen; this member must then stop
      */
     public Step<Member> onMessage(MemberId from, SynodMessage message) {
         if (!proposer.group().isVoter(from)) {
@@ -86,7 +86,7 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
         throw new IllegalStateException("no role for " + message);
     }
 
-    /** Nobody asks at another member's ballot. */
+    /** Only the owner of a ballot may send requests at it. */
     private static boolean isOwn(Ballot ballot, MemberId from) {
         return ballot.owner().equals(from);
     }
@@ -108,7 +108,7 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
         return new Step<>(new Member(self, acceptor, proposer, step.next()), step.effects());
     }
 
-    /** The others are asked to vote at once; the own acceptor is asked in the same step, and its vote waits for the disk. */
+    /** When phase 2 begins, the local acceptor votes in the same step. Its vote counts only after the force. */
     private Step<Member> withProposer(Step<Proposer> step) {
         Proposer next = step.next();
         Value value = next.value();

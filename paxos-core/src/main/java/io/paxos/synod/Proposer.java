@@ -16,22 +16,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proposer of Paxos Made Simple, section 2.2: one attempt at a time, each at a ballot that is never used again.
- *
+ * The proposer of Paxos Made Simple, section 2.2. It runs one attempt at a time and never reuses a ballot.
  * <pre>
- *   IDLE ──begin: a round above all seen──▶ PREPARING ──promises of a phase-1 quorum──▶ PROPOSING  the value of the highest
- *    ▲                                         │                                              vote reported, else the wish
- *    │                                         └── no vote reported, and no wish ─────▶ FOUND_EMPTY
- *    └── Rejected at its ballot ── from anywhere; begin works from anywhere, too
+ *   IDLE ── begin: a round above all seen ──▶ PREPARING ── promises of a phase-1 quorum ──▶ PROPOSING
+ *    ▲                                           │
+ *    │                                           └── a read, and no vote reported ────────▶ FOUND_EMPTY
+ *    └── Rejected at its ballot, while PREPARING or PROPOSING
  * </pre>
  *
- * @param group who votes, and what a quorum is
- * @param phase where the attempt is
- * @param ballot of the last attempt since the start, or {@link Ballot#NONE}
- * @param highestSeen highest ballot heard of in a refusal
- * @param value while preparing the wish, null for a read; from then on what is proposed
- * @param promised who promised {@code ballot}; empty unless preparing
- * @param highest the highest vote those reported, or null
+ * <p>It proposes the value of the highest reported vote, or the caller's value if there is none. A new attempt can
+ * begin in any phase.
+ *
+ * @param group the voters and the quorum system
+ * @param phase the phase of the attempt
+ * @param ballot the ballot of the last attempt since startup, or {@link Ballot#NONE}
+ * @param highestSeen the highest promise reported in a rejection
+ * @param value while preparing, the caller's value or null for a read; afterwards the proposed value
+ * @param promised the members that promised {@code ballot}; empty unless preparing
+ * @param highest the highest vote that they reported, or null
  */
 public record Proposer(
         Membership group,
@@ -42,7 +44,7 @@ public record Proposer(
         VoterSet promised,
         @Nullable Vote highest) {
 
-    /** Where an attempt is. */
+    /** The phase of an attempt. */
     public enum Phase {
         /** No attempt, or it was refused. */
         IDLE,
@@ -58,7 +60,7 @@ public record Proposer(
         return new Proposer(group, Phase.IDLE, Ballot.NONE, Ballot.NONE, null, VoterSet.EMPTY, null);
     }
 
-    /** Asks everyone but itself. The own promise must be forced first: a proposer that forgot its ballot could reuse it. */
+    /** Sends prepares to the others after the local promise is forced. Otherwise a restart could reuse the ballot. */
     Step<Proposer> begin(MemberId self, Ballot promisedHere, @Nullable Value wish) {
         Ballot known = Ballot.max(ballot, Ballot.max(highestSeen, promisedHere));
         Ballot next = new Ballot(known.round() + 1, self);
@@ -96,7 +98,7 @@ public record Proposer(
         return b.ballot().isAbove(a.ballot()) ? b : a;
     }
 
-    /** Phase 1 is over: its tally has done its work. */
+    /** Leaves phase 1 and discards the collected promises. */
     private Proposer ended(Phase next, @Nullable Value proposed) {
         return new Proposer(group, next, ballot, highestSeen, proposed, VoterSet.EMPTY, null);
     }

@@ -2,10 +2,10 @@
 package io.paxos.synod;
 
 /**
- * What became of a role, and what it asks of the world.
+ * The result of one step of a role.
  *
- * @param next the role after the step
- * @param effects to be carried out
- * @param <S> the role
+ * @param next the role's state after the step
+ * @param effects the writes and messages that the caller must execute
+ * @param <S> the type of the role
  */
 public record Step<S>(S next, Effects effects) {}

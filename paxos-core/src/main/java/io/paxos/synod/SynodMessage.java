@@ -5,37 +5,37 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Value;
 import org.jspecify.annotations.Nullable;
 
-/** All that members say to each other. Every answer repeats the ballot of its question, so that late ones change nothing. */
+/** The messages of single-decree Paxos. Every answer names the ballot of its request, so late answers are harmless. */
 public sealed interface SynodMessage {
 
-    /** The ballot it speaks about. */
+    /** Returns the ballot that the message refers to. */
     Ballot ballot();
 
-    /** Phase 1a: "take part in nothing below this ballot, and tell me how you voted". */
+    /** Phase 1a: asks the receiver to reject all lower ballots and to report its last vote. */
     record Prepare(Ballot ballot) implements SynodMessage {}
 
     /**
-     * Phase 1b: "I shall, and this was my last vote".
+     * Phase 1b: promises the ballot and reports the last vote.
      *
-     * @param ballot of the prepare
+     * @param ballot the ballot of the prepare
      * @param vote the sender's last vote, or null if it never voted
      */
     record Promise(Ballot ballot, @Nullable Vote vote) implements SynodMessage {}
 
-    /** Phase 2a: "vote for this value at this ballot". */
+    /** Phase 2a: asks the receiver to vote for the value at this ballot. */
     record Accept(Ballot ballot, Value value) implements SynodMessage {}
 
-    /** Phase 2b: "I voted for it". */
+    /** Phase 2b: reports a durable vote. */
     record Accepted(Ballot ballot, Value value) implements SynodMessage {}
 
     /**
-     * "I promised a higher ballot."
+     * Reports that the sender has promised a higher ballot.
      *
-     * @param ballot of the refused prepare or accept
+     * @param ballot the ballot of the rejected prepare or accept
      * @param promised the sender's promise
      */
     record Rejected(Ballot ballot, Ballot promised) implements SynodMessage {}
 
-    /** "A phase-2 quorum voted for this value at this ballot." It carries the value, so that nobody applies an old vote. */
+    /** Reports a chosen value. It carries the value, so that the receiver cannot mistake an older vote for it. */
     record Chosen(Ballot ballot, Value value) implements SynodMessage {}
 }

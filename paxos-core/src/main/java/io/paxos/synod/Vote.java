@@ -5,10 +5,10 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Value;
 
 /**
- * "I voted for this value at this ballot."
+ * An acceptor's vote for a value at a ballot.
  *
  * @param ballot never {@link Ballot#NONE}
- * @param value voted for
+ * @param value the accepted value
  */
 public record Vote(Ballot ballot, Value value) {
     public Vote {

@@ -6,19 +6,18 @@ import io.paxos.model.Membership;
 import io.paxos.model.Value;
 
 /**
- * A register that is written once, as one member of its group sees it. Whoever calls {@link #propose} first with a quorum
- * behind it writes; everybody else gets to know what was written.
- *
+ * One member's view of a replicated write-once register. The first proposal that a quorum accepts sets the value. All
+ * other callers learn that value.
  * <pre>{@code
  *   Effects effects = register.propose(value);     // force effects.writes(), send the messages, and
  *   effects = register.onMessage(from, message);   // carry out the effects of whatever arrives, until
  *   register.outcome()                             // is Written; if it stays Open for long, propose again
  * }</pre>
  *
- * <p>{@link #propose} and {@link #read} may be repeated at any time: the attempt is a new one, and a value already chosen
- * stays. Two members that try at the same time can refuse each other for ever; wait a random while between attempts.
+ * <p>{@link #propose} and {@link #read} may be repeated at any time. Each call starts a new attempt and never changes a
+ * chosen value. Concurrent attempts can preempt each other indefinitely, so wait a random time before retrying.
  *
- * <p>Threads: one at a time. After an exception from {@link #onMessage} the register must not be used again.
+ * <p>Not thread-safe. After an exception from {@link #onMessage}, the register must not be used again.
  */
 public final class WriteOnceRegister {
 
@@ -26,30 +25,30 @@ public final class WriteOnceRegister {
 
     /**
      * @param self one of the group's voters
-     * @param group who votes, and what a quorum is
-     * @param remembered the last of all forced writes; {@link Memory#BLANK} if there is none
+     * @param group the voters and the quorum system
+     * @param remembered the last forced write, or {@link Memory#BLANK} if there is none
      */
     public WriteOnceRegister(MemberId self, Membership group, Memory remembered) {
         this.member = Member.start(self, group, remembered);
     }
 
-    /** Tries to write the value. The outcome may be another one. */
+    /** Tries to write the value. Another value may be chosen instead. */
     public Effects propose(Value value) {
         return take(member.begin(value));
     }
 
     /**
-     * Asks for what is written, and finishes a write that somebody left half done. The outcome is {@link Outcome.Empty}
-     * only if nothing was chosen at some moment between this call and the answer.
+     * Reads the register, and completes any unfinished write that it finds. The outcome is {@link Outcome.Empty} only
+     * if the register was empty at some moment between this call and the answer.
      */
     public Effects read() {
         return take(member.begin(null));
     }
 
     /**
-     * Takes a message.
+     * Processes a message.
      *
-     * @throws IllegalStateException if two values turn out to be chosen: somebody broke the rules
+     * @throws IllegalStateException if two different values are reported as chosen, which is a protocol violation
      */
     public Effects onMessage(MemberId from, SynodMessage message) {
         return take(member.onMessage(from, message));
@@ -60,7 +59,7 @@ public final class WriteOnceRegister {
         return step.effects();
     }
 
-    /** How the last {@link #propose} or {@link #read} stands. */
+    /** Returns the current outcome of the last {@link #propose} or {@link #read}. */
     public Outcome outcome() {
         Value chosen = member.chosen();
         if (chosen != null) {
@@ -70,16 +69,16 @@ public final class WriteOnceRegister {
         return empty ? new Outcome.Empty() : new Outcome.Open();
     }
 
-    /** What is known of the register. */
+    /** This member's knowledge of the register. */
     public sealed interface Outcome {
 
-        /** Nothing yet. A proposal may or may not come to be written. */
+        /** No result yet. A proposed value may still be chosen. */
         record Open() implements Outcome {}
 
         /** A read found that nothing was written. */
         record Empty() implements Outcome {}
 
-        /** This value is written, for ever. */
+        /** The register holds this value permanently. */
         record Written(Value value) implements Outcome {}
     }
 }

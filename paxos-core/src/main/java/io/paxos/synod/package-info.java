@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Paxos for one value, small enough to read in one sitting: the rules of {@code protocol} without a log, a leader or a
- * clock. Everything here is an immutable record; a step returns the next record and what it asks of the world.
- *
+ * Single-decree Paxos: the rules of {@code protocol} for one value, without a log, a leader or a clock. Each role is an
+ * immutable record, and a step returns the next record with its effects.
  * <pre>
- *   propose, read, a message                          Step(next, effects)
- *        │                                                   ▲
- *        ▼                                                   │            Effects
- *   WriteOnceRegister ──▶ Member ┬── Proposer   which value? │            ├── writes           forced in this order
- *     (the one object            ├── Acceptor   promise, vote│            ├── sendNow          depends on no unforced write
- *      with a field              └── Learner    chosen yet?  │            └── sendAfterWrites  reveals a promise or a vote
- *      that changes)                  │                      │
- *                                     └──────────────────────┘
+ *   propose, read, a message                      Step(next, effects)
+ *        │                                                    ▲
+ *        ▼                                                    │    Effects
+ *   WriteOnceRegister ──▶ Member ┬── Proposer   which value?  │    ├── writes           forced in this order
+ *     (the only                  ├── Acceptor   promise, vote │    ├── sendNow          depends on no unforced write
+ *      mutable object)           └── Learner    chosen yet?   │    └── sendAfterWrites  reveals a promise or a vote
+ *                                     └───────────────────────┘
  * </pre>
  *
- * <p>Read in this order: {@link io.paxos.synod.SynodMessage}, {@link io.paxos.synod.Acceptor}, {@link
- * io.paxos.synod.Proposer}, {@link io.paxos.synod.Learner}, {@link io.paxos.synod.Member}; {@code docs/single-decree.md}
- * tells the story. {@code simulation.explore} tries every interleaving of it. What must never happen here: what never
- * happens in {@code protocol}, and anything that takes a second reading.
+ * <p>Read in this order: {@link io.paxos.synod.SynodMessage}, {@link io.paxos.synod.Acceptor},
+ * {@link io.paxos.synod.Proposer}, {@link io.paxos.synod.Learner}, {@link io.paxos.synod.Member}. The model checker in
+ * {@code simulation.explore} explores all interleavings of small configurations.
+ *
+ * <p>What must never happen here: using a clock, thread, file, socket, logger, global randomness or hash order. This
+ * package is an introduction to the protocol, so it must also stay easy to read.
  */
 @NullMarked
 package io.paxos.synod;
