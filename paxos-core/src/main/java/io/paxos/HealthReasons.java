@@ -7,7 +7,7 @@ import io.paxos.protocol.PlanMismatch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says in sentences for the operator why a node that runs is not ready, and what is wrong with it although it is. */
+/** Explains to the operator why a running node is not ready, and lists its other problems. */
 final class HealthReasons {
 
     private HealthReasons() {}
@@ -52,8 +52,8 @@ final class HealthReasons {
                 return PlanMismatch.ofNewNode(status.node(), status.refusedBy().get(), cluster.refusingMembership());
             }
             return "this directory was wiped or replaced: " + status.refusedBy().get()
-                    + " says that this node is not of"
-                    + " its founding, and no vote of it counts; start it with rejoin to follow without a vote";
+                    + " reports that this node is not part of"
+                    + " its founding, so its votes do not count; start it with rejoin to follow without a vote";
         }
         if (status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE
                 && !status.waitingFor().isEmpty()) {
@@ -67,8 +67,7 @@ final class HealthReasons {
         }
         long slot = status.heldUpAt().orElse(Long.MAX_VALUE);
         if (slot > status.knownChosen() && slot < Long.MAX_VALUE) {
-            return "too many members lost what they voted for in slot " + slot
-                    + " to damage; nothing may be proposed there";
+            return "too many members lost their votes in slot " + slot + " to damage; nothing may be proposed there";
         }
         if (status.applied() < status.knownChosen() && slot == status.applied() + 1) {
             return "the value of slot " + slot
@@ -76,12 +75,12 @@ final class HealthReasons {
                     + " above it can be applied";
         }
         if (status.applied() < status.floor() || status.snapshotProgress().isPresent()) {
-            return "the log here begins behind slot " + status.floor() + ", and the state machine stands at "
+            return "the local log begins after slot " + status.floor() + ", and the state machine is at slot "
                     + status.applied() + ": "
                     + status.snapshotProgress()
                             .map(progress -> progress.storedBytes() + " of " + progress.bytes()
                                     + " bytes of a snapshot came from " + progress.from())
-                            .orElse("a snapshot has to come from another member");
+                            .orElse("waiting for a snapshot from another member");
         }
         if (status.leader().isEmpty()) {
             return noLeader(cluster, unreachable);

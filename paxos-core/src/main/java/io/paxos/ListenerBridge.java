@@ -9,7 +9,7 @@ import io.paxos.runtime.RuntimeListener;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The host application's listener, as the runtime calls it. */
+/** Adapts the application's {@link NodeListener} to the runtime. */
 record ListenerBridge(NodeListener listener) implements RuntimeListener {
 
     @Override

@@ -6,7 +6,7 @@ import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether a node works, seen from itself alone: nothing is asked of other nodes. Fits liveness and readiness probes. */
+/** The health of a node, for liveness and readiness probes. It is determined without contacting other nodes. */
 public final class NodeHealth {
 
     private final boolean live;
@@ -35,12 +35,12 @@ public final class NodeHealth {
         return new NodeHealth(true, status.isReady(), reasons);
     }
 
-    /** Of a node that was closed or has failed. */
+    /** The health of a node that was closed or has failed. */
     static NodeHealth ended(PaxosException by) {
         return new NodeHealth(false, false, List.of(String.valueOf(by.getMessage())));
     }
 
-    /** Whether the node runs: it was neither closed nor has it failed. If not, only a restart helps. */
+    /** Whether the node is running. A node that was closed or has failed must be restarted. */
     public boolean isLive() {
         return live;
     }

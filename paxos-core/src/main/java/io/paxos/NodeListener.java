@@ -7,18 +7,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rare events of one node. Called one at a time on a thread of the library that does nothing else, so a slow listener
- * delays only later events; after 1,024 waiting events further ones are dropped. An exception is logged and otherwise
- * ignored; an {@link Error} stops the node, as anywhere else.
+ * Receives the lifecycle events of one node. A dedicated thread makes one call at a time, so a slow listener delays
+ * only later events. When 1,024 events are queued, further ones are dropped. An exception from a method is logged and
+ * ignored, but an {@link Error} stops the node.
  */
 public interface NodeListener {
 
     /**
-     * This node follows another leader now, or leads, or knows none.
+     * Reports a change or loss of the leader.
      *
      * @param leader the leader's node, or empty if none is known
-     * @param leadsHere whether it is this node; false, with this node as the leader, while it hands leadership over and
-     *     takes no commands
+     * @param leadsHere whether this node leads and takes commands; false while it transfers leadership, although it is
+     *     still the leader
      */
     default void leaderChanged(Optional<NodeId> leader, boolean leadsHere) {}
 
@@ -26,12 +26,12 @@ public interface NodeListener {
     default void ready() {}
 
     /**
-     * The disk became too slow or too full for this node to lead, or is well again. While it is too full the node takes
-     * no part at all: it votes for nothing and applies nothing new.
+     * Reports that the disk has become too slow or too full to lead, or has recovered. While the disk is full, the node
+     * neither votes nor receives new values.
      *
      * @param fitToLead whether this node may lead
-     * @param reasons why not, such as {@code disk slow: oldest write 812 ms}, or {@code disk full: …} with the path and
-     *     the bytes; empty if it may
+     * @param reasons the problems, such as {@code disk slow: oldest write 812 ms}, or {@code disk full: …} with the
+     *     path and the bytes; empty if the node may lead
      */
     default void diskChanged(boolean fitToLead, List<String> reasons) {}
 
@@ -45,10 +45,11 @@ public interface NodeListener {
     default void diverged(String reason) {}
 
     /**
-     * The node stopped for good. Called once, after the last frame left and every future was failed.
+     * Reports that the node has stopped permanently. Called once, after it has stopped sending and has failed all
+     * pending futures.
      *
-     * @param reason a sentence for the operator
-     * @param cause what was thrown, or null if nothing was
+     * @param reason a message for the operator
+     * @param cause the exception that stopped the node, or null
      */
     default void failed(String reason, @Nullable Throwable cause) {}
 }

@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a node comes to run: its directory is formatted, if it may be, and opened, and the parts are put together around its
- * journal. Whatever is in the way of that is said as a {@link NodeStartException}, and nothing stays open.
+ * Starts a node: formats its directory if allowed, opens the journal and assembles the runtime. On failure, it closes
+ * the opened resources and throws {@link NodeStartException}.
  */
 final class NodeStart {
 
     private NodeStart() {}
 
-    /** The runtime of a node, running. */
+    /** Creates and starts the runtime. */
     static NodeRuntime of(NodeConfiguration configuration) {
         Journal journal = open(configuration);
         NodeRuntime runtime = null;
@@ -92,7 +92,7 @@ final class NodeStart {
                 new ListenerBridge(configuration.listener())));
     }
 
-    /** The reason why the node does not start matters more than that its journal does not close. */
+    /** Only logs a failure to close, so that it does not hide why the start failed. */
     private static void closeQuietly(Journal journal) {
         try {
             journal.close();
@@ -131,7 +131,7 @@ final class NodeStart {
         }
     }
 
-    /** {@link PaxosNode#format}. */
+    /** Implements {@link PaxosNode#format}. */
     static void format(Path directory, ClusterId cluster, NodeId node) {
         FileStorage storage = new FileStorage(directory);
         try {
@@ -151,7 +151,7 @@ final class NodeStart {
         return new Incarnation(bits);
     }
 
-    /** A file system's exception often has nothing but the name of a file for its message. */
+    /** Adds the exception's type where needed, because a file system's message is often only a file name. */
     private static String messageOf(IOException failed) {
         if (failed.getMessage() == null) {
             return failed.getClass().getSimpleName();

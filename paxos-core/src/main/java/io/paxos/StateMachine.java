@@ -42,8 +42,7 @@ public interface StateMachine {
      * Applies one command. Must not throw, even for a malformed command.
      *
      * @param entry the command with its position, its agreed time and its session; its bytes belong to the callee
-     * @return the result, which belongs to the library from now on; empty for none, never null. It reaches the caller
-     *     of {@code submit} on the node that submitted the command, and nobody else
+     * @return the result for the command's submitter; may be empty, but not null. The library takes ownership of it
      */
     byte[] apply(Entry entry);
 
@@ -82,17 +81,18 @@ public interface StateMachine {
     }
 
     /**
-     * Whether {@link #apply} and {@link #digest} take a few tens of microseconds at most, whatever the command and whatever the
-     * state, and wait for nothing: no lock, no disk, no network, no walk through all of the state. Then the node also calls them on
-     * the thread that found the command chosen, a transport's event loop most of the time, which saves two hand-overs between
-     * threads for each command. Queries, captures and restores stay on the thread of the node. What is chained to results without
-     * an executor of its own runs on those threads, too.
+     * Declares that {@link #apply} and {@link #digest} take at most a few tens of microseconds, for any command and
+     * state. They must not wait for a lock, a disk or the network, or scan the whole state. The node asks once, at its
+     * start.
      *
-     * <p>An {@code apply} that takes long there holds up this node's heartbeats, and may cost it the leadership. A machine that is
-     * caught taking many milliseconds is called on the thread of the node until it has been quick for a while, with a warning.
-     * Asked once, at the start.
+     * <p>If true, the node may call them on the thread that learns of the chosen command, usually a transport's event
+     * loop. This saves two thread switches per command. Stages that are chained to results without an executor can then
+     * run there too. Queries, snapshot captures and restores stay on the node's apply thread.
      *
-     * @return false, as this default does, unless it is sure
+     * <p>A slow call on that thread delays heartbeats and can cost the node its leadership. If calls take many
+     * milliseconds, the node logs a warning and uses its apply thread until they are consistently fast again.
+     *
+     * @return true only if these limits always hold; the default is false
      */
     default boolean appliesQuickly() {
         return false;
@@ -111,36 +111,36 @@ public interface StateMachine {
     }
 
     /**
-     * Captures the state as it is now; it is written later, on another thread, while {@link #apply} goes on. Keep it cheap:
-     * nothing is applied while it runs.
+     * Captures the current state. Another thread writes it later, while {@link #apply} continues. No command is applied
+     * during this call, so keep it fast.
      *
-     * <p>A machine without snapshots works, but its log is never trimmed, is applied from its start after each restart, and
-     * no member can be brought up from another one's state; the node says so once in its log.
+     * <p>Snapshots are optional. Without them the log is never trimmed, every restart replays all of it, and members
+     * can catch up only from the log. The node logs this once.
      *
-     * @throws UnsupportedOperationException as this default does, if the machine takes no snapshots
+     * @throws UnsupportedOperationException if the state machine does not support snapshots, which is the default
      */
     default Snapshot snapshot() {
         throw new UnsupportedOperationException(getClass().getName() + " takes no snapshots");
     }
 
     /**
-     * Replaces the whole state by one that {@link Snapshot#writeTo} wrote: nothing of what was there before may be left, for
-     * the state that this is called on may be of any age. Never beside {@link #apply}.
+     * Replaces the whole state with the output of {@link Snapshot#writeTo}. Discard all previous state, because the
+     * node also calls this on an instance that has applied commands. Never runs concurrently with {@link #apply}.
      *
-     * @throws IOException if the input is not what was written. The node stops then: it has no state to go on with
+     * @throws IOException if the input is malformed. The node then stops, because it has no valid state
      */
     default void restore(DataInput in) throws IOException {
         throw new UnsupportedOperationException(getClass().getName() + " takes no snapshots");
     }
 
     /**
-     * Answers a question about the state, without changing it: what {@link PaxosNode#query} and remote clients read.
-     * Between slots: nothing is applied while it runs.
+     * Answers a query from {@link PaxosNode#query} or a remote client, without changing the state. Runs between slots,
+     * so no command is applied during the call.
      *
-     * @param query the question; it belongs to the callee
-     * @return the answer, which belongs to the library from now on; never null
-     * @throws RuntimeException passed on to whoever asked; the node goes on
-     * @throws UnsupportedOperationException as this default does, if the machine answers none
+     * @param query the encoded query, which belongs to the callee
+     * @return the answer, never null. The library takes ownership of it
+     * @throws RuntimeException to fail this read; the node continues
+     * @throws UnsupportedOperationException if the state machine does not support queries, which is the default
      */
     default byte[] query(byte[] query) {
         throw new UnsupportedOperationException(getClass().getName() + " answers no queries");

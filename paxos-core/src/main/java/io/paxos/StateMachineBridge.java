@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The host's state machine, as the driver calls it. */
+/** Adapts the application's {@link StateMachine} to the driver. */
 final class StateMachineBridge implements Application {
 
     private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);

@@ -258,7 +258,7 @@ class DamagedLogTest {
                 eventually("n" + node + " is held up", () -> isHeldUpAt(slot, nodes.status(node)));
             }
             List<String> said = IntStream.rangeClosed(1, 3)
-                    .mapToObj(number -> "n" + number + ": stands still at slot " + slot + ": ")
+                    .mapToObj(number -> "n" + number + ": stalled at slot " + slot + ": ")
                     .toList();
             eventually("the slot is named in each log", () -> said.stream()
                     .allMatch(line -> errors.stream().anyMatch(error -> error.startsWith(line))));

@@ -108,7 +108,7 @@ class NodeHealthTest {
                 List.of(),
                 List.of());
         assertEquals(
-                List.of("the log here begins behind slot 40, and the state machine stands at 9: 300 of 900 bytes of a"
+                List.of("the local log begins after slot 40, and the state machine is at slot 9: 300 of 900 bytes of a"
                         + " snapshot came from n2"),
                 NodeHealth.of(status).reasons());
     }

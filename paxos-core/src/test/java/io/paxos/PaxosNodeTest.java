@@ -494,7 +494,8 @@ class PaxosNodeTest {
             assertEquals(List.of(), cluster.machine(3).applied());
             assertTrue(stranger.health().isLive());
             assertTrue(
-                    stranger.health().reasons().get(0).contains("is not of its founding"), stranger.health()::toString);
+                    stranger.health().reasons().get(0).contains("is not part of its founding"),
+                    stranger.health()::toString);
         }
     }
 

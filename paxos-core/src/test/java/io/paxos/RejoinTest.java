@@ -122,8 +122,7 @@ class RejoinTest {
             String reason = refused.health().reasons().get(0);
             assertTrue(
                     reason.matches(
-                            "this directory was wiped or replaced: n[12] says that this node is not of its founding,"
-                                    + " and no vote of it counts; start it with rejoin to follow without a vote"),
+                            "this directory was wiped or replaced: n[12] reports that this node is not part of its founding, so its votes do not count; start it with rejoin to follow without a vote"),
                     reason);
             cluster.stop(3);
 

@@ -16,10 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/**
- * Tells operators, through the log, and the host application, through its listener and the transfers it asked for, of the
- * rare events of a node.
- */
+/** Reports a node's events to the log, to the application's listener and to pending leadership transfer requests. */
 final class NodeNews {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeNews.class);
@@ -46,7 +43,7 @@ final class NodeNews {
         this.transfers = transfers;
     }
 
-    /** The node closes: that the others, which may be closed by now, do not take over is nothing to worry about. */
+    /** Logs failed transfers at a lower level during shutdown, because the other nodes may already be closed. */
     void closes() {
         closes = true;
     }
@@ -87,9 +84,9 @@ final class NodeNews {
         }
     }
 
-    /** A slot that stays unknown is damaged wherever it counts, or the others cannot be reached: only an operator can help. */
+    /** Logs a slot that stays unknown. Its other copies are damaged or unreachable, so an operator must act. */
     private void heldUpLooked(ReplicaStatus replica, long applied) {
-        long slot = replica.unknownSlot() > applied ? replica.unknownSlot() : 0; // what is applied holds nothing up
+        long slot = replica.unknownSlot() > applied ? replica.unknownSlot() : 0; // an applied slot blocks nothing
         if (slot != heldUpSlot) {
             heldUpSlot = slot;
             heldUpSaidMillis = nowMillis;
@@ -97,22 +94,22 @@ final class NodeNews {
             heldUpSaidMillis = nowMillis;
             if (slot <= replica.knownChosen()) {
                 LOG.error(
-                        "{}: stands still at slot {}: its value was lost here to damage, and no other member has sent it"
-                                + " for {} ms. No other value is put in its place",
+                        "{}: stalled at slot {}: its value is damaged here, and no other member has sent it"
+                                + " for {} ms. Start or reconnect a member that has the value",
                         node,
                         slot,
                         REPEAT_MILLIS);
             } else {
                 LOG.error(
-                        "{}: stands still at slot {}: too many members lost what they voted for in it to damage. No"
-                                + " other value is put in its place",
+                        "{}: stalled at slot {}: too many members lost their votes in it to damage."
+                                + " Start or reconnect the remaining voters",
                         node,
                         slot);
             }
         }
     }
 
-    /** The ages in the reasons change all the time; what they mean changes seldom, and only that is said. */
+    /** Reports only changes of the disk's health flags, because the ages in the reasons change constantly. */
     private void diskLooked(DiskReport disk) {
         if (disk.fitToLead() == saidDisk.fitToLead() && disk.mayVote() == saidDisk.mayVote()) {
             return;
@@ -120,11 +117,11 @@ final class NodeNews {
         saidDisk = disk;
         String reasons = String.join("; ", disk.reasons());
         if (disk.fitToLead()) {
-            LOG.info("{}: the disk is well again; this node may lead", node);
+            LOG.info("{}: the disk is healthy again; this node may lead", node);
         } else if (disk.mayVote()) {
-            LOG.warn("{}: {}. This node does not lead until the disk is well", node, reasons);
+            LOG.warn("{}: {}. This node does not lead until the disk is healthy", node, reasons);
         } else {
-            LOG.error("{}: {}. This node takes no part until there is room: it votes for nothing", node, reasons);
+            LOG.error("{}: {}. This node does not vote until the disk has free space", node, reasons);
         }
         callbacks.event("diskChanged", () -> callbacks.listener().diskChanged(disk));
     }
@@ -152,15 +149,12 @@ final class NodeNews {
         } else if (notice instanceof Notice.FoundingActivated activated) {
             LOG.info("{}: founding {} is activated; this node votes from now on", node, activated.id());
         } else if (notice instanceof Notice.Follows follows) {
-            LOG.warn(
-                    "{}: follows founding {} without a vote: this directory stands in the place of one that was lost",
-                    node,
-                    follows.id());
+            LOG.warn("{}: follows founding {} without a vote: this directory replaces a lost one", node, follows.id());
         } else if (notice instanceof Notice.Learns learns) {
-            LOG.info("{}: is a learner of founding {}: applies what it chooses, and has no vote", node, learns.id());
+            LOG.info("{}: is a learner of founding {}: applies chosen values and has no vote", node, learns.id());
         } else if (notice instanceof Notice.Refilled refilled) {
             LOG.warn(
-                    "{}: the value of slot {}, which was damaged here, came from {}",
+                    "{}: repaired the damaged value of slot {} with a copy from {}",
                     node,
                     refilled.slot(),
                     refilled.from());
@@ -173,23 +167,23 @@ final class NodeNews {
 
     private void handOverEnded(Notice.HandOverEnded ended) {
         switch (ended.result()) {
-            case TAKEN -> LOG.info("{}: leadership, offered to {}, is taken over", node, ended.target());
+            case TAKEN -> LOG.info("{}: leadership was transferred after an offer to {}", node, ended.target());
             case NOT_TAKEN ->
                 LOG.atLevel(closes ? Level.INFO : Level.WARN)
                         .log(
-                                "{}: leadership, offered to {}, was not taken over in time; resigns",
+                                "{}: resigns, because the leadership transfer to {} did not complete",
                                 node,
                                 ended.target());
             case NOBODY_FIT ->
                 LOG.atLevel(closes ? Level.INFO : Level.WARN)
-                        .log("{}: there is nobody fit to hand leadership over to", node);
-            case NOT_LEADING -> LOG.info("{}: there is no leadership to hand over here", node);
+                        .log("{}: cannot transfer leadership: no suitable successor is available", node);
+            case NOT_LEADING -> LOG.info("{}: cannot transfer leadership: this node is not the leader", node);
         }
     }
 
     private void leaderChanged(Ballot leader, boolean leadsHere) {
         if (!leadsHere && leader.owner().node().toString().equals(node)) {
-            LOG.info("{}: hands leadership over, and takes no commands", node);
+            LOG.info("{}: transfers leadership and takes no commands", node);
         } else if (leadsHere) {
             LOG.info("{}: leads at ballot {}", node, leader);
         } else if (leader.isNone()) {
@@ -211,8 +205,8 @@ final class NodeNews {
                 return;
             }
             LOG.warn(
-                    "{}: this directory was wiped or replaced: {} says that this node is not of founding {}. It has"
-                            + " forgotten what it promised, so no vote of it counts, and the others go on without it."
+                    "{}: this directory was wiped or replaced: {} reports that this node is not part of founding {}."
+                            + " It has lost its promises, so its votes do not count and the others continue without it."
                             + " Start it with rejoin to follow without a vote",
                     node,
                     refused.by().node(),

@@ -12,22 +12,22 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node is assembled from.
+ * The components and settings of a node's runtime.
  *
  * @param cluster the cluster's name
- * @param plan what the founding starts from
- * @param journal opened; the runtime closes it
- * @param snapshots opened
- * @param transport not started; the runtime starts and closes it
+ * @param plan the configured founding plan
+ * @param journal an open journal, which the runtime closes
+ * @param snapshots an open snapshot store
+ * @param transport a transport that the runtime starts and closes
  * @param application the state machine
- * @param options of the driver
- * @param submittedCommandsMax room for submissions
- * @param submittedBytesMax room for submissions
- * @param readsMax reads that may wait
- * @param snapshotWritePercentMax of the time is spent on writing a snapshot at most
- * @param inboxBytesMax frames that wait for the core; more are dropped
- * @param completionExecutor completes submissions, or null for a thread of the library
- * @param listener told of rare events
+ * @param options the driver's configuration
+ * @param submittedCommandsMax maximum number of submitted commands in flight
+ * @param submittedBytesMax maximum total size of these commands
+ * @param readsMax maximum number of pending reads
+ * @param snapshotWritePercentMax maximum share of time spent writing a snapshot
+ * @param inboxBytesMax maximum size of the frames that wait for the core; further frames are dropped
+ * @param completionExecutor completes the futures of commands; null selects a thread of the library
+ * @param listener receives the node's events
  */
 public record NodeParts(
         ClusterId cluster,

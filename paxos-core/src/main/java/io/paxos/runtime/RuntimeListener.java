@@ -6,21 +6,21 @@ import io.paxos.driver.Divergence;
 import io.paxos.model.Ballot;
 import org.jspecify.annotations.Nullable;
 
-/** Rare events of a running node, for the host application. */
+/** Receives the events of a running node. Except for {@link #failed}, calls arrive one at a time and in order. */
 public interface RuntimeListener {
 
-    /** Another leader, or none ({@link Ballot#NONE}). One call at a time, in order. */
+    /** The leader has changed. The ballot is {@link Ballot#NONE} if no leader is known. */
     void leaderChanged(Ballot leader, boolean leadsHere);
 
-    /** Ready for the first time. In order with the leader changes. */
+    /** The node is ready for the first time. */
     void ready();
 
-    /** The disk allows more or less than before. In order with the others. */
+    /** The disk's health has changed. */
     void diskChanged(DiskReport disk);
 
-    /** Another member came to another state from the same log. In order with the others. */
+    /** The log, digest or results of another member differ from this node's. */
     void diverged(Divergence divergence);
 
-    /** Stopped for good; called once, and on a thread of its own. */
+    /** The node has stopped permanently. Called once, on a separate thread. */
     void failed(String reason, @Nullable Throwable cause);
 }

@@ -171,9 +171,9 @@ final class SimulatedProcess implements DriverPorts {
             return Loss.INBOX_FULL;
         }
         inboxBytes += bytes;
-        give(turned -> {
+        give(target -> {
             inboxBytes -= bytes;
-            turned.receive(frame);
+            target.receive(frame);
         });
         return null;
     }
@@ -233,7 +233,7 @@ final class SimulatedProcess implements DriverPorts {
         }
         Ticket ticket = new Ticket(this, completion);
         open.add(ticket);
-        give(turned -> turned.submit(new Submission(payload, timeoutMillis, ticket)));
+        give(target -> target.submit(new Submission(payload, timeoutMillis, ticket)));
         return true;
     }
 
@@ -256,7 +256,7 @@ final class SimulatedProcess implements DriverPorts {
 
     void submitForClients(List<Command> commands) {
         if (!dead) {
-            give(turned -> turned.submitForClients(commands));
+            give(target -> target.submitForClients(commands));
         }
     }
 
@@ -270,12 +270,12 @@ final class SimulatedProcess implements DriverPorts {
         readers.add(caller);
         caller.askedOf(applying::query);
         Read read = new Read(kind, slot, timeoutMillis, caller);
-        give(turned -> turned.read(read));
+        give(target -> target.read(read));
     }
 
     private void tellReaders() {
-        ReadFailure gone = new ReadFailure(ReadFailure.Kind.FAILED, "the process has ended", null);
-        List.copyOf(readers).forEach(caller -> caller.failed(gone));
+        ReadFailure failure = new ReadFailure(ReadFailure.Kind.FAILED, "the process has ended", null);
+        List.copyOf(readers).forEach(caller -> caller.failed(failure));
         readers.clear();
     }
 

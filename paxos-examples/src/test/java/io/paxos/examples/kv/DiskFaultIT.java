@@ -169,10 +169,10 @@ class DiskFaultIT {
                 log = logOfLeaderWithHangingForces();
             }
             assertTrue(log.contains(id(leader) + ": disk slow: oldest write "), log);
-            assertTrue(log.contains("This node does not lead until the disk is well"), log);
-            assertTrue(log.contains(id(leader) + ": hands leadership over, and takes no commands"), log);
+            assertTrue(log.contains("This node does not lead until the disk is healthy"), log);
+            assertTrue(log.contains(id(leader) + ": transfers leadership and takes no commands"), log);
             KvCluster.await("a disk that is well", () -> cluster.logText(leader)
-                    .contains(id(leader) + ": the disk is well again; this node may lead"));
+                    .contains(id(leader) + ": the disk is healthy again; this node may lead"));
             cluster.awaitReady(leader);
             clients.awaitProgress();
             clients.stopAndCheck();

@@ -62,13 +62,13 @@ class FullDiskIT {
         assertEquals("no", cluster.info(leader, "ready"));
         String error = ".* ERROR " + id(leader) + ": disk full: journal directory "
                 + home.resolve(id(leader)) + ": cannot reserve space or files for the log: "
-                + "No space left on device\\. This node takes no part until there is room: it votes for nothing";
+                + "No space left on device\\. This node does not vote until the disk has free space";
         List<String> said = cluster.logText(leader)
                 .lines()
                 .filter(line -> line.contains("disk full"))
                 .toList();
         assertTrue(said.stream().anyMatch(line -> line.matches(error)), said::toString);
-        String handedOver = id(leader) + ": hands leadership over, and takes no commands";
+        String handedOver = id(leader) + ": transfers leadership and takes no commands";
         assertTrue(cluster.logText(leader).contains(handedOver), () -> cluster.logText(leader));
 
         cluster.kill(leader);
