@@ -80,7 +80,7 @@ final class AcceptorMutants {
                 Mutant.of("activation-of-a-follower-lost", "S18", "a follower that died before it activated never does")
                         .in(
                                 "protocol/VotelessFollower",
-                                "if (!activated) { // also if it died between the two",
+                                "if (!activated) { // a crash may have left only the adoption on disk",
                                 "if (!activated && remembersNothing) {")
                         .in(
                                 "protocol/VotelessFollower",
@@ -110,7 +110,10 @@ final class AcceptorMutants {
                                 "io.paxos.protocol.RefillTest#aPromiseVouchesForNothingFromTheFirstHoleOn",
                                 ONLY_ONE_KNEW),
                 Mutant.of("lost-values-vouched-for", "S10", "a promise vouches for chosen values that were lost")
-                        .in("protocol/Holes", "return hole == 0 ? knownChosen : hole - 1;", "return knownChosen;")
+                        .in(
+                                "protocol/Holes",
+                                "return firstLost == 0 ? knownChosen : firstLost - 1;",
+                                "return knownChosen;")
                         .caughtBy(
                                 "io.paxos.protocol.RefillTest#aPromiseVouchesForNothingFromTheFirstHoleOn",
                                 ONLY_ONE_KNEW),

@@ -114,8 +114,8 @@ final class DriverMutants {
                                 "results of an earlier boot's commands are given to this one's callers")
                         .in(
                                 "driver/ApplySequence",
-                                "if (told != null && told.boot() == command.boot()) {\n                attached.result(told, result);",
-                                "if (told != null) {\n                attached.result(told, result);"),
+                                "if (local != null && local.boot() == command.boot()) {\n                attached.result(local, result);",
+                                "if (local != null) {\n                attached.result(local, result);"),
                 Mutant.of("unknown-called-refused", "C4", "a command that left is called refused at its deadline")
                         .in(
                                 "driver/OwnSession",

@@ -58,16 +58,16 @@ final class HandOverMutants {
                 Mutant.of("votes-without-room", "S13", "an acceptor votes although the journal has no room to go on")
                         .in(
                                 "protocol/Acceptor",
-                                "if (!fitness.mayVote()) {\n            return; // no room for a vote",
-                                "if (promised.isNone()) {\n            return; // no room for a vote")
+                                "if (!fitness.mayVote()) {\n            return; // no disk space",
+                                "if (promised.isNone()) {\n            return; // no disk space")
                         .caughtBy(
                                 STEPS + "withoutRoomItPromisesNothingVotesForNothingAndCarriesNobody",
                                 "the write that finds no room fails, and the node stops: safe, but it did not have to"),
                 Mutant.of("carries-without-voting", "S13", "a member that takes no accepts keeps its leader in office")
                         .in(
                                 "protocol/ActiveMember",
-                                "if (!fitness.mayVote()) {\n            return; // it carries",
-                                "if (from.equals(memberships.self())) {\n            return; // it carries")
+                                "if (!fitness.mayVote()) {\n            return; // do not support",
+                                "if (from.equals(memberships.self())) {\n            return; // do not support")
                         .caughtBy(
                                 DISKS + "aLeaderWhoseQuorumHasNoRoomResigns",
                                 "the disks of the simulator have not run out of segments yet"),

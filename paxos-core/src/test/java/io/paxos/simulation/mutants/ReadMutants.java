@@ -66,11 +66,11 @@ final class ReadMutants {
                 Mutant.of("read-before-the-point-is-applied", "P21", "a read is handed over whatever is applied")
                         .in(
                                 "driver/Reads",
-                                "if (parked.isEmpty() || parked.firstKey() > handedSlot || handed.size() >= HANDED_MAX) {",
+                                "if (parked.isEmpty() || parked.firstKey() > fedSlot || handed.size() >= HANDED_MAX) {",
                                 "if (parked.isEmpty()) {")
                         .in(
                                 "driver/Reads",
-                                "while (!parked.isEmpty() && parked.firstKey() <= handedSlot) {",
+                                "while (!parked.isEmpty() && parked.firstKey() <= fedSlot) {",
                                 "while (!parked.isEmpty()) {"),
                 Mutant.of("answer-to-another-request", "P10", "any read point answers whatever is asked")
                         .in(

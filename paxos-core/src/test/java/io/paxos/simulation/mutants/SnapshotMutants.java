@@ -40,7 +40,7 @@ final class SnapshotMutants {
                                 "applied = id.slot();\n            agreedTimeMillis",
                                 "applied = id.slot() - 1;\n            agreedTimeMillis"),
                 Mutant.of("late-page-after-install", "R1", "a page read before an install is applied after it")
-                        .in("driver/ChosenDelivery", "feedReadId = 0; // what is being read", "// what is being read")
+                        .in("driver/ChosenDelivery", "feedReadId = 0;", "")
                         .caughtBy(
                                 "io.paxos.driver.InstallWhileReadingTest#aPageThatComesAfterTheInstallIsDropped",
                                 "a read would have to take longer than the whole install"),
@@ -52,11 +52,11 @@ final class SnapshotMutants {
                 Mutant.of("suffix-believed", "R2", "votes above an installed snapshot are taken for chosen")
                         .in(
                                 LEARNER,
-                                "advance(out); // what was known above the gap",
+                                "advance(out); // the snapshot may have closed",
                                 "votes.from(slot + 1).values().forEach(vote -> chosenAbove.put(vote.slot(), vote));"
-                                        + " advance(out); // what was known above the gap"),
+                                        + " advance(out); // the snapshot may have closed"),
                 Mutant.of("gap-closed-unseen", "R2", "what was known above the installed slot is not handed out")
-                        .in(LEARNER, "advance(out); // what was known above the gap", "// what was known above the gap")
+                        .in(LEARNER, "advance(out); // the snapshot may have closed", "// the snapshot may have closed")
                         .caughtBy(
                                 "io.paxos.protocol.LearnerTest#whatWasKnownAboveTheGapIsHandedOutWhenASnapshotClosesIt",
                                 "clients go on asking, and the next value that is learnt hands out the rest"),
