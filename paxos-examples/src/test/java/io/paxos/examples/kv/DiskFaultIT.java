@@ -183,7 +183,7 @@ class DiskFaultIT {
 
     private String logOfLeaderWithHangingForces() {
         // The slow period may have begun already, in which case the node does not warn again.
-        int start = Math.max(0, cluster.logText(leader).lastIndexOf("the disk is well again"));
+        int start = Math.max(0, cluster.logText(leader).lastIndexOf("the disk is healthy again"));
         try (Strace strace = inject(force, FORCE_TAKES)) {
             KvCluster.await("warning", () -> cluster.logText(leader).indexOf("disk slow", start) >= 0);
             KvCluster.await("another leader", () -> leadsAnother(leader));
