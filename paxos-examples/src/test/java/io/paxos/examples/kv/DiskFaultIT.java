@@ -163,7 +163,7 @@ class DiskFaultIT {
         try {
             String log = logOfLeaderWithHangingForces();
             // On a busy machine, an election can depose the leader before its disk counts as slow.
-            for (int retry = 0; retry < 2 && !log.contains("hands leadership over"); retry++) {
+            for (int retry = 0; retry < 2 && !log.contains("transfers leadership"); retry++) {
                 clients.awaitProgress();
                 leader = cluster.awaitLeader();
                 log = logOfLeaderWithHangingForces();
