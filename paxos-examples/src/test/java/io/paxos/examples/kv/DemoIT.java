@@ -30,10 +30,11 @@ class DemoIT {
                 KvCluster.java(List.of("demo", "--tls", "--base-port", "" + port, "--dir", data.toString())));
         // This locale has digits that a shell cannot read.
         command.addAll(1, List.of("-Duser.language=ar", "-Duser.country=EG"));
-        Process demo = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(out.toFile())
-                .start();
+        ProcessBuilder builder = new ProcessBuilder(command);
+        // The nodes inherit these options, and need less processor time to start.
+        builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+        Process demo =
+                builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
         List<ProcessHandle> nodes = new ArrayList<>();
         try {
             KvCluster.await("welcome", () -> text(out).contains("Ctrl-C") || !demo.isAlive());

@@ -325,7 +325,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     private void closeUnidentified(ChannelHandlerContext ctx, String why) {
         reportUnidentified(why);
-        close(ctx);
+        state = State.CLOSED;
+        // Bypass the TLS handler. If it cannot send its close notice, it logs a warning without a rate limit.
+        ctx.pipeline().firstContext().close();
     }
 
     private void reportUnidentified(String why) {
