@@ -2,8 +2,9 @@
 package io.paxos;
 
 import io.paxos.Outcome.Reason;
-import io.paxos.driver.Outcome;
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.ReadFailure;
+import io.paxos.session.client.CommandOutcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +20,8 @@ final class Settlement {
     }
 
     /** Completes the future of a command that the node accepted. */
-    void settle(CompletableFuture<byte[]> future, Outcome outcome) {
-        if (outcome instanceof Outcome.Applied applied) {
+    void settle(CompletableFuture<byte[]> future, CommandOutcome outcome) {
+        if (outcome instanceof CommandOutcome.Applied applied) {
             future.complete(applied.result().clone()); // The session table keeps the original.
         } else {
             future.completeExceptionally(exceptionOf(outcome, true));
@@ -28,37 +29,33 @@ final class Settlement {
     }
 
     /**
-     * Returns the exception for an outcome other than {@link Outcome.Applied}.
+     * Returns the exception for an outcome other than {@link CommandOutcome.Applied}.
      *
      * @param accepted whether the node had accepted the command
      */
-    PaxosException exceptionOf(Outcome outcome, boolean accepted) {
-        if (outcome instanceof Outcome.NoLeader) {
-            return new NoLeaderException(
-                    withHealth("no leader took the command within its deadline; it never left this node"));
+    PaxosException exceptionOf(CommandOutcome outcome, boolean accepted) {
+        if (outcome instanceof CommandOutcome.Refused refused) {
+            return switch (refused.reason()) {
+                case NO_LEADER -> new NoLeaderException(detailOf(refused));
+                case OVERLOADED -> new OverloadedException(detailOf(refused));
+                case CLOSED -> new NodeClosedException(detailOf(refused));
+                case TOO_LARGE, SESSION_EXPIRED, LOST, INVALID ->
+                    throw new IllegalStateException("a node's session cannot refuse a submission with " + refused);
+            };
         }
-        if (outcome instanceof Outcome.Overloaded) {
-            return new OverloadedException("too many commands or callbacks are in progress; the command never left this"
-                    + " node. Try again later, or limit the commands in flight as PaxosNode.submit describes");
-        }
-        if (outcome instanceof Outcome.Closed) {
-            return new NodeClosedException("the node was closed; the command never left it");
-        }
-        if (outcome instanceof Outcome.ResultGone) {
+        if (outcome instanceof CommandOutcome.ResultGone) {
             return new ResultGoneException();
         }
-        if (outcome instanceof Outcome.Unknown unknown) {
+        if (outcome instanceof CommandOutcome.Unknown unknown) {
             String sent = "the command was sent as " + unknown.session() + ", boot " + unknown.boot() + ", sequence "
-                    + unknown.sequence();
+                    + unknown.sequence() + ", and " + unknown.detail();
             return new UnknownOutcomeException(
-                    unknown.closed()
-                            ? sent + ", and the node was closed before its outcome was known"
-                            : withHealth(sent + ", and its deadline passed before its outcome was known"),
+                    unknown.detail().equals(NodeOutcomes.DEADLINE_PASSED) ? withHealth(sent) : sent,
                     unknown.session(),
                     unknown.boot(),
                     unknown.sequence());
         }
-        if (outcome instanceof Outcome.Failed failed) {
+        if (outcome instanceof CommandOutcome.Failed failed) {
             return failureOf(failed, accepted);
         }
         throw new IllegalStateException("the outcome " + outcome + " has no exception");
@@ -69,27 +66,30 @@ final class Settlement {
      *
      * @param accepted whether the node had accepted the command
      */
-    io.paxos.Outcome outcomeOf(Outcome outcome, boolean accepted) {
-        if (outcome instanceof Outcome.Applied applied) {
-            return new io.paxos.Outcome.Done(applied.result().clone(), applied.position());
+    Outcome outcomeOf(CommandOutcome outcome, boolean accepted) {
+        if (outcome instanceof CommandOutcome.Applied applied) {
+            return new Outcome.Done(applied.result().clone(), applied.position());
         }
-        if (outcome instanceof Outcome.ResultGone gone) {
-            return new io.paxos.Outcome.DoneResultGone(Optional.ofNullable(gone.position()));
+        if (outcome instanceof CommandOutcome.ResultGone gone) {
+            return new Outcome.DoneResultGone(Optional.ofNullable(gone.position()));
         }
-        if (outcome instanceof Outcome.NeverApplied) {
-            return new io.paxos.Outcome.Refused(
-                    Reason.LOST, "the command was not applied before its node restarted, and never will be");
+        if (outcome instanceof CommandOutcome.Refused refused) {
+            return new Outcome.Refused(Reason.valueOf(refused.reason().name()), detailOf(refused));
         }
         PaxosException exception = exceptionOf(outcome, accepted);
         String detail = String.valueOf(exception.getMessage());
-        if (outcome instanceof Outcome.Unknown unknown) {
+        if (outcome instanceof CommandOutcome.Unknown unknown) {
             CommandToken token = new CommandToken(unknown.session(), unknown.boot(), unknown.sequence());
-            return new io.paxos.Outcome.Unknown(Optional.of(token), detail);
+            return new Outcome.Unknown(Optional.of(token), detail);
         }
         if (exception.mayHaveBeenApplied()) {
-            return new io.paxos.Outcome.Unknown(Optional.empty(), detail);
+            return new Outcome.Unknown(Optional.empty(), detail);
         }
-        return new io.paxos.Outcome.Refused(reasonOf(outcome), detail);
+        return new Outcome.Refused(Reason.FAILED, detail);
+    }
+
+    private String detailOf(CommandOutcome.Refused refused) {
+        return refused.reason() == CommandOutcome.Reason.NO_LEADER ? withHealth(refused.detail()) : refused.detail();
     }
 
     /** Returns the message for a failed read. */
@@ -107,23 +107,13 @@ final class Settlement {
     }
 
     /** Returns the exception that describes a stopped node without reference to a command. */
-    static PaxosException stoppedBy(Outcome end) {
-        return end instanceof Outcome.Failed failed
+    static PaxosException stoppedBy(CommandOutcome end) {
+        return end instanceof CommandOutcome.Failed failed
                 ? failureOf(failed, false)
                 : new NodeClosedException("the node was closed");
     }
 
-    private static Reason reasonOf(Outcome refused) {
-        if (refused instanceof Outcome.NoLeader) {
-            return Reason.NO_LEADER;
-        }
-        if (refused instanceof Outcome.Overloaded) {
-            return Reason.OVERLOADED;
-        }
-        return refused instanceof Outcome.Closed ? Reason.CLOSED : Reason.FAILED;
-    }
-
-    private static NodeFailedException failureOf(Outcome.Failed failed, boolean accepted) {
+    private static NodeFailedException failureOf(CommandOutcome.Failed failed, boolean accepted) {
         return new NodeFailedException("the node stopped permanently: " + failed.reason(), failed.cause(), accepted);
     }
 }

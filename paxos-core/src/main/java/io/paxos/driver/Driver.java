@@ -20,6 +20,8 @@ import io.paxos.model.SlotRange;
 import io.paxos.protocol.Event;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.RetryBackoff;
 import io.paxos.transport.CopyRefusal;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -117,7 +119,7 @@ public final class Driver {
                 new SplittableRandom(seed + 3).nextLong(1, Long.MAX_VALUE),
                 chunkBytesMax,
                 window,
-                new Backoff(options.retryMillis(), options.retryMillisMax(), seed));
+                new RetryBackoff(options.retryMillis(), options.retryMillisMax(), seed));
         this.commands = new CommandHandOff(core, session, clock, chunkBytesMax);
         this.reads = new Reads(
                 core::stepAndDrain,
@@ -309,12 +311,12 @@ public final class Driver {
      * @param otherwise the outcome at the timeout
      * @return the id of the lookup
      */
-    public long lookUp(long timeoutMillis, Submission.Completion completion, Outcome otherwise) {
+    public long lookUp(long timeoutMillis, Submission.Completion completion, CommandOutcome otherwise) {
         return lookups.begin(clock.turnMillis() + timeoutMillis, completion, otherwise);
     }
 
     /** Completes the lookup with this id. */
-    public void found(long lookup, Outcome outcome) {
+    public void found(long lookup, CommandOutcome outcome) {
         lookups.found(lookup, outcome);
     }
 

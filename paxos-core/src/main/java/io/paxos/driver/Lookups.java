@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.session.client.CommandOutcome;
 import java.util.Iterator;
 import java.util.TreeMap;
 
@@ -13,21 +14,21 @@ import java.util.TreeMap;
 final class Lookups {
 
     /** @param otherwise the outcome if the deadline passes */
-    private record Waiting(long deadlineMillis, Submission.Completion completion, Outcome otherwise) {}
+    private record Waiting(long deadlineMillis, Submission.Completion completion, CommandOutcome otherwise) {}
 
     private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
     private long lastId;
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
     /** Registers a caller and returns the id for {@link #found}. */
-    long begin(long deadlineMillis, Submission.Completion completion, Outcome otherwise) {
+    long begin(long deadlineMillis, Submission.Completion completion, CommandOutcome otherwise) {
         waiting.put(++lastId, new Waiting(deadlineMillis, completion, otherwise));
         nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
         return lastId;
     }
 
     /** Completes a lookup, unless it has expired. */
-    void found(long id, Outcome outcome) {
+    void found(long id, CommandOutcome outcome) {
         Waiting lookup = waiting.remove(id);
         if (lookup != null) {
             lookup.completion.complete(outcome);

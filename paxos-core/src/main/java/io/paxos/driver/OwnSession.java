@@ -5,6 +5,8 @@ import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.RetryBackoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -36,7 +38,7 @@ final class OwnSession {
     private final long processId;
     private final int chunkBytesMax;
     private final SubmissionWindow window;
-    private final Backoff backoff;
+    private final RetryBackoff backoff;
 
     /** Commands not yet passed to the core, in submission order. */
     private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
@@ -64,9 +66,10 @@ final class OwnSession {
     private boolean open;
 
     /** Bounded cache of the final outcomes of commands that were reported as unknown, by sequence number. */
-    private final TreeMap<Long, Outcome> askedLater = new TreeMap<>();
+    private final TreeMap<Long, CommandOutcome> askedLater = new TreeMap<>();
 
-    OwnSession(SessionId id, long boot, long processId, int chunkBytesMax, SubmissionWindow window, Backoff backoff) {
+    OwnSession(
+            SessionId id, long boot, long processId, int chunkBytesMax, SubmissionWindow window, RetryBackoff backoff) {
         this.id = id;
         this.boot = boot;
         this.processId = processId;
@@ -246,7 +249,7 @@ final class OwnSession {
             }
             open = true;
             release(pending);
-            finish(pending, Outcome.of(result));
+            finish(pending, CommandOutcome.of(result));
         }
         if (!report.results().isEmpty()) {
             cursor = Math.max(cursor, head());
@@ -281,8 +284,8 @@ final class OwnSession {
             finish(
                     pending,
                     next != null && next.sequence() == pending.sequence
-                            ? Outcome.of(next)
-                            : new Outcome.ResultGone(null));
+                            ? CommandOutcome.of(next)
+                            : new CommandOutcome.ResultGone(null));
         }
         open = due > 1;
         cursor = Math.max(cursor, head());
@@ -299,7 +302,7 @@ final class OwnSession {
         nextDeadlineMillis = Long.MAX_VALUE;
         for (Pending pending : sent) {
             if (pending.completion != null && nowMillis >= pending.deadlineMillis) {
-                finish(pending, new Outcome.Unknown(id, boot, pending.sequence, false));
+                finish(pending, NodeOutcomes.timedOut(id, boot, pending.sequence));
             }
             noteDeadline(pending);
         }
@@ -308,7 +311,7 @@ final class OwnSession {
             if (nowMillis >= pending.deadlineMillis) {
                 all.remove();
                 release(pending);
-                finish(pending, leaderWasFull ? new Outcome.Overloaded() : new Outcome.NoLeader());
+                finish(pending, leaderWasFull ? NodeOutcomes.OVERLOADED : NodeOutcomes.NO_LEADER);
             } else {
                 noteDeadline(pending);
             }
@@ -324,10 +327,10 @@ final class OwnSession {
     /** Completes all pending commands as unknown or closed. The session must not be used afterwards. */
     void close() {
         for (Pending pending : sent) {
-            finish(pending, new Outcome.Unknown(id, boot, pending.sequence, true));
+            finish(pending, NodeOutcomes.closedInFlight(id, boot, pending.sequence));
         }
         for (Pending pending : waiting) {
-            finish(pending, new Outcome.Closed());
+            finish(pending, NodeOutcomes.CLOSED);
         }
         sent.clear();
         waiting.clear();
@@ -339,19 +342,19 @@ final class OwnSession {
         }
     }
 
-    private void finish(Pending pending, Outcome outcome) {
+    private void finish(Pending pending, CommandOutcome outcome) {
         Submission.Completion completion = pending.completion;
         pending.completion = null;
         if (completion != null) {
             completion.complete(outcome);
         }
-        if (pending.saidUnknown && !(outcome instanceof Outcome.Unknown)) {
+        if (pending.saidUnknown && !(outcome instanceof CommandOutcome.Unknown)) {
             askedLater.put(pending.sequence, outcome);
             if (askedLater.size() > ASKED_LATER_MAX) {
                 askedLater.pollFirstEntry();
             }
         }
-        pending.saidUnknown |= outcome instanceof Outcome.Unknown;
+        pending.saidUnknown |= outcome instanceof CommandOutcome.Unknown;
     }
 
     // ---- outcome queries ------------------------------------------------------------------------------------
@@ -363,7 +366,7 @@ final class OwnSession {
      *     another caller waits for it
      */
     boolean ask(long sequence, long deadlineMillis, Submission.Completion completion) {
-        Outcome known = askedLater.get(sequence);
+        CommandOutcome known = askedLater.get(sequence);
         if (known != null) {
             completion.complete(known);
             return true;

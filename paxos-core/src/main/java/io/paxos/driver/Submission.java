@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.session.client.CommandOutcome;
+
 /**
  * A locally submitted command, with capacity reserved in the {@link SubmissionWindow}.
  *
@@ -16,6 +18,6 @@ public record Submission(byte[] payload, long timeoutMillis, Completion completi
     public interface Completion {
 
         /** Called once, on the driver's thread; must return at once. */
-        void complete(Outcome outcome);
+        void complete(CommandOutcome outcome);
     }
 }

@@ -2,8 +2,8 @@
 package io.paxos.runtime;
 
 import io.paxos.callback.CallbackDispatcher;
-import io.paxos.driver.Outcome;
 import io.paxos.driver.Submission;
+import io.paxos.session.client.CommandOutcome;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -65,7 +65,7 @@ final class Callbacks {
     }
 
     /** Delivers the outcome of a command. */
-    void complete(Submission.Completion completion, Outcome outcome) {
+    void complete(Submission.Completion completion, CommandOutcome outcome) {
         run(() -> completion.complete(outcome));
     }
 

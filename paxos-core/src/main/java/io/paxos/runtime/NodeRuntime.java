@@ -8,7 +8,7 @@ import io.paxos.driver.ApplySequence;
 import io.paxos.driver.ApplyWork;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverStatus;
-import io.paxos.driver.Outcome;
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.Read;
 import io.paxos.driver.ReadFailure;
 import io.paxos.driver.Restored;
@@ -26,6 +26,7 @@ import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.runtime.NodeThreads.ThreadRole;
 import io.paxos.session.SessionResult;
+import io.paxos.session.client.CommandOutcome;
 import io.paxos.transport.Introduction;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -188,13 +189,13 @@ public final class NodeRuntime {
      * @param completion receives the outcome of an accepted command once, on the completion executor
      * @return the refusal, or null if the node accepted the command
      */
-    public @Nullable Outcome submit(byte[] payload, long timeoutMillis, Submission.Completion completion) {
+    public @Nullable CommandOutcome submit(byte[] payload, long timeoutMillis, Submission.Completion completion) {
         StopSignal.Stop before = stop.reason();
         if (before != null) {
             return before.outcome();
         }
         if (callbacks.isBehind() || !window.tryReserve(payload.length)) {
-            return new Outcome.Overloaded();
+            return NodeOutcomes.OVERLOADED;
         }
         OpenSubmissions.Ticket ticket = submissions.open(completion);
         inbox.put(driver -> driver.submit(new Submission(payload, timeoutMillis, ticket)));
@@ -259,7 +260,7 @@ public final class NodeRuntime {
      */
     public void ask(SessionId session, long boot, long sequence, long timeoutMillis, Submission.Completion completion) {
         OpenSubmissions.Ticket ticket = submissions.open(completion);
-        Outcome unknown = new Outcome.Unknown(session, boot, sequence, false);
+        CommandOutcome unknown = NodeOutcomes.timedOut(session, boot, sequence);
         boolean own = session.equals(SessionId.ofNode(recovered.self())) && boot == recovered.boot();
         inbox.put(driver -> {
             if (!own || !driver.ask(sequence, timeoutMillis, ticket)) {
@@ -274,11 +275,11 @@ public final class NodeRuntime {
         shutdown.completeIfMissed(ticket);
     }
 
-    private static Outcome outcomeOf(SessionFate fate, Outcome unknown) {
+    private static CommandOutcome outcomeOf(SessionFate fate, CommandOutcome unknown) {
         SessionResult result = fate.result();
         return switch (fate.fate()) {
-            case TOOK_EFFECT -> result == null ? new Outcome.ResultGone(null) : Outcome.of(result);
-            case NEVER -> new Outcome.NeverApplied();
+            case TOOK_EFFECT -> result == null ? new CommandOutcome.ResultGone(null) : CommandOutcome.of(result);
+            case NEVER -> NodeOutcomes.LOST;
             case NOT_YET, FORGOTTEN -> unknown;
         };
     }
@@ -304,7 +305,7 @@ public final class NodeRuntime {
     }
 
     /** Returns why the node has stopped, as the outcome for new commands. Returns null while it runs. */
-    public @Nullable Outcome end() {
+    public @Nullable CommandOutcome end() {
         StopSignal.Stop reason = stop.reason();
         return reason == null ? null : reason.outcome();
     }
@@ -315,7 +316,7 @@ public final class NodeRuntime {
     }
 
     /** Waits until the shutdown is complete, and returns {@link #end()}. */
-    public Outcome awaitEnd() throws InterruptedException {
+    public CommandOutcome awaitEnd() throws InterruptedException {
         if (isInsideNode()) {
             throw new IllegalStateException("a thread of " + node + " cannot wait for the end of " + node);
         }

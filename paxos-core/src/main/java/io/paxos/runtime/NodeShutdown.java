@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.Outcome;
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.runtime.NodeThreads.ThreadRole;
+import io.paxos.session.client.CommandOutcome;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -108,9 +109,10 @@ final class NodeShutdown {
         queueClosers.forEach(this::attempt);
         long deadline = System.nanoTime() + END_NANOS;
         coreEnded = threads.awaitEnd(ThreadRole.CORE, deadline);
-        Outcome remaining = coreEnded
-                ? new Outcome.Closed()
-                : new Outcome.Failed("the core thread did not end within " + END_NANOS / 1_000_000 + " ms", null);
+        CommandOutcome remaining = coreEnded
+                ? NodeOutcomes.CLOSED
+                : new CommandOutcome.Failed(
+                        "the core thread did not end within " + END_NANOS / 1_000_000 + " ms", null);
         attempt(() -> requests.submissions().completeAll(remaining));
         attempt(requests.transfers()::end);
         attempt(() -> requests.reads().failAll(StopSignal.CLOSED.readFailure()));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.Outcome;
 import io.paxos.driver.Submission;
+import io.paxos.session.client.CommandOutcome;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +28,7 @@ final class OpenSubmissions {
     }
 
     /** Completes all open commands with the same outcome. */
-    void completeAll(Outcome outcome) {
+    void completeAll(CommandOutcome outcome) {
         for (Ticket ticket : List.copyOf(open)) {
             ticket.complete(outcome);
         }
@@ -45,7 +45,7 @@ final class OpenSubmissions {
         }
 
         @Override
-        public void complete(Outcome outcome) {
+        public void complete(CommandOutcome outcome) {
             if (told.compareAndSet(false, true)) {
                 open.remove(this);
                 callbacks.complete(completion, outcome);

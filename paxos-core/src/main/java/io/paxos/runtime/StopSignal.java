@@ -2,8 +2,9 @@
 package io.paxos.runtime;
 
 import io.paxos.driver.ApplyFailedException;
-import io.paxos.driver.Outcome;
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.ReadFailure;
+import io.paxos.session.client.CommandOutcome;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,8 @@ final class StopSignal {
      */
     record Stop(Kind kind, String reason, @Nullable Throwable cause) {
 
-        Outcome outcome() {
-            return kind == Kind.CLOSED ? new Outcome.Closed() : new Outcome.Failed(reason, cause);
+        CommandOutcome outcome() {
+            return kind == Kind.CLOSED ? NodeOutcomes.CLOSED : new CommandOutcome.Failed(reason, cause);
         }
 
         ReadFailure readFailure() {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.driver.Outcome;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.check.History;
 import io.paxos.simulation.trace.TraceEvent;
@@ -135,28 +134,8 @@ final class SimulatedClients<I, O> {
         if (config.hasRemoteClients() && client % 2 == 0) {
             remote.computeIfAbsent(client, each -> newSession()).submit(payload, timeoutMillis, completion);
         } else {
-            node.submit(payload, timeoutMillis, outcome -> completion.accept(fromDriver(outcome)));
+            node.submit(payload, timeoutMillis, completion::accept);
         }
-    }
-
-    private static CommandOutcome fromDriver(Outcome outcome) {
-        if (outcome instanceof Outcome.Applied applied) {
-            return new CommandOutcome.Applied(applied.result(), applied.position());
-        }
-        if (outcome instanceof Outcome.ResultGone gone) {
-            return new CommandOutcome.ResultGone(gone.position());
-        }
-        if (outcome instanceof Outcome.Unknown unknown) {
-            return new CommandOutcome.Unknown(unknown.session(), unknown.boot(), unknown.sequence(), "");
-        }
-        if (outcome instanceof Outcome.Failed failed) {
-            return new CommandOutcome.Failed(failed.reason(), failed.cause());
-        }
-        if (outcome instanceof Outcome.Overloaded) {
-            return new CommandOutcome.Refused(CommandOutcome.Reason.OVERLOADED, "");
-        }
-        return new CommandOutcome.Refused(
-                outcome instanceof Outcome.Closed ? CommandOutcome.Reason.CLOSED : CommandOutcome.Reason.NO_LEADER, "");
     }
 
     private SimulatedSession newSession() {

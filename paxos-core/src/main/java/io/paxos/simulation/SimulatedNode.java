@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.driver.Outcome;
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.Read;
 import io.paxos.driver.Submission;
 import io.paxos.journal.SegmentedJournal;
@@ -354,7 +354,7 @@ final class SimulatedNode {
             return false;
         }
         if (!running.submit(payload, timeoutMillis, completion)) {
-            completion.complete(new Outcome.Overloaded());
+            completion.complete(NodeOutcomes.OVERLOADED);
         }
         return true;
     }

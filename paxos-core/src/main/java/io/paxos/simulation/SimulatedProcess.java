@@ -8,7 +8,7 @@ import io.paxos.driver.DriverPorts;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
-import io.paxos.driver.Outcome;
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.Read;
 import io.paxos.driver.ReadFailure;
 import io.paxos.driver.SnapshotPorts;
@@ -26,6 +26,7 @@ import io.paxos.model.SessionId;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
 import io.paxos.session.SessionReceiver;
+import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.SimulatedRelease.UnmarkingReceiver;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
@@ -218,7 +219,7 @@ final class SimulatedProcess implements DriverPorts {
         }
 
         @Override
-        public void complete(Outcome outcome) {
+        public void complete(CommandOutcome outcome) {
             if (!told) {
                 told = true;
                 process.open.remove(this);
@@ -279,7 +280,7 @@ final class SimulatedProcess implements DriverPorts {
         readers.clear();
     }
 
-    private void tellAll(Outcome outcome) {
+    private void tellAll(CommandOutcome outcome) {
         tellReaders();
         List.copyOf(open).forEach(ticket -> ticket.complete(outcome));
     }
@@ -291,13 +292,13 @@ final class SimulatedProcess implements DriverPorts {
         dead = true;
         snapshots.die();
         journaling.die();
-        tellAll(new Outcome.Failed("the process was killed", null));
+        tellAll(new CommandOutcome.Failed("the process was killed", null));
     }
 
     void close() {
         dead = true;
         driver.close();
-        tellAll(new Outcome.Closed());
+        tellAll(NodeOutcomes.CLOSED);
     }
 
     /** Stops the process after a fatal error. */
@@ -305,7 +306,7 @@ final class SimulatedProcess implements DriverPorts {
         if (!dead) {
             dead = true;
             node.stopped(this, reason, hasCause);
-            tellAll(new Outcome.Failed(reason, null));
+            tellAll(new CommandOutcome.Failed(reason, null));
         }
     }
 

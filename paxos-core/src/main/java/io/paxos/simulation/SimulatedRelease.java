@@ -2,10 +2,10 @@
 package io.paxos.simulation;
 
 import io.paxos.StateMachine;
-import io.paxos.driver.Outcome;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.session.client.CommandOutcome;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
@@ -56,9 +56,9 @@ record SimulatedRelease(int number) {
         return number == 0 || result.length == 0 ? result : Arrays.copyOf(result, result.length - 1);
     }
 
-    Outcome unmark(Outcome outcome) {
-        return outcome instanceof Outcome.Applied applied
-                ? new Outcome.Applied(unmark(applied.result()), applied.position())
+    CommandOutcome unmark(CommandOutcome outcome) {
+        return outcome instanceof CommandOutcome.Applied applied
+                ? new CommandOutcome.Applied(unmark(applied.result()), applied.position())
                 : outcome;
     }
 

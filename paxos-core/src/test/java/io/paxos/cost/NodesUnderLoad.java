@@ -7,7 +7,6 @@ import io.paxos.driver.DiskReport;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverStatus;
-import io.paxos.driver.Outcome;
 import io.paxos.journal.FileStorage;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
@@ -23,6 +22,7 @@ import io.paxos.protocol.Timing;
 import io.paxos.runtime.NodeParts;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.RuntimeListener;
+import io.paxos.session.client.CommandOutcome;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.transport.InProcessNetwork;
 import java.io.Closeable;
@@ -109,8 +109,8 @@ final class NodesUnderLoad implements Closeable {
     void round(int commands, int bytes) throws InterruptedException {
         CountDownLatch answered = new CountDownLatch(commands);
         for (int i = 0; i < commands; i++) {
-            Outcome refused = nodes.get(leader).submit(new byte[bytes], 60_000, outcome -> {
-                if (outcome instanceof Outcome.Applied) {
+            CommandOutcome refused = nodes.get(leader).submit(new byte[bytes], 60_000, outcome -> {
+                if (outcome instanceof CommandOutcome.Applied) {
                     answered.countDown();
                 }
             });

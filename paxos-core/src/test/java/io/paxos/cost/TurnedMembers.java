@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.cost;
 
-import io.paxos.driver.Outcome;
 import io.paxos.driver.Submission;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.session.client.CommandOutcome;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,8 +75,8 @@ final class TurnedMembers implements Closeable {
         }
     }
 
-    private void completed(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Applied)) {
+    private void completed(CommandOutcome outcome) {
+        if (!(outcome instanceof CommandOutcome.Applied)) {
             throw new IllegalStateException(String.valueOf(outcome));
         }
         done++;

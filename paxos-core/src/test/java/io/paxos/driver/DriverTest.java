@@ -21,6 +21,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.protocol.Limits;
 import io.paxos.protocol.ReplicaStatus;
+import io.paxos.session.client.CommandOutcome;
 import io.paxos.transport.CopyRefusal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ class DriverTest {
         TurnedCluster alone = new TurnedCluster(1);
         TurnedNode node = alone.settle();
         node.diskStuck = true;
-        List<Outcome> outcome = node.submit("x", 5_000);
+        List<CommandOutcome> outcome = node.submit("x", 5_000);
         alone.run(1_000);
         assertTrue(node.unforcedWrites() > 0);
         assertEquals(List.of(), outcome);
@@ -110,7 +111,7 @@ class DriverTest {
         TurnedNode leader = cluster.settle();
         leader.driver.forced(1);
         leader.driver.forced(1);
-        List<Outcome> outcome = leader.submit("x", 5_000);
+        List<CommandOutcome> outcome = leader.submit("x", 5_000);
         cluster.runUntil("x is applied", () -> !outcome.isEmpty());
         assertEquals("done x", resultOf(outcome));
     }
@@ -133,7 +134,7 @@ class DriverTest {
     @Test
     void everyNodeAppliesTheSameCommandsWhoeverTheyWereSubmittedTo() {
         cluster.settle();
-        List<List<Outcome>> outcomes = new ArrayList<>();
+        List<List<CommandOutcome>> outcomes = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             outcomes.add(cluster.node(1 + i % 3).submit("c" + i, 5_000));
             if (i % 7 == 0) {
@@ -169,7 +170,7 @@ class DriverTest {
     void aForwardDeliveredTwiceTakesEffectOnce() {
         TurnedNode leader = cluster.settle();
         TurnedNode follower = cluster.followers().get(0);
-        List<Outcome> outcome = follower.submit("once", 5_000);
+        List<CommandOutcome> outcome = follower.submit("once", 5_000);
         follower.turn(cluster.nowMillis);
         Frame forward = follower.sent.stream()
                 .map(TurnedNode.Sent::frame)
@@ -189,7 +190,7 @@ class DriverTest {
         cluster.settle();
         TurnedNode follower = cluster.followers().get(0);
         cluster.lost = sent -> sent.frame().message() instanceof Message.Forward;
-        List<Outcome> outcome = follower.submit("x", 60_000);
+        List<CommandOutcome> outcome = follower.submit("x", 60_000);
         cluster.run(200);
         cluster.lost = sent -> false;
         assertEquals(List.of(), outcome);
@@ -203,10 +204,10 @@ class DriverTest {
         cluster.settle();
         TurnedNode follower = cluster.followers().get(0);
         cluster.lost = sent -> sent.frame().message() instanceof Message.Forward;
-        List<Outcome> first = follower.submit("first", 60_000);
+        List<CommandOutcome> first = follower.submit("first", 60_000);
         cluster.tick();
         cluster.lost = sent -> false;
-        List<Outcome> second = follower.submit("second", 60_000);
+        List<CommandOutcome> second = follower.submit("second", 60_000);
         cluster.run(100);
         assertEquals("done first", resultOf(first));
         assertEquals("done second", resultOf(second));
@@ -217,7 +218,7 @@ class DriverTest {
     void commandsSurviveTheLeaderInTheirOrder() {
         TurnedNode leader = cluster.settle();
         TurnedNode follower = cluster.followers().get(0);
-        List<List<Outcome>> outcomes = new ArrayList<>();
+        List<List<CommandOutcome>> outcomes = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             outcomes.add(follower.submit("c" + i, 60_000));
             cluster.tick();
@@ -239,11 +240,11 @@ class DriverTest {
         cluster.down.add(2);
         cluster.down.add(3);
         cluster.tick();
-        List<Outcome> outcome = node.submit("x", 300);
+        List<CommandOutcome> outcome = node.submit("x", 300);
         cluster.run(290);
         assertEquals(List.of(), outcome);
         cluster.run(20);
-        assertEquals(List.of(new Outcome.NoLeader()), outcome);
+        assertEquals(List.of(NodeOutcomes.NO_LEADER), outcome);
         assertEquals(0, node.window.commands());
         assertEquals(0, node.window.bytes());
     }
@@ -254,10 +255,10 @@ class DriverTest {
         cluster.settle();
         TurnedNode follower = cluster.followers().get(0);
         cluster.lost = sent -> sent.frame().message() instanceof Message.Forward;
-        List<Outcome> given = follower.submit("given up", 50);
-        List<Outcome> patient = follower.submit("patient", 60_000);
+        List<CommandOutcome> given = follower.submit("given up", 50);
+        List<CommandOutcome> patient = follower.submit("patient", 60_000);
         cluster.run(80);
-        Outcome.Unknown unknown = assertInstanceOf(Outcome.Unknown.class, given.get(0));
+        CommandOutcome.Unknown unknown = assertInstanceOf(CommandOutcome.Unknown.class, given.get(0));
         assertEquals(2, unknown.sequence());
         assertEquals(2, follower.window.commands());
         cluster.lost = sent -> false;
@@ -273,14 +274,14 @@ class DriverTest {
     void aFullWindowRefusesAtOnceAndOpensAgain() {
         cluster.settle();
         TurnedNode node = cluster.node(1);
-        List<List<Outcome>> outcomes = IntStream.range(0, 101)
+        List<List<CommandOutcome>> outcomes = IntStream.range(0, 101)
                 .mapToObj(i -> node.submit("c" + i, 5_000))
                 .toList();
-        assertEquals(List.of(new Outcome.Overloaded()), outcomes.get(100));
+        assertEquals(List.of(NodeOutcomes.OVERLOADED), outcomes.get(100));
         cluster.run(500);
         assertEquals("done c99", resultOf(outcomes.get(99)));
         assertEquals(0, node.window.commands());
-        List<Outcome> later = node.submit("later", 5_000);
+        List<CommandOutcome> later = node.submit("later", 5_000);
         cluster.run(500);
         assertEquals("done later", resultOf(later));
     }
@@ -290,12 +291,14 @@ class DriverTest {
         cluster.settle();
         TurnedNode follower = cluster.followers().get(0);
         cluster.lost = sent -> sent.frame().message() instanceof Message.Forward;
-        List<Outcome> left = follower.submit("left", 60_000);
+        List<CommandOutcome> left = follower.submit("left", 60_000);
         cluster.tick();
-        List<Outcome> never = follower.submit("never left", 60_000);
+        List<CommandOutcome> never = follower.submit("never left", 60_000);
         follower.driver.close();
-        assertEquals(List.of(new Outcome.Closed()), never);
-        assertTrue(assertInstanceOf(Outcome.Unknown.class, left.get(0)).closed());
+        assertEquals(List.of(NodeOutcomes.CLOSED), never);
+        assertEquals(
+                NodeOutcomes.NODE_CLOSED,
+                assertInstanceOf(CommandOutcome.Unknown.class, left.get(0)).detail());
     }
 
     // ---- restart, replay, catch-up --------------------------------------------------------------------------
@@ -303,13 +306,13 @@ class DriverTest {
     @Test
     void aRestartReplaysTheLogFromTheJournalAndOpensASessionOfItsOwn() {
         cluster.settle();
-        List<Outcome> outcome = cluster.node(2).submit("before", 5_000);
+        List<CommandOutcome> outcome = cluster.node(2).submit("before", 5_000);
         cluster.run(1_000);
         assertEquals("done before", resultOf(outcome));
         TurnedNode again = cluster.restart(2, 2);
         cluster.settle();
         assertEquals(List.of("before"), again.applied());
-        List<Outcome> after = again.submit("after", 5_000);
+        List<CommandOutcome> after = again.submit("after", 5_000);
         cluster.run(500);
         assertEquals("done after", resultOf(after));
         cluster.nodes.forEach(node -> assertEquals(List.of("before", "after"), node.applied()));
@@ -321,7 +324,7 @@ class DriverTest {
         cluster.settle();
         int number = cluster.followers().get(0).self.node().number();
         RecordLog copy = cluster.node(number).log.copy();
-        List<Outcome> outcome = cluster.leader().submit("after the copy", 5_000);
+        List<CommandOutcome> outcome = cluster.leader().submit("after the copy", 5_000);
         cluster.run(500);
         assertEquals("done after the copy", resultOf(outcome));
         TurnedNode again = cluster.restart(number, 2, copy);
@@ -569,9 +572,10 @@ class DriverTest {
         return new Frame(founding, 0, sender.self, 1, message);
     }
 
-    private static String resultOf(List<Outcome> outcome) {
+    private static String resultOf(List<CommandOutcome> outcome) {
         assertEquals(1, outcome.size(), outcome::toString);
-        byte[] result = assertInstanceOf(Outcome.Applied.class, outcome.get(0)).result();
+        byte[] result =
+                assertInstanceOf(CommandOutcome.Applied.class, outcome.get(0)).result();
         assertArrayEquals(result, new String(result, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
         return TurnedNode.text(result);
     }
@@ -587,7 +591,7 @@ class DriverTest {
                 new TurnedCluster(3, DriverOptions.of(TurnedCluster.TIMING, narrowQueue, 1 << 20, 1 << 20, 30_000));
         narrow.settle();
         TurnedNode follower = narrow.followers().get(0);
-        List<List<Outcome>> outcomes = IntStream.range(0, 50)
+        List<List<CommandOutcome>> outcomes = IntStream.range(0, 50)
                 .mapToObj(i -> follower.submit("command " + i, 20_000))
                 .toList();
         narrow.runUntil("all are applied", () -> outcomes.stream().noneMatch(List::isEmpty));

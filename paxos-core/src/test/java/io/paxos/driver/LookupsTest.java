@@ -15,8 +15,8 @@ class LookupsTest {
     private long begin(String caller, long deadlineMillis) {
         return lookups.begin(
                 deadlineMillis,
-                outcome -> told.add(caller + (outcome instanceof Outcome.NeverApplied ? " found" : " in vain")),
-                new Outcome.NoLeader());
+                outcome -> told.add(caller + (outcome.equals(NodeOutcomes.LOST) ? " found" : " in vain")),
+                NodeOutcomes.NO_LEADER);
     }
 
     @Test
@@ -26,14 +26,14 @@ class LookupsTest {
         long c = begin("c", 100);
         lookups.expire(49);
         assertEquals(List.of(), told);
-        lookups.found(a, new Outcome.NeverApplied());
+        lookups.found(a, NodeOutcomes.LOST);
         lookups.expire(50);
-        lookups.found(b, new Outcome.NeverApplied());
-        lookups.found(a, new Outcome.NeverApplied());
+        lookups.found(b, NodeOutcomes.LOST);
+        lookups.found(a, NodeOutcomes.LOST);
         lookups.expire(99);
         assertEquals(List.of("a found", "b in vain"), told);
         lookups.expire(100);
-        lookups.found(c, new Outcome.NeverApplied());
+        lookups.found(c, NodeOutcomes.LOST);
         assertEquals(List.of("a found", "b in vain", "c in vain"), told);
     }
 }

@@ -12,6 +12,8 @@ import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionResult.Status;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.RetryBackoff;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,8 @@ class OwnSessionTest {
     private static final long RETRY_MILLIS = 100;
 
     private final SubmissionWindow window = new SubmissionWindow(1_000, 1 << 20);
-    private final OwnSession session = new OwnSession(ID, BOOT, 77, 1_000, window, new Backoff(RETRY_MILLIS, 800, 42));
+    private final OwnSession session =
+            new OwnSession(ID, BOOT, 77, 1_000, window, new RetryBackoff(RETRY_MILLIS, 800, 42));
     private long nowMillis = 5_000;
 
     // ---- handing on -----------------------------------------------------------------------------------------
@@ -99,16 +102,16 @@ class OwnSessionTest {
     @Test
     void whatIsRefusedHereNeverLeft() {
         open();
-        List<Outcome> first = submit(1);
+        List<CommandOutcome> first = submit(1);
         handOn();
-        List<Outcome> second = submit(1);
+        List<CommandOutcome> second = submit(1);
         List<Command> chunk = session.nextChunk(nowMillis);
         assertEquals(List.of(3L), sequences(chunk));
         session.refusedHere(chunk, RefusalReason.NO_LEADER, nowMillis);
         assertEquals(List.of(), session.nextChunk(nowMillis));
         session.expire(nowMillis + 60_000);
-        assertEquals(List.of(new Outcome.Unknown(ID, BOOT, 2, false)), first);
-        assertEquals(List.of(new Outcome.NoLeader()), second);
+        assertEquals(List.of(NodeOutcomes.timedOut(ID, BOOT, 2)), first);
+        assertEquals(List.of(NodeOutcomes.NO_LEADER), second);
         assertEquals(1, window.commands());
     }
 
@@ -127,10 +130,10 @@ class OwnSessionTest {
     @Test
     void aFullLeaderIsNamedAsOverloadToThoseWhoNeverLeft() {
         open();
-        List<Outcome> outcome = submit(1);
+        List<CommandOutcome> outcome = submit(1);
         session.refusedHere(session.nextChunk(nowMillis), RefusalReason.OVERLOADED, nowMillis);
         session.expire(nowMillis + 60_000);
-        assertEquals(List.of(new Outcome.Overloaded()), outcome);
+        assertEquals(List.of(NodeOutcomes.OVERLOADED), outcome);
         assertEquals(0, window.commands());
     }
 
@@ -141,15 +144,15 @@ class OwnSessionTest {
         submit(4);
         handOn();
         session.refusedElsewhere(4, RefusalReason.OVERLOADED, nowMillis);
-        List<Outcome> late = submit(1);
+        List<CommandOutcome> late = submit(1);
         assertEquals(List.of(), session.nextChunk(nowMillis + RETRY_MILLIS / 2 - 1));
         nowMillis += 2 * RETRY_MILLIS;
         assertEquals(List.of(4L, 5L, 6L), sequences(handOn()));
         session.refusedElsewhere(4, RefusalReason.OVERLOADED, nowMillis);
-        List<Outcome> never = submit(1);
+        List<CommandOutcome> never = submit(1);
         session.expire(nowMillis + 60_000);
-        assertEquals(List.of(new Outcome.Unknown(ID, BOOT, 6, false)), late);
-        assertEquals(List.of(new Outcome.Overloaded()), never);
+        assertEquals(List.of(NodeOutcomes.timedOut(ID, BOOT, 6)), late);
+        assertEquals(List.of(NodeOutcomes.OVERLOADED), never);
     }
 
     /** Were each one to double the wait, a burst of a few chunks would silence a session for as long as it may be. */
@@ -264,12 +267,12 @@ class OwnSessionTest {
     @Test
     void whatASnapshotHoldsIsAnsweredFromItsTableAndTheRestGoesOn() {
         open();
-        List<Outcome> lost = submit(2);
-        List<Outcome> kept = submit(1);
+        List<CommandOutcome> lost = submit(2);
+        List<CommandOutcome> kept = submit(1);
         handOn();
         SessionResult third = result(3);
         session.restored(4, List.of(third), nowMillis);
-        assertEquals(List.of(new Outcome.ResultGone(null), Outcome.of(third)), lost);
+        assertEquals(List.of(new CommandOutcome.ResultGone(null), CommandOutcome.of(third)), lost);
         assertEquals(List.of(), kept);
         assertTrue(session.isOpen());
         applied(4);
@@ -296,8 +299,8 @@ class OwnSessionTest {
         applied(1);
     }
 
-    private List<Outcome> submit(int commands) {
-        List<Outcome> outcomes = new ArrayList<>();
+    private List<CommandOutcome> submit(int commands) {
+        List<CommandOutcome> outcomes = new ArrayList<>();
         for (int i = 0; i < commands; i++) {
             assertTrue(window.tryReserve(1));
             session.submit(new Submission(new byte[1], 30_000, outcomes::add), nowMillis);

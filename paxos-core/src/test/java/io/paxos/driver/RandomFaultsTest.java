@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.protocol.Limits;
+import io.paxos.session.client.CommandOutcome;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,9 +25,9 @@ class RandomFaultsTest {
 
     private static final class Told {
         private final String command;
-        private final List<Outcome> outcome;
+        private final List<CommandOutcome> outcome;
 
-        Told(String command, List<Outcome> outcome) {
+        Told(String command, List<CommandOutcome> outcome) {
             this.command = command;
             this.outcome = outcome;
         }
@@ -88,9 +89,9 @@ class RandomFaultsTest {
         });
         cluster.settle();
         for (TurnedNode node : cluster.nodes) {
-            List<Outcome> outcome = node.submit("last of " + node.self.node(), 60_000);
+            List<CommandOutcome> outcome = node.submit("last of " + node.self.node(), 60_000);
             cluster.runUntil("the last command is applied", () -> !outcome.isEmpty());
-            assertTrue(outcome.get(0) instanceof Outcome.Applied, outcome::toString);
+            assertTrue(outcome.get(0) instanceof CommandOutcome.Applied, outcome::toString);
         }
         cluster.run(1_000);
     }
@@ -106,10 +107,10 @@ class RandomFaultsTest {
         for (Told each : told) {
             int times = applied.contains(each.command) ? 1 : 0;
             assertTrue(each.outcome.size() <= 1, each.outcome::toString);
-            if (each.outcome.isEmpty() || each.outcome.get(0) instanceof Outcome.Unknown) {
+            if (each.outcome.isEmpty() || each.outcome.get(0) instanceof CommandOutcome.Unknown) {
                 continue;
             }
-            if (each.outcome.get(0) instanceof Outcome.Applied result) {
+            if (each.outcome.get(0) instanceof CommandOutcome.Applied result) {
                 assertEquals(1, times, each.command);
                 assertEquals("done " + each.command, TurnedNode.text(result.result()));
             } else {

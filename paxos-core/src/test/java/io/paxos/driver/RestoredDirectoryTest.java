@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
+import io.paxos.session.client.CommandOutcome;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -26,7 +27,7 @@ class RestoredDirectoryTest {
     private void write(int number, int commands) {
         cluster.settle();
         for (int i = 0; i < commands; i++) {
-            List<Outcome> outcomes = cluster.node(number).submit("written at " + cluster.nowMillis, 5_000);
+            List<CommandOutcome> outcomes = cluster.node(number).submit("written at " + cluster.nowMillis, 5_000);
             cluster.runUntil("the command is answered", () -> !outcomes.isEmpty());
         }
         cluster.run(300);
@@ -67,7 +68,7 @@ class RestoredDirectoryTest {
     @Test
     void theCopyStopsBeforeItAcknowledgesACommand() {
         TurnedNode copy = restoreThirdNode();
-        List<Outcome> outcomes = copy.submit("new", 5_000);
+        List<CommandOutcome> outcomes = copy.submit("new", 5_000);
         cluster.run(2_000);
         assertEquals(List.of(), outcomes);
         assertStoppedAsCopy(copy);
@@ -77,7 +78,7 @@ class RestoredDirectoryTest {
     void theCopyStopsWhenASnapshotContainsTheOtherOpening() {
         TurnedNode copy = restoreThirdNode();
         copy.applyStuck = true;
-        List<Outcome> outcomes = copy.submit("new", 5_000);
+        List<CommandOutcome> outcomes = copy.submit("new", 5_000);
         cluster.run(1_000);
         copy.driver.snapshots().installed(snapshot(3, 4_711));
         assertEquals(List.of(), outcomes);

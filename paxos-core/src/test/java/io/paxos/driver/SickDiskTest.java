@@ -14,6 +14,7 @@ import io.paxos.protocol.Notice;
 import io.paxos.protocol.Notice.HandOverEnded;
 import io.paxos.protocol.Notice.HandOverEnded.Result;
 import io.paxos.protocol.ReplicaStatus.Role;
+import io.paxos.session.client.CommandOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ class SickDiskTest {
         TurnedNode sick = settled();
         TurnedNode follower = cluster.followers().get(0);
         sick.diskStuck = true;
-        List<Outcome> first = follower.submit("first", 60_000);
+        List<CommandOutcome> first = follower.submit("first", 60_000);
         long from = cluster.nowMillis;
         cluster.runUntil("another leads", () -> someOtherLeads(sick));
         assertTrue(
@@ -58,9 +59,9 @@ class SickDiskTest {
                 "after " + (cluster.nowMillis - from) + " ms");
         assertTrue(cluster.nowMillis - from <= RESIGN_AFTER_MILLIS + 100, "by an offer, not by an election");
 
-        List<Outcome> second = sick.submit("second", 60_000);
+        List<CommandOutcome> second = sick.submit("second", 60_000);
         cluster.runUntil("writes go on", () -> !first.isEmpty() && !second.isEmpty());
-        assertInstanceOf(Outcome.Applied.class, second.get(0));
+        assertInstanceOf(CommandOutcome.Applied.class, second.get(0));
         assertFalse(disk(sick).fitToLead());
         assertTrue(disk(sick).reasons().get(0).startsWith("disk slow: oldest write "), disk(sick)::toString);
         assertTrue(sick.driver.isReady(), "it serves on");
@@ -154,7 +155,7 @@ class SickDiskTest {
         int written = full.unforcedWrites();
         long known = full.driver.status().replica().knownChosen();
         for (int i = 0; i < 20; i++) {
-            List<Outcome> outcome = follower.submit("x" + i, 60_000);
+            List<CommandOutcome> outcome = follower.submit("x" + i, 60_000);
             cluster.runUntil("the others go on", () -> !outcome.isEmpty());
         }
         assertEquals(written, full.unforcedWrites());
@@ -182,7 +183,7 @@ class SickDiskTest {
                         .filter(node -> role(node) == Role.LEADING)
                         .toList());
         cluster.nodes.forEach(node -> node.driver.journalSpace(true, ""));
-        List<Outcome> outcome = leader.submit("x", 60_000);
+        List<CommandOutcome> outcome = leader.submit("x", 60_000);
         cluster.runUntil("it is applied", () -> !outcome.isEmpty());
     }
 
@@ -190,7 +191,7 @@ class SickDiskTest {
     void askedToTheLeaderHandsOverUnderLoadAndNothingIsLostOrDoneTwice() {
         TurnedNode leader = settled();
         TurnedNode wanted = cluster.followers().get(1);
-        List<List<Outcome>> outcomes = new ArrayList<>();
+        List<List<CommandOutcome>> outcomes = new ArrayList<>();
         long leaderlessTicks = 0;
         for (int i = 0; i < 100; i++) {
             for (TurnedNode node : cluster.nodes) {
@@ -205,7 +206,7 @@ class SickDiskTest {
         assertSame(wanted, cluster.leader());
         assertTrue(leaderlessTicks <= 10, "ticks without a leader: " + leaderlessTicks);
         cluster.runUntil("all are applied", () -> outcomes.stream().noneMatch(List::isEmpty));
-        outcomes.forEach(each -> assertInstanceOf(Outcome.Applied.class, each.get(0)));
+        outcomes.forEach(each -> assertInstanceOf(CommandOutcome.Applied.class, each.get(0)));
         assertEquals(300, leader.entries.size());
         assertTrue(leader.notices.contains(new HandOverEnded(wanted.self.node(), Result.TAKEN)));
     }

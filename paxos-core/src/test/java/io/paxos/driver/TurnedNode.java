@@ -14,6 +14,7 @@ import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
+import io.paxos.session.client.CommandOutcome;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -178,13 +179,13 @@ final class TurnedNode implements DriverPorts {
         return kinds;
     }
 
-    List<Outcome> submit(String command, long timeoutMillis) {
+    List<CommandOutcome> submit(String command, long timeoutMillis) {
         byte[] payload = command.getBytes(StandardCharsets.UTF_8);
-        List<Outcome> outcomes = new ArrayList<>();
+        List<CommandOutcome> outcomes = new ArrayList<>();
         if (window.tryReserve(payload.length)) {
             driver.submit(new Submission(payload, timeoutMillis, outcomes::add));
         } else {
-            outcomes.add(new Outcome.Overloaded());
+            outcomes.add(NodeOutcomes.OVERLOADED);
         }
         return outcomes;
     }

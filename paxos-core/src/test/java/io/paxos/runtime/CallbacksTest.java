@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.paxos.callback.CallbackDispatcher;
-import io.paxos.driver.Outcome;
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.Read;
 import io.paxos.driver.ReadFailure;
 import io.paxos.driver.RecordLog;
@@ -34,10 +34,10 @@ class CallbacksTest {
     @Test
     void everySubmissionCompletesOnce() {
         OpenSubmissions open = new OpenSubmissions(callbacks(2));
-        open.open(outcome -> completed.add("a")).complete(new Outcome.NoLeader());
+        open.open(outcome -> completed.add("a")).complete(NodeOutcomes.NO_LEADER);
         OpenSubmissions.Ticket late = open.open(outcome -> completed.add("b"));
-        open.completeAll(new Outcome.Closed());
-        late.complete(new Outcome.NoLeader());
+        open.completeAll(NodeOutcomes.CLOSED);
+        late.complete(NodeOutcomes.NO_LEADER);
         assertEquals(List.of("a", "b"), completed);
     }
 

@@ -9,10 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.driver.Outcome;
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.RecordLog;
 import io.paxos.model.SlotRange;
 import io.paxos.runtime.FaultyParts.Place;
+import io.paxos.session.client.CommandOutcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.BlockingQueue;
@@ -37,7 +38,7 @@ class FailStopTest {
     private static final long PATIENCE_SECONDS = 30;
     private static final long PATIENCE_MILLIS = 1_000 * PATIENCE_SECONDS;
 
-    private final BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
+    private final BlockingQueue<CommandOutcome> outcomes = new LinkedBlockingQueue<>();
 
     static Stream<Arguments> everyThrowableEverywhere() {
         return Stream.of(Place.APPLY, Place.APPEND, Place.SEND, Place.FLUSH, Place.READ)
@@ -77,13 +78,15 @@ class FailStopTest {
         assertTrue(parts.failed.await(1, TimeUnit.SECONDS), "the listener was told within a second");
         assertEquals(1, parts.failedCalls.get());
         assertSame(throwable, parts.cause);
-        Outcome outcome = lastOutcome();
-        assertSame(throwable, assertInstanceOf(Outcome.Failed.class, outcome).cause());
+        CommandOutcome outcome = lastOutcome();
+        assertSame(
+                throwable,
+                assertInstanceOf(CommandOutcome.Failed.class, outcome).cause());
 
         node.close();
         assertEquals(parts.sentWhenFailed.get(), parts.sent.get(), "frames sent after the failure");
         assertTrue(parts.transportClosed && parts.journalClosed);
-        assertInstanceOf(Outcome.Failed.class, submit(node, "later"));
+        assertInstanceOf(CommandOutcome.Failed.class, submit(node, "later"));
         assertEquals(1, parts.failedCalls.get());
     }
 
@@ -114,7 +117,7 @@ class FailStopTest {
         assertTrue(parts.thrown.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
         assertTrue(node.awaitReady(PATIENCE_MILLIS));
         assertNull(submit(node, "x"));
-        assertInstanceOf(Outcome.Applied.class, outcomes.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
         node.close();
         assertEquals(0, parts.failedCalls.get());
     }
@@ -130,7 +133,7 @@ class FailStopTest {
         node.start();
         assertTrue(node.awaitReady(PATIENCE_MILLIS));
         assertNull(submit(node, "x"));
-        assertInstanceOf(Outcome.Applied.class, outcomes.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
         assertTrue(parts.failed.await(1, TimeUnit.SECONDS));
         assertSame(noThread, parts.cause);
         node.close();
@@ -147,7 +150,7 @@ class FailStopTest {
         submit(node, "x");
         assertTrue(parts.failed.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
         assertTrue(parts.reason.startsWith("the core thread hangs"), parts.reason);
-        assertInstanceOf(Outcome.Failed.class, outcomes.poll(1, TimeUnit.SECONDS));
+        assertInstanceOf(CommandOutcome.Failed.class, outcomes.poll(1, TimeUnit.SECONDS));
         never.countDown();
         node.close();
     }
@@ -159,7 +162,7 @@ class FailStopTest {
         node.start();
         submit(node, "x");
         node.close();
-        assertEquals(new Outcome.Closed(), outcomes.poll(1, TimeUnit.SECONDS));
+        assertEquals(NodeOutcomes.CLOSED, outcomes.poll(1, TimeUnit.SECONDS));
         assertEquals(0, parts.failedCalls.get());
         assertTrue(parts.transportClosed && parts.journalClosed);
     }
@@ -170,7 +173,7 @@ class FailStopTest {
         node.start();
         assertTrue(node.awaitReady(PATIENCE_MILLIS));
         submit(node, "before");
-        assertInstanceOf(Outcome.Applied.class, outcomes.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
         // The mark from which a restart replays follows when the node has been idle for a while.
         eventually("the known-chosen mark is durable", () -> {
             synchronized (log) {
@@ -181,14 +184,14 @@ class FailStopTest {
         return log;
     }
 
-    private Outcome submit(NodeRuntime node, String command) {
+    private CommandOutcome submit(NodeRuntime node, String command) {
         return node.submit(command.getBytes(StandardCharsets.UTF_8), 60_000, outcomes::add);
     }
 
     /** The outcome of the second command; the first may have been applied before the node failed. */
-    private Outcome lastOutcome() throws InterruptedException {
+    private CommandOutcome lastOutcome() throws InterruptedException {
         assertNotNull(outcomes.poll(1, TimeUnit.SECONDS), "the first caller was told within a second");
-        Outcome second = outcomes.poll(1, TimeUnit.SECONDS);
+        CommandOutcome second = outcomes.poll(1, TimeUnit.SECONDS);
         assertNotNull(second, "the second caller was told within a second");
         return second;
     }

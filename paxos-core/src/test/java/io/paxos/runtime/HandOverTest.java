@@ -10,9 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.DiskReport;
 import io.paxos.driver.DriverStatus;
-import io.paxos.driver.Outcome;
+import io.paxos.driver.NodeOutcomes;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
+import io.paxos.session.client.CommandOutcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ class HandOverTest {
         cluster = new HangingDisks(3);
     }
 
-    private final BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
+    private final BlockingQueue<CommandOutcome> outcomes = new LinkedBlockingQueue<>();
 
     @AfterEach
     void close() {
@@ -43,7 +44,7 @@ class HandOverTest {
 
     private void applied(NodeRuntime node, String command) throws InterruptedException {
         assertNull(node.submit(command.getBytes(StandardCharsets.UTF_8), 60_000, outcomes::add));
-        assertInstanceOf(Outcome.Applied.class, outcomes.poll(30, TimeUnit.SECONDS));
+        assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(30, TimeUnit.SECONDS));
     }
 
     private static DiskReport disk(HangingDisks.Node node) {
@@ -122,7 +123,7 @@ class HandOverTest {
         closing.runtime().close();
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
         assertTrue(millis < 10_000, "it took " + millis + " ms");
-        assertInstanceOf(Outcome.Closed.class, closing.runtime().end());
+        assertEquals(NodeOutcomes.CLOSED, closing.runtime().end());
         others.forEach(HangingDisks.Node::goOn);
     }
 
@@ -131,7 +132,7 @@ class HandOverTest {
         cluster.start();
         for (HangingDisks.Node node : cluster.nodes()) {
             node.runtime().close();
-            assertInstanceOf(Outcome.Closed.class, node.runtime().end());
+            assertEquals(NodeOutcomes.CLOSED, node.runtime().end());
         }
         assertEquals(
                 new NodeId(1), cluster.nodes().get(0).runtime().status().self().node());

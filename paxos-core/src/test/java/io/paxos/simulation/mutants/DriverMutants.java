@@ -119,8 +119,8 @@ final class DriverMutants {
                 Mutant.of("unknown-called-refused", "C4", "a command that left is called refused at its deadline")
                         .in(
                                 "driver/OwnSession",
-                                "finish(pending, new Outcome.Unknown(id, boot, pending.sequence, false));",
-                                "finish(pending, new Outcome.NoLeader());"),
+                                "finish(pending, NodeOutcomes.timedOut(id, boot, pending.sequence));",
+                                "finish(pending, NodeOutcomes.NO_LEADER);"),
                 Mutant.of("refused-elsewhere-forgotten", "C4", "what another node refused is not sent again")
                         .in(
                                 "driver/OwnSession",

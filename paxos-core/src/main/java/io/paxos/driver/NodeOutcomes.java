@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.model.SessionId;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.CommandOutcome.Reason;
+import io.paxos.session.client.CommandOutcome.Refused;
+
+/** The outcomes that a node reports for its own unsuccessful commands, with their texts. */
+public final class NodeOutcomes {
+
+    public static final Refused NO_LEADER =
+            new Refused(Reason.NO_LEADER, "no leader took the command within its deadline; it never left this node");
+
+    public static final Refused OVERLOADED = new Refused(
+            Reason.OVERLOADED,
+            "too many commands or callbacks are in progress; the command never left this node."
+                    + " Try again later, or limit the commands in flight as PaxosNode.submit describes");
+
+    public static final Refused CLOSED = new Refused(Reason.CLOSED, "the node was closed; the command never left it");
+
+    public static final Refused LOST =
+            new Refused(Reason.LOST, "the command was not applied before its node restarted, and never will be");
+
+    /** The detail of {@link #timedOut}. */
+    public static final String DEADLINE_PASSED = "its deadline passed before its outcome was known";
+
+    static final String NODE_CLOSED = "the node was closed before its outcome was known";
+
+    private NodeOutcomes() {}
+
+    /** Returns the outcome of a command that was in flight at its deadline. */
+    public static CommandOutcome timedOut(SessionId session, long boot, long sequence) {
+        return new CommandOutcome.Unknown(session, boot, sequence, DEADLINE_PASSED);
+    }
+
+    static CommandOutcome closedInFlight(SessionId session, long boot, long sequence) {
+        return new CommandOutcome.Unknown(session, boot, sequence, NODE_CLOSED);
+    }
+}
