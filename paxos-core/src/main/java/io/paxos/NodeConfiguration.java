@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.driver.DiskPatience;
+import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
@@ -10,7 +10,7 @@ import io.paxos.model.FoundingPlan;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.LeaseTerms;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import io.paxos.transport.Transport;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ public final class NodeConfiguration {
     private final NodeListener listener;
     private final Duration submitTimeout;
     private final Timing timing;
-    private final Limits limits;
+    private final ProtocolLimits limits;
     private final int submittedCommandsMax;
     private final long submittedBytesMax;
     private final long inboxBytesMax;
@@ -52,7 +52,7 @@ public final class NodeConfiguration {
     private final long journalBacklogBytesMax;
     private final int readsMax;
     private final LeaseTerms leases;
-    private final DiskPatience diskPatience;
+    private final DiskTimeouts diskTimeouts;
     private final SnapshotOptions snapshots;
     private final int snapshotWritePercentMax;
 
@@ -96,7 +96,7 @@ public final class NodeConfiguration {
                 "applyBacklogBytesMax", from.applyBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
         journalBacklogBytesMax = requireBuffer(
                 "journalBacklogBytesMax", from.journalBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
-        diskPatience = diskPatience(from, timing);
+        diskTimeouts = diskTimeouts(from, timing);
         snapshotWritePercentMax = (int) require("snapshotWritePercentMax", from.snapshotWritePercentMax, 1, 100);
         long snapshotLimit = 1L << 50;
         snapshots = new SnapshotOptions(
@@ -137,7 +137,7 @@ public final class NodeConfiguration {
     }
 
     /** Checks the limits that depend on each other first, so that the messages name both settings. */
-    private static Limits limits(NodeBuilder from) {
+    private static ProtocolLimits limits(NodeBuilder from) {
         long batch = require("batchBytesMax", from.batchBytesMax, 1_024, 64 << 20);
         long inFlight = require("inFlightSlotsMax", from.inFlightSlotsMax, 1, 65_536);
         requireAtLeast("pageBytesMax", from.pageBytesMax, "batchBytesMax", batch);
@@ -145,7 +145,7 @@ public final class NodeConfiguration {
         requireAtLeast("openVotesMax", from.openVotesMax, "inFlightSlotsMax", inFlight);
         // An acceptor may hold the open slots of two leaders at the same time.
         requireAtLeast("openVotesMax", from.openVotesMax, "twice alpha", 2L * from.alpha);
-        return new Limits(
+        return new ProtocolLimits(
                 from.inFlightSlotsMax,
                 from.batchBytesMax,
                 from.batchCommandsMax,
@@ -176,7 +176,7 @@ public final class NodeConfiguration {
     }
 
     /** Checks that a page fits into a frame. Otherwise a large batch would never arrive, and would block the log. */
-    private static void requireCarried(Limits limits, int frameBytesMax) {
+    private static void requireCarried(ProtocolLimits limits, int frameBytesMax) {
         long pageMax = frameBytesMax - FRAME_BYTES - (long) SLOT_BYTES * limits.pageSlotsMax();
         long slotsMax = ((long) frameBytesMax - FRAME_BYTES - limits.batchBytesMax()) / SLOT_BYTES;
         if (slotsMax >= 1 && limits.pageSlotsMax() > slotsMax) {
@@ -191,9 +191,9 @@ public final class NodeConfiguration {
         }
     }
 
-    private static DiskPatience diskPatience(NodeBuilder from, Timing timing) {
+    private static DiskTimeouts diskTimeouts(NodeBuilder from, Timing timing) {
         long stopAfter = requireTimeout("diskStopAfter", from.diskStopAfter).toMillis();
-        DiskPatience defaults = DiskPatience.of(timing, stopAfter);
+        DiskTimeouts defaults = DiskTimeouts.of(timing, stopAfter);
         Duration resignAfter = from.diskResignAfter;
         if (resignAfter == null) {
             resignAfter = Duration.ofMillis(defaults.resignAfterMillis());
@@ -203,10 +203,10 @@ public final class NodeConfiguration {
                     + ", which is diskStopAfter");
         }
         Duration wellAfter = from.diskWellAfter;
-        return new DiskPatience(
+        return new DiskTimeouts(
                 resignAfter.toMillis(),
                 wellAfter == null
-                        ? DiskPatience.wellAfterMillis(timing, resignAfter.toMillis())
+                        ? DiskTimeouts.healthyAfterMillis(timing, resignAfter.toMillis())
                         : requireTimeout("diskWellAfter", wellAfter).toMillis(),
                 stopAfter);
     }
@@ -311,7 +311,7 @@ public final class NodeConfiguration {
         return timing;
     }
 
-    Limits limits() {
+    ProtocolLimits limits() {
         return limits;
     }
 
@@ -343,8 +343,8 @@ public final class NodeConfiguration {
         return leases;
     }
 
-    DiskPatience diskPatience() {
-        return diskPatience;
+    DiskTimeouts diskTimeouts() {
+        return diskTimeouts;
     }
 
     int snapshotWritePercentMax() {
@@ -380,9 +380,9 @@ public final class NodeConfiguration {
                 + ", leases=" + (leases.equals(LeaseTerms.OFF) ? "off" : leases)
                 + ", inboxBytesMax=" + inboxBytesMax + ", applyBacklogBytesMax=" + applyBacklogBytesMax
                 + ", journalBacklogBytesMax=" + journalBacklogBytesMax + ", diskResignAfter="
-                + Duration.ofMillis(diskPatience.resignAfterMillis()) + ", diskWellAfter="
-                + Duration.ofMillis(diskPatience.wellAfterMillis()) + ", diskStopAfter="
-                + Duration.ofMillis(diskPatience.stopAfterMillis()) + ", snapshotEveryBytes=" + snapshots.everyBytes()
+                + Duration.ofMillis(diskTimeouts.resignAfterMillis()) + ", diskWellAfter="
+                + Duration.ofMillis(diskTimeouts.healthyAfterMillis()) + ", diskStopAfter="
+                + Duration.ofMillis(diskTimeouts.stopAfterMillis()) + ", snapshotEveryBytes=" + snapshots.everyBytes()
                 + ", snapshotEverySlots=" + snapshots.everySlots() + ", snapshotRetainedBytesMax="
                 + snapshots.retainedBytesMax() + ", snapshotFetchBytesPerSecond=" + snapshots.bytesPerSecond()
                 + ", snapshotWritePercentMax=" + snapshotWritePercentMax;

@@ -2,7 +2,7 @@
 package io.paxos;
 
 import io.paxos.driver.DriverStatus;
-import io.paxos.driver.SnapshotReport;
+import io.paxos.driver.SnapshotStatus;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
@@ -115,7 +115,7 @@ public final class NodeStatus {
 
     /** Returns how many slots after {@link #knownChosen()} other members have reported as chosen. */
     public long lagSlots() {
-        return Math.max(0, status.replica().highestHeard() - knownChosen());
+        return Math.max(0, status.replica().highestReported() - knownChosen());
     }
 
     /** Returns the progress of each learner, ordered by id. The list is empty on a node without a vote. */
@@ -158,7 +158,7 @@ public final class NodeStatus {
 
     /** Returns the progress of the snapshot that this node is fetching, if there is one. */
     public Optional<SnapshotProgress> snapshotProgress() {
-        SnapshotReport report = status.snapshots();
+        SnapshotStatus report = status.snapshots();
         return report.fetching().isNone()
                 ? Optional.empty()
                 : Optional.of(new SnapshotProgress(

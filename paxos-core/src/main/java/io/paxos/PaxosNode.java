@@ -41,25 +41,25 @@ public final class PaxosNode implements AutoCloseable {
 
     private final NodeConfiguration configuration;
     private final NodeRuntime runtime;
-    private final Settlement settlement;
-    private final Submissions submissions;
+    private final OutcomeMapper settlement;
+    private final CommandSubmitter submissions;
     private final ClientGateway gateway;
 
     private PaxosNode(NodeConfiguration configuration, NodeRuntime runtime) {
         this.configuration = configuration;
         this.runtime = runtime;
-        this.settlement = new Settlement(this::health);
-        this.submissions = new Submissions(configuration, runtime, settlement);
+        this.settlement = new OutcomeMapper(this::health);
+        this.submissions = new CommandSubmitter(configuration, runtime, settlement);
         StateMachine machine = configuration.stateMachine();
-        this.gateway = new NodeGateway(
+        this.gateway = new NodeClientGateway(
                 configuration,
                 runtime.clients(),
                 (level, queries, timeoutMillis, receiver) -> runtime.read(
-                        OneRead.kindOf(level),
+                        LocalRead.kindOf(level),
                         level.slot(),
                         timeoutMillis,
                         false,
-                        new Queries(machine, queries, receiver, settlement)));
+                        new QueryBatch(machine, queries, receiver, settlement)));
     }
 
     /** Returns a builder for a node. */
@@ -77,7 +77,7 @@ public final class PaxosNode implements AutoCloseable {
      * @throws NodeStartException if the directory holds any part of a journal, or cannot be written
      */
     public static void format(Path directory, ClusterId cluster, NodeId node) {
-        NodeStart.format(directory, cluster, node);
+        NodeStarter.format(directory, cluster, node);
     }
 
     /**
@@ -239,8 +239,8 @@ public final class PaxosNode implements AutoCloseable {
             ReadLevel level, Supplier<R> reader, Duration timeout) {
         long timeoutMillis =
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
-        OneRead<R> read = new OneRead<>(reader, settlement);
-        runtime.read(OneRead.kindOf(level), level.slot(), timeoutMillis, true, read);
+        LocalRead<R> read = new LocalRead<>(reader, settlement);
+        runtime.read(LocalRead.kindOf(level), level.slot(), timeoutMillis, true, read);
         return read.future();
     }
 
@@ -257,7 +257,7 @@ public final class PaxosNode implements AutoCloseable {
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         byte[] copy = query.clone();
         StateMachine machine = configuration.stateMachine();
-        return read(level, () -> Queries.answer(machine, copy.clone()), timeout);
+        return read(level, () -> QueryBatch.answer(machine, copy.clone()), timeout);
     }
 
     /**
@@ -295,7 +295,7 @@ public final class PaxosNode implements AutoCloseable {
         }
         var end = runtime.end();
         if (end != null) {
-            throw Settlement.stoppedBy(end);
+            throw OutcomeMapper.stoppedBy(end);
         }
         throw new NoLeaderException(settlement.withHealth(
                 interrupted ? "interrupted before the node was ready" : "not ready within " + timeout));
@@ -310,7 +310,7 @@ public final class PaxosNode implements AutoCloseable {
      * @throws IllegalStateException if the caller is a thread of this node
      */
     public NodeEnd awaitEnd() throws InterruptedException {
-        PaxosException end = Settlement.stoppedBy(runtime.awaitEnd());
+        PaxosException end = OutcomeMapper.stoppedBy(runtime.awaitEnd());
         return new NodeEnd(
                 end instanceof NodeFailedException,
                 String.valueOf(end.getMessage()),
@@ -366,7 +366,7 @@ public final class PaxosNode implements AutoCloseable {
     /** Returns the node's health. Never blocks and contacts no other node. */
     public NodeHealth health() {
         var end = runtime.end();
-        return end == null ? NodeHealth.of(status(), configuration) : NodeHealth.ended(Settlement.stoppedBy(end));
+        return end == null ? NodeHealth.of(status(), configuration) : NodeHealth.ended(OutcomeMapper.stoppedBy(end));
     }
 
     /**
@@ -382,6 +382,6 @@ public final class PaxosNode implements AutoCloseable {
 
     /** Implements {@link NodeBuilder#start()}. */
     static PaxosNode start(NodeConfiguration configuration) {
-        return new PaxosNode(configuration, NodeStart.of(configuration));
+        return new PaxosNode(configuration, NodeStarter.of(configuration));
     }
 }

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.driver.ClusterView;
-import io.paxos.driver.DiskReport;
+import io.paxos.driver.DiskStatus;
 import io.paxos.driver.DriverStatus;
-import io.paxos.driver.SnapshotReport;
+import io.paxos.driver.SnapshotStatus;
 import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -25,10 +25,10 @@ class NodeHealthTest {
     private static final MemberId SELF = new MemberId(new NodeId(1), new Incarnation(7));
     private static final Ballot OTHERS = new Ballot(3, new MemberId(new NodeId(2), new Incarnation(8)));
 
-    private static final SnapshotReport NO_SNAPSHOTS =
-            new SnapshotReport(0, 0, false, SnapshotId.NONE, NodeId.NONE, 0, 0, 0);
+    private static final SnapshotStatus NO_SNAPSHOTS =
+            new SnapshotStatus(0, 0, false, SnapshotId.NONE, NodeId.NONE, 0, 0, 0);
 
-    private static NodeStatus follower(boolean ready, DiskReport disk) {
+    private static NodeStatus follower(boolean ready, DiskStatus disk) {
         ReplicaStatus replica = new ReplicaStatus(
                 ReplicaStatus.Role.FOLLOWER,
                 new FoundingId(1, 1),
@@ -69,8 +69,8 @@ class NodeHealthTest {
 
     @Test
     void aStateThatIsMissingIsNamedWithHowMuchOfItCame() {
-        SnapshotReport fetching =
-                new SnapshotReport(0, 0, false, new SnapshotId(40, 900, 7), new NodeId(2), 300, 1_000, 0);
+        SnapshotStatus fetching =
+                new SnapshotStatus(0, 0, false, new SnapshotId(40, 900, 7), new NodeId(2), 300, 1_000, 0);
         ReplicaStatus replica = new ReplicaStatus(
                 ReplicaStatus.Role.FOLLOWER,
                 new FoundingId(1, 1),
@@ -93,7 +93,7 @@ class NodeHealthTest {
                         true,
                         false,
                         0,
-                        DiskReport.WELL,
+                        DiskStatus.HEALTHY,
                         0,
                         0,
                         null,
@@ -116,12 +116,12 @@ class NodeHealthTest {
     @Test
     void aNodeThatIsWellGivesNoReason() {
         assertEquals(
-                "live, ready", NodeHealth.of(follower(true, DiskReport.WELL)).toString());
+                "live, ready", NodeHealth.of(follower(true, DiskStatus.HEALTHY)).toString());
     }
 
     @Test
     void aSlowDiskIsAReasonAlthoughTheNodeIsReady() {
-        NodeStatus slow = follower(true, new DiskReport(false, true, List.of("disk slow: oldest write 812 ms")));
+        NodeStatus slow = follower(true, new DiskStatus(false, true, List.of("disk slow: oldest write 812 ms")));
         assertEquals(
                 "live, ready: disk slow: oldest write 812 ms",
                 NodeHealth.of(slow).toString());
@@ -132,7 +132,7 @@ class NodeHealthTest {
 
     @Test
     void aFullDiskIsTheReasonForNotBeingReady() {
-        DiskReport full = new DiskReport(false, false, List.of("disk full: data/n1 has 12 of 67108864 bytes"));
+        DiskStatus full = new DiskStatus(false, false, List.of("disk full: data/n1 has 12 of 67108864 bytes"));
         assertEquals(
                 "live, not ready: disk full: data/n1 has 12 of 67108864 bytes",
                 NodeHealth.of(follower(false, full)).toString());

@@ -61,14 +61,14 @@ final class ApplyFeed {
                         "slot " + proposal.slot() + " was reported chosen after slot " + knownChosen);
             }
             knownChosen++;
-            if (proposal.slot() == next && !reading && !suspended && hasRoomFor(proposal)) {
+            if (proposal.slot() == next && !reading && !suspended && hasCapacityFor(proposal)) {
                 feed(proposal, fed);
             }
         }
         return fed;
     }
 
-    private boolean hasRoomFor(Proposal proposal) {
+    private boolean hasCapacityFor(Proposal proposal) {
         return backlogBytes == 0 || backlogBytes + proposal.value().length() <= backlogBytesMax;
     }
 
@@ -156,7 +156,7 @@ final class ApplyFeed {
     }
 
     /** Returns the last slot that was fed or restored. */
-    long handed() {
+    long lastFedSlot() {
         return next - 1;
     }
 

@@ -37,7 +37,7 @@ final class AttachedSession {
         return receiver;
     }
 
-    boolean hasNews() {
+    boolean hasUpdates() {
         return gap != 0 || !results.isEmpty();
     }
 

@@ -18,7 +18,7 @@ final class AttachedSessions {
     private final Map<SessionId, AttachedSession> clients = new LinkedHashMap<>();
 
     /** Client sessions with undelivered updates, in order of their first update. */
-    private final List<AttachedSession> withNews = new ArrayList<>();
+    private final List<AttachedSession> withUpdates = new ArrayList<>();
 
     /** Caches the last lookup, because consecutive commands often belong to one session. */
     private SessionId lastId;
@@ -59,27 +59,27 @@ final class AttachedSessions {
     }
 
     void result(AttachedSession session, SessionResult result) {
-        noteNews(session);
+        markUpdated(session);
         session.add(result);
     }
 
     void gap(AttachedSession session, long due) {
-        noteNews(session);
+        markUpdated(session);
         session.gap(due);
     }
 
-    private void noteNews(AttachedSession session) {
-        if (session != own && !session.hasNews()) {
-            withNews.add(session);
+    private void markUpdated(AttachedSession session) {
+        if (session != own && !session.hasUpdates()) {
+            withUpdates.add(session);
         }
     }
 
     /** Delivers new results and gaps to the receivers of client sessions. */
-    void tell() {
-        if (withNews.isEmpty()) {
+    void notifyReceivers() {
+        if (withUpdates.isEmpty()) {
             return;
         }
-        for (AttachedSession session : withNews) {
+        for (AttachedSession session : withUpdates) {
             SessionReceiver receiver = session.receiver();
             if (receiver == null) {
                 continue;
@@ -93,7 +93,7 @@ final class AttachedSessions {
                 receiver.gap(due);
             }
         }
-        withNews.clear();
+        withUpdates.clear();
     }
 
     void forEachReceiver(BiConsumer<AttachedSession, SessionReceiver> action) {

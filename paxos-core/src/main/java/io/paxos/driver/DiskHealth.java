@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DiskHealth {
 
-    private final DiskPatience patience;
+    private final DiskTimeouts timeouts;
     private boolean slow;
     private long oldestMillis;
     private long worstMillis;
@@ -28,8 +28,8 @@ final class DiskHealth {
     /** When the last shortage ended. */
     private long resumedMillis = Long.MIN_VALUE / 2;
 
-    DiskHealth(DiskPatience patience) {
-        this.patience = patience;
+    DiskHealth(DiskTimeouts timeouts) {
+        this.timeouts = timeouts;
     }
 
     /**
@@ -42,16 +42,16 @@ final class DiskHealth {
         long oldest = delayMillis(ageMillis, nowMillis);
         observedMillis = nowMillis;
         oldestMillis = oldest;
-        if (oldest > patience.resignAfterMillis()) {
+        if (oldest > timeouts.resignAfterMillis()) {
             slow = true;
         }
         if (!slow) {
             return;
         }
-        if (2 * oldest > patience.resignAfterMillis()) {
+        if (2 * oldest > timeouts.resignAfterMillis()) {
             lastOldMillis = nowMillis;
             worstMillis = Math.max(worstMillis, oldest);
-        } else if (nowMillis - lastOldMillis >= patience.wellAfterMillis()) {
+        } else if (nowMillis - lastOldMillis >= timeouts.healthyAfterMillis()) {
             slow = false;
             worstMillis = 0;
         }
@@ -78,20 +78,20 @@ final class DiskHealth {
         return full == null;
     }
 
-    DiskReport report() {
+    DiskStatus report() {
         if (isFitToLead()) {
-            return DiskReport.WELL;
+            return DiskStatus.HEALTHY;
         }
         List<String> reasons = new ArrayList<>();
         if (full != null) {
             reasons.add("disk full: " + full);
         }
-        if (slow && 2 * oldestMillis > patience.resignAfterMillis()) {
+        if (slow && 2 * oldestMillis > timeouts.resignAfterMillis()) {
             reasons.add("disk slow: oldest write " + oldestMillis + " ms");
         } else if (slow) {
             reasons.add("disk slow: oldest write was " + worstMillis + " ms, well again for "
-                    + (observedMillis - lastOldMillis) + " of " + patience.wellAfterMillis() + " ms");
+                    + (observedMillis - lastOldMillis) + " of " + timeouts.healthyAfterMillis() + " ms");
         }
-        return new DiskReport(isFitToLead(), mayVote(), reasons);
+        return new DiskStatus(isFitToLead(), mayVote(), reasons);
     }
 }

@@ -47,22 +47,22 @@ public final class Driver {
     private final MemberId self;
     private final long boot;
     private final DriverPorts ports;
-    private final SubmissionWindow window;
+    private final SubmissionLimiter window;
 
-    private final TurnClock clock;
-    private final FrameGate gate;
-    private final DiskWatch disk;
-    private final Outbox outbox;
-    private final CoreSteps core;
-    private final LeaderWatch leader;
+    private final PauseAwareClock clock;
+    private final FrameFilter gate;
+    private final DiskMonitor disk;
+    private final FrameSender outbox;
+    private final EffectExecutor core;
+    private final LeaderMonitor leader;
     private final ApplyFeed feed;
-    private final OwnSession session;
-    private final CommandHandOff commands;
-    private final Reads reads;
-    private final Lookups lookups = new Lookups();
-    private final StateAgreement agreement;
-    private final SnapshotDuties snapshots;
-    private final ChosenDelivery chosen;
+    private final NodeSession session;
+    private final CommandFeeder commands;
+    private final ReadScheduler reads;
+    private final OutcomeQueries lookups = new OutcomeQueries();
+    private final DivergenceDetector agreement;
+    private final SnapshotCoordinator snapshots;
+    private final ChosenValueDispatcher chosen;
 
     /**
      * Why this node stops in the next iteration, or null. A stopped node flushes no frames, and the other members need
@@ -87,9 +87,9 @@ public final class Driver {
     public Driver(
             Replica replica,
             DurableState remembered,
-            Restored restored,
+            RestorePoint restored,
             DriverOptions options,
-            SubmissionWindow window,
+            SubmissionLimiter window,
             DriverPorts ports,
             long seed) {
         this.replica = replica;
@@ -98,12 +98,12 @@ public final class Driver {
         this.ports = ports;
         this.window = window;
         long heartbeatMillis = options.timing().heartbeatMillis();
-        this.clock = new TurnClock(options.timing().electionTimeoutMinMillis(), heartbeatMillis);
-        this.gate = new FrameGate(self.node());
-        this.disk = new DiskWatch(options, clock);
-        this.outbox = new Outbox(remembered, ports);
-        this.core = new CoreSteps(replica, self, outbox, disk, ports, new Host());
-        this.leader = new LeaderWatch(self, clock, heartbeatMillis);
+        this.clock = new PauseAwareClock(options.timing().electionTimeoutMinMillis(), heartbeatMillis);
+        this.gate = new FrameFilter(self.node());
+        this.disk = new DiskMonitor(options, clock);
+        this.outbox = new FrameSender(remembered, ports);
+        this.core = new EffectExecutor(replica, self, outbox, disk, ports, new Host());
+        this.leader = new LeaderMonitor(self, clock, heartbeatMillis);
         this.feed = new ApplyFeed(
                 restored.slot(),
                 remembered.knownChosen(),
@@ -113,20 +113,20 @@ public final class Driver {
         // A leader accepts a session's chunk only as a whole, so the chunk must fit into its queue.
         int chunkBytesMax =
                 (int) Math.min(options.limits().pageBytesMax(), options.limits().pendingBytesMax());
-        this.session = new OwnSession(
+        this.session = new NodeSession(
                 SessionId.ofNode(self),
                 boot,
                 new SplittableRandom(seed + 3).nextLong(1, Long.MAX_VALUE),
                 chunkBytesMax,
                 window,
                 new RetryBackoff(options.retryMillis(), options.retryMillisMax(), seed));
-        this.commands = new CommandHandOff(core, session, clock, chunkBytesMax);
-        this.reads = new Reads(
+        this.commands = new CommandFeeder(core, session, clock, chunkBytesMax);
+        this.reads = new ReadScheduler(
                 core::stepAndDrain,
                 ports::read,
                 options.timing().retransmitMillis(),
                 new SplittableRandom(~seed).nextLong(1, 1L << 62));
-        this.agreement = new StateAgreement(
+        this.agreement = new DivergenceDetector(
                 self,
                 options.retryMillis(),
                 outbox::sendIfReadable,
@@ -136,7 +136,7 @@ public final class Driver {
         if (founding != null) {
             agreement.members(founding.membership());
         }
-        this.snapshots = new SnapshotDuties(
+        this.snapshots = new SnapshotCoordinator(
                 remembered,
                 restored,
                 options,
@@ -147,7 +147,7 @@ public final class Driver {
                 feed,
                 session,
                 seed);
-        this.chosen = new ChosenDelivery(options, ports, clock, feed, snapshots, outbox);
+        this.chosen = new ChosenValueDispatcher(options, ports, clock, feed, snapshots, outbox);
     }
 
     // ---- input ----------------------------------------------------------------------------------------------
@@ -161,7 +161,7 @@ public final class Driver {
      *
      * @param nowMillis monotonic time with an arbitrary origin; normally at most one heartbeat after the previous call
      */
-    public void beginTurn(long nowMillis) {
+    public void beginIteration(long nowMillis) {
         if (divergedReason != null) {
             core.stop(divergedReason);
         }
@@ -190,12 +190,12 @@ public final class Driver {
                     core.step(new Event.PeerStarted(frame.sender()));
                 }
             }
-            hand(frame.sender(), frame.message());
+            route(frame.sender(), frame.message());
         }
     }
 
     /** Passes a message to its handler. Snapshots and hashes bypass the core, and {@link AppliedDigest} is ignored. */
-    private void hand(MemberId from, Message message) {
+    private void route(MemberId from, Message message) {
         if (message instanceof SnapshotRequest request) {
             if (!snapshots.onRequest(from.node(), request)) {
                 gate.count(DropReason.READS_BUSY, 1);
@@ -206,7 +206,7 @@ public final class Driver {
             agreement.onHashes(from, hashes);
         } else if (!(message instanceof AppliedDigest)) {
             if (message instanceof Heartbeat heartbeat) {
-                leader.heard(heartbeat);
+                leader.onLeaderContact(heartbeat);
             }
             core.stepAndDrain(new Event.MessageArrived(from, message));
         }
@@ -236,16 +236,16 @@ public final class Driver {
      */
     public void journalSpace(boolean hasNextSegment, String detail) {
         disk.space(hasNextSegment, detail);
-        tellFitness();
+        reportHealth();
     }
 
     /**
-     * Requests a leadership transfer. A {@link Notice.HandOverEnded} reports the outcome.
+     * Requests a leadership transfer. A {@link Notice.TransferFinished} reports the outcome.
      *
      * @param target the new leader, or null for the most up-to-date member
      */
-    public void handOver(@Nullable NodeId target) {
-        core.stepAndDrain(new Event.HandOverAsked(target));
+    public void transferLeadership(@Nullable NodeId target) {
+        core.stepAndDrain(new Event.TransferRequested(target));
     }
 
     /** Reports applied slots. */
@@ -259,7 +259,7 @@ public final class Driver {
         }
         snapshots.applied(report);
         feed.applied(report.slot(), report.bytes());
-        session.applied(report, clock.turnMillis());
+        session.applied(report, clock.iterationMillis());
         nextExpiry(report.nothingExpiresBeforeMillis());
         for (StateDigest digest : report.digests()) {
             agreement.onApplied(digest);
@@ -286,13 +286,13 @@ public final class Driver {
     }
 
     /** Returns the receiver of snapshot requests and {@link SnapshotPorts} results. Use it only within an iteration. */
-    public SnapshotDuties snapshots() {
+    public SnapshotCoordinator snapshots() {
         return snapshots;
     }
 
     /** Submits a command through this node's session. */
-    public void submit(Submission submission) {
-        session.submit(submission, clock.turnMillis());
+    public void submit(SubmittedCommand submission) {
+        session.submit(submission, clock.iterationMillis());
     }
 
     /**
@@ -300,23 +300,23 @@ public final class Driver {
      *
      * @return whether the completion will be called; false if the session cannot answer
      */
-    public boolean ask(long sequence, long timeoutMillis, Submission.Completion completion) {
-        return session.ask(sequence, clock.turnMillis() + timeoutMillis, completion);
+    public boolean ask(long sequence, long timeoutMillis, SubmittedCommand.Completion completion) {
+        return session.ask(sequence, clock.iterationMillis() + timeoutMillis, completion);
     }
 
     /**
      * Registers a caller that waits for a lookup on the applying thread.
      *
-     * @param completion called once, by {@link #found} or at the timeout
+     * @param completion called once, by {@link #completeLookup} or at the timeout
      * @param otherwise the outcome at the timeout
      * @return the id of the lookup
      */
-    public long lookUp(long timeoutMillis, Submission.Completion completion, CommandOutcome otherwise) {
-        return lookups.begin(clock.turnMillis() + timeoutMillis, completion, otherwise);
+    public long lookUp(long timeoutMillis, SubmittedCommand.Completion completion, CommandOutcome otherwise) {
+        return lookups.begin(clock.iterationMillis() + timeoutMillis, completion, otherwise);
     }
 
     /** Completes the lookup with this id. */
-    public void found(long lookup, CommandOutcome outcome) {
+    public void completeLookup(long lookup, CommandOutcome outcome) {
         lookups.found(lookup, outcome);
     }
 
@@ -329,55 +329,55 @@ public final class Driver {
     }
 
     /** Schedules a read. */
-    public void read(Read read) {
-        reads.add(read, clock.turnMillis());
+    public void read(ReadTask read) {
+        reads.add(read, clock.iterationMillis());
     }
 
     /** Reports that the applying thread has run a group of reads. */
-    public void readsDone(ReadReport report) {
+    public void readsDone(ReadBatchResult report) {
         reads.done(report);
     }
 
     /** Ends an iteration. Handles timers after a pause, deadlines, commands, snapshots, reads and disk health. */
-    public void endTurn() {
+    public void endIteration() {
         if (clock.wasPaused()) {
-            core.step(new Event.TimeWasLost());
+            core.step(new Event.PauseDetected());
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
-        session.expire(clock.turnMillis());
-        lookups.expire(clock.turnMillis());
-        commands.endTurn();
+        session.expire(clock.iterationMillis());
+        lookups.expire(clock.iterationMillis());
+        commands.endIteration();
         if (!core.isStopped()) {
-            snapshots.endTurn();
+            snapshots.endIteration();
         }
         if (!core.isStopped()) {
             chosen.readForApply();
         }
         if (!core.isStopped()) {
-            letRead();
+            startReads();
         }
         if (!core.isStopped()) {
             agreement.onFloor(snapshots.floor());
-            agreement.onTime(clock.turnMillis(), feed.applied());
+            agreement.onTime(clock.iterationMillis(), feed.applied());
         }
         disk.observe();
-        tellFitness();
+        reportHealth();
         String slowDisk = disk.reasonToStop();
         if (slowDisk != null) {
             core.stop(slowDisk);
         }
     }
 
-    private void letRead() {
+    private void startReads() {
         Founding of = outbox.founding();
         if (leader.isHere() && of != null && of.membership().voters().size() == 1) {
             leader.leadsAlone(feed.knownChosen());
         }
-        reads.endTurn(clock.turnMillis(), leader.isKnown(), feed.handed(), leader.freshMillis(feed.applied()));
+        reads.endIteration(clock.iterationMillis(), leader.isKnown(), feed.lastFedSlot(), leader.freshMillis(feed.applied()));
     }
 
-    private void tellFitness() {
-        Event.FitnessChanged change = disk.change();
+    private void reportHealth() {
+        Event.HealthChanged change = disk.takeChange();
         if (change != null) {
             core.stepAndDrain(change);
         }
@@ -392,20 +392,20 @@ public final class Driver {
 
     // ---- callbacks ------------------------------------------------------------------------------------------
 
-    private void noticed(Notice notice) {
+    private void onNotice(Notice notice) {
         if (notice instanceof Notice.LeaderChanged changed) {
             leader.changed(changed);
             snapshots.leader(changed.leader().owner().node());
-            reads.leaderChanged(clock.turnMillis());
+            reads.leaderChanged(clock.iterationMillis());
             session.leaderChanged(leader.takesCommands());
         } else if (notice instanceof Notice.CommandsRefused refused) {
             if (refused.session().equals(session.id())) {
-                session.refusedElsewhere(refused.firstSequence(), refused.reason(), clock.turnMillis());
+                session.rejectedRemotely(refused.firstSequence(), refused.reason(), clock.iterationMillis());
                 return;
             }
         } else if (notice instanceof Notice.ReadPointReady ready) {
             boolean byLease = ready.leaseEndMillis() != 0;
-            long leaseEndMillis = byLease ? clock.turnMillis() + ready.leaseEndMillis() - clock.coreMillis() : 0;
+            long leaseEndMillis = byLease ? clock.iterationMillis() + ready.leaseEndMillis() - clock.coreMillis() : 0;
             reads.ready(ready.nonce(), ready.point(), leaseEndMillis);
             return;
         } else if (notice instanceof Notice.CatchUpRead read) {
@@ -434,14 +434,14 @@ public final class Driver {
         }
     }
 
-    private void onSnapshotInstalled(InstallReport report) {
+    private void onSnapshotInstalled(InstallResult report) {
         chosen.replaced();
         agreement.onRestored(report.restored().slot());
         nextExpiry(report.nothingExpiresBeforeMillis());
     }
 
     /** Passes the effects of the core to the parts that are created after it. */
-    private final class Host implements CoreSteps.Host {
+    private final class Host implements EffectExecutor.Host {
         @Override
         public void adopts(Founding founding) {
             snapshots.adopted(founding);
@@ -460,7 +460,7 @@ public final class Driver {
 
         @Override
         public void noticed(Notice notice) {
-            Driver.this.noticed(notice);
+            Driver.this.onNotice(notice);
         }
     }
 

@@ -2,7 +2,7 @@
 package io.paxos.driver;
 
 import io.paxos.protocol.LeaseTerms;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 
 /**
@@ -21,12 +21,12 @@ import io.paxos.protocol.Timing;
  */
 public record DriverOptions(
         Timing timing,
-        Limits limits,
+        ProtocolLimits limits,
         long retryMillis,
         long retryMillisMax,
         long applyBacklogBytesMax,
         long journalBacklogBytesMax,
-        DiskPatience disk,
+        DiskTimeouts disk,
         SnapshotOptions snapshots,
         LeaseTerms leases) {
 
@@ -40,17 +40,17 @@ public record DriverOptions(
     /** Derives the retry delays and the disk timeouts from the timing. */
     public static DriverOptions of(
             Timing timing,
-            Limits limits,
+            ProtocolLimits limits,
             long applyBacklogBytesMax,
             long journalBacklogBytesMax,
             long stopAfterMillis) {
         return of(
-                timing, limits, applyBacklogBytesMax, journalBacklogBytesMax, DiskPatience.of(timing, stopAfterMillis));
+                timing, limits, applyBacklogBytesMax, journalBacklogBytesMax, DiskTimeouts.of(timing, stopAfterMillis));
     }
 
     /** Derives the retry delays from the timing: one election timeout at first, and eight at most. */
     public static DriverOptions of(
-            Timing timing, Limits limits, long applyBacklogBytesMax, long journalBacklogBytesMax, DiskPatience disk) {
+            Timing timing, ProtocolLimits limits, long applyBacklogBytesMax, long journalBacklogBytesMax, DiskTimeouts disk) {
         long retryMillis = Math.min(3_600_000, timing.electionTimeoutMaxMillis());
         return new DriverOptions(
                 timing,

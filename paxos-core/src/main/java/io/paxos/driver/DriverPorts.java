@@ -32,14 +32,14 @@ public interface DriverPorts {
     }
 
     /**
-     * Passes the values to {@link ApplySequence#apply} in call order, and then calls {@link Driver#applied}.
+     * Passes the values to {@link LogApplier#apply} in call order, and then calls {@link Driver#applied}.
      *
      * @param chosen consecutive slots that continue those of the previous call
      */
     void apply(List<Proposal> chosen);
 
     /** Runs the reads after all earlier tasks of the applying thread, and then calls {@link Driver#readsDone}. */
-    void read(ApplyWork.Reads reads);
+    void read(ApplyTask.Reads reads);
 
     /** Reads from the journal, and then calls {@link Driver#chosenRead}. */
     void readChosen(JournalRead read);

@@ -16,7 +16,7 @@ final class HeartbeatGaps {
 
     private final long lateAfterMillis;
     private Ballot from = Ballot.NONE;
-    private long heardMillis;
+    private long lastContactMillis;
     private long late;
 
     /** Ring buffer with the longest gap that ended in each of the last ten seconds. */
@@ -30,20 +30,20 @@ final class HeartbeatGaps {
     }
 
     /** Records a heartbeat. Ignores lower ballots, which belong to former leaders. */
-    void heard(Ballot ballot, long nowMillis) {
+    void onHeartbeat(Ballot ballot, long nowMillis) {
         if (ballot.equals(from)) {
-            ended(nowMillis - heardMillis, nowMillis);
+            ended(nowMillis - lastContactMillis, nowMillis);
         } else if (!ballot.isAbove(from)) {
             return;
         }
         from = ballot;
-        heardMillis = nowMillis;
+        lastContactMillis = nowMillis;
     }
 
     /** Ends the open gap when the leader changes, because no further heartbeat of the old leader is expected. */
     void leader(Ballot now, long nowMillis) {
         if (!from.isNone() && !now.equals(from)) {
-            ended(nowMillis - heardMillis, nowMillis);
+            ended(nowMillis - lastContactMillis, nowMillis);
             from = Ballot.NONE;
         }
     }
@@ -68,7 +68,7 @@ final class HeartbeatGaps {
     /** Returns the longest gap of the last ten seconds, including the time since the last heartbeat. */
     long longestMillis(long nowMillis) {
         forgetOld(nowMillis);
-        long open = from.isNone() ? 0 : nowMillis - heardMillis;
+        long open = from.isNone() ? 0 : nowMillis - lastContactMillis;
         return Math.max(open, Arrays.stream(longest).max().orElse(0));
     }
 

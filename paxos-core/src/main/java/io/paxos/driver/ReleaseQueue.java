@@ -17,22 +17,22 @@ import org.jspecify.annotations.Nullable;
 final class ReleaseQueue {
 
     private final ArrayDeque<Held> held = new ArrayDeque<>();
-    private long handedOver;
+    private long submitted;
     private long forced;
 
     /** Returns the sequence number of the next write, which holds the records of one step. */
     long nextWrite() {
-        return ++handedOver;
+        return ++submitted;
     }
 
     /** Whether all submitted writes are forced. */
     boolean isAllForced() {
-        return forced == handedOver;
+        return forced == submitted;
     }
 
     /** Holds the messages of a step until all writes submitted so far are forced. */
     void hold(List<Envelope> messages) {
-        held.addLast(new Held(handedOver, messages));
+        held.addLast(new Held(submitted, messages));
     }
 
     /**
@@ -41,9 +41,9 @@ final class ReleaseQueue {
      * @throws IllegalStateException if the write was never submitted
      */
     void forced(long writeSequence) {
-        if (writeSequence > handedOver) {
+        if (writeSequence > submitted) {
             throw new IllegalStateException(
-                    "write " + writeSequence + " was reported forced, but only " + handedOver + " were submitted");
+                    "write " + writeSequence + " was reported forced, but only " + submitted + " were submitted");
         }
         forced = Math.max(forced, writeSequence);
     }

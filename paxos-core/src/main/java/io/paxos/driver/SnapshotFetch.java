@@ -47,10 +47,10 @@ final class SnapshotFetch {
     private static final int NONCES_MAX = 4;
 
     /** Interval of keepalive requests during the installation. The source retains recently requested snapshots. */
-    private static final int KEEP_MILLIS = 1_000;
+    private static final int KEEPALIVE_MILLIS = 1_000;
 
     private final SnapshotOptions options;
-    private final long patienceMillis;
+    private final long timeoutMillis;
     private final SnapshotPorts ports;
     private final BiConsumer<NodeId, SnapshotRequest> send;
     private final SplittableRandom random;
@@ -68,14 +68,14 @@ final class SnapshotFetch {
     private boolean opened;
 
     /** Number of members asked for {@link #id} since the transfer last started or resumed. */
-    private int askedForIt;
+    private int sourcesTried;
 
     private long floor;
     private long nonce;
     private long askedMillis;
 
     /** Number of members without a suitable snapshot since the last timeout. */
-    private int inVain;
+    private int failedAttempts;
 
     private long progressMillis;
     private long notBeforeMillis;
@@ -99,19 +99,19 @@ final class SnapshotFetch {
 
     SnapshotFetch(
             SnapshotOptions options,
-            long patienceMillis,
+            long timeoutMillis,
             SnapshotPorts ports,
             BiConsumer<NodeId, SnapshotRequest> send,
             long seed) {
         this.options = options;
-        this.patienceMillis = patienceMillis;
+        this.timeoutMillis = timeoutMillis;
         this.ports = ports;
         this.send = send;
         this.random = new SplittableRandom(seed);
     }
 
     /** Records a partial snapshot found at startup, so that its transfer can resume. */
-    void partlyHere(SnapshotId which) {
+    void resumeFrom(SnapshotId which) {
         partly = which;
     }
 
@@ -143,12 +143,12 @@ final class SnapshotFetch {
     /** Cancels the fetch if the needed slots have been applied from the log. */
     void applied(long slot) {
         if (floor > 0 && slot >= floor && state != State.INSTALLING) {
-            letGo();
+            stopReceiving();
             reset();
         }
     }
 
-    private void letGo() {
+    private void stopReceiving() {
         if (opened) {
             opened = false;
             ports.stopReceiving();
@@ -160,7 +160,7 @@ final class SnapshotFetch {
         source = NodeId.NONE;
         id = SnapshotId.NONE;
         opened = false;
-        askedForIt = 0;
+        sourcesTried = 0;
         stored = 0;
         floor = 0;
         asked.clear();
@@ -187,7 +187,7 @@ final class SnapshotFetch {
         if (!opened) {
             id = partly.slot() >= floor ? partly : SnapshotId.NONE;
         }
-        askedForIt++;
+        sourcesTried++;
         nonce = newNonce();
         askedMillis = nowMillis;
         send.accept(target, new SnapshotRequest(nonce, id, stored, options.pieceBytes()));
@@ -202,7 +202,7 @@ final class SnapshotFetch {
             return;
         }
         if (state == State.ASKING && piece.nonce() == nonce) {
-            chose(piece, nowMillis);
+            onSourceSnapshot(piece, nowMillis);
         } else if (state == State.FETCHING) {
             Asked request = asked.get(piece.offset());
             if (request == null || !request.nonces().contains(piece.nonce())) {
@@ -227,31 +227,31 @@ final class SnapshotFetch {
     }
 
     /** Handles a source's first answer, which names its snapshot. The bytes are discarded and requested again. */
-    private void chose(SnapshotPiece piece, long nowMillis) {
+    private void onSourceSnapshot(SnapshotPiece piece, long nowMillis) {
         if (opened && piece.id().equals(id)) {
             state = State.FETCHING; // this member has the same snapshot, so resume
-            askedForIt = 0;
+            sourcesTried = 0;
             progressMillis = nowMillis;
             nextOffset = storing;
-            fill(nowMillis);
+            requestMore(nowMillis);
         } else if (!id.isNone() && !piece.id().equals(id)) {
-            if (askedForIt < members.size()) {
+            if (sourcesTried < members.size()) {
                 ask(next(source), nowMillis); // another member may have the partly stored snapshot
                 return;
             }
             partly = SnapshotId.NONE; // no member has it, so fetch the newest instead
-            letGo();
+            stopReceiving();
             stored = 0;
             ask(source, nowMillis);
         } else if (piece.id().slot() >= floor && !piece.id().isNone()) {
             id = piece.id();
             partly = SnapshotId.NONE;
             opened = true;
-            askedForIt = 0;
+            sourcesTried = 0;
             state = State.OPENING;
             startedMillis = nowMillis;
             ports.receive(id);
-        } else if (++inVain < members.size()) {
+        } else if (++failedAttempts < members.size()) {
             ask(next(source), nowMillis); // try each member once, then wait for the timeout
         }
     }
@@ -268,7 +268,7 @@ final class SnapshotFetch {
         send.accept(source, new SnapshotRequest(nonce, id, offset, length));
     }
 
-    private void fill(long nowMillis) {
+    private void requestMore(long nowMillis) {
         refillBudget(nowMillis);
         while (state == State.FETCHING
                 && nextOffset < id.bytes()
@@ -325,7 +325,7 @@ final class SnapshotFetch {
                 asked.clear();
                 ports.install(id);
             } else {
-                fill(nowMillis);
+                requestMore(nowMillis);
             }
         }
     }
@@ -338,7 +338,7 @@ final class SnapshotFetch {
             reset();
             floor = needed;
             source = from;
-            notBeforeMillis = nowMillis + 4 * patienceMillis;
+            notBeforeMillis = nowMillis + 4 * timeoutMillis;
         }
     }
 
@@ -351,16 +351,16 @@ final class SnapshotFetch {
 
     void onTime(long nowMillis) {
         if (state == State.ASKING || state == State.NONE) {
-            inVain = nowMillis - askedMillis >= patienceMillis ? 0 : inVain;
+            failedAttempts = nowMillis - askedMillis >= timeoutMillis ? 0 : failedAttempts;
         }
-        if (state == State.ASKING && nowMillis - askedMillis >= patienceMillis) {
+        if (state == State.ASKING && nowMillis - askedMillis >= timeoutMillis) {
             ask(next(source), nowMillis);
         } else if (state == State.NONE && floor > 0 && nowMillis >= notBeforeMillis) {
             ask(next(source), nowMillis);
         } else if (state == State.FETCHING) {
             askOverdueAgain(nowMillis);
-            fill(nowMillis);
-        } else if (state == State.INSTALLING && nowMillis - askedMillis >= KEEP_MILLIS) {
+            requestMore(nowMillis);
+        } else if (state == State.INSTALLING && nowMillis - askedMillis >= KEEPALIVE_MILLIS) {
             // Verifying and restoring may take long. This request makes the source retain the snapshot and the log
             // after it.
             askedMillis = nowMillis;
@@ -373,16 +373,16 @@ final class SnapshotFetch {
         if (first == null) {
             return;
         }
-        if (nowMillis - progressMillis >= 4 * patienceMillis) {
+        if (nowMillis - progressMillis >= 4 * timeoutMillis) {
             ask(next(source), nowMillis); // another member may have the same snapshot
             return;
         }
         // While pieces arrive, later ones may only be slow, but an overtaken one is lost. If none arrives, repeating
         // the first request is enough to detect the losses: see askForLost.
-        boolean stalled = nowMillis - progressMillis >= patienceMillis;
+        boolean stalled = nowMillis - progressMillis >= timeoutMillis;
         long overtaken = arrived.isEmpty() ? 0 : arrived.lastKey();
         for (Map.Entry<Long, Asked> each : List.copyOf(asked.entrySet())) {
-            boolean overdue = nowMillis - each.getValue().atMillis() >= patienceMillis;
+            boolean overdue = nowMillis - each.getValue().atMillis() >= timeoutMillis;
             if (overdue
                     && (each.getKey() < overtaken || (stalled && each.getKey().equals(first.getKey())))) {
                 request(each.getKey(), each.getValue().length(), nowMillis);

@@ -6,7 +6,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.IncomingSnapshot;
-import io.paxos.snapshot.Pace;
+import io.paxos.snapshot.WriteThrottle;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotStore;
@@ -51,8 +51,8 @@ public final class SnapshotFiles {
     }
 
     /** Writes a captured state without pauses. */
-    public SnapshotId write(Founding founding, Capture capture) throws IOException {
-        return write(founding, capture, Pace.NONE);
+    public SnapshotId write(Founding founding, SnapshotContent capture) throws IOException {
+        return write(founding, capture, WriteThrottle.NONE);
     }
 
     /**
@@ -61,7 +61,7 @@ public final class SnapshotFiles {
      *
      * @param pace limits the speed of writing
      */
-    public SnapshotId write(Founding founding, Capture capture, Pace pace) throws IOException {
+    public SnapshotId write(Founding founding, SnapshotContent capture, WriteThrottle pace) throws IOException {
         SnapshotMeta meta = new SnapshotMeta(
                 founding.id(), founding.membership(), capture.slot(), capture.agreedTimeMillis(), capture.chain());
         try (SnapshotWriter writer = store.create(meta, capture.sessions(), pace)) {
@@ -71,7 +71,7 @@ public final class SnapshotFiles {
     }
 
     /** Reads a piece. Returns {@link Piece#NONE} if the snapshot does not exist. */
-    public Piece read(SnapshotRead read) throws IOException {
+    public Piece read(SnapshotReadRequest read) throws IOException {
         List<SnapshotId> kept = store.kept();
         SnapshotId wanted = read.wanted().isNone() ? newest() : read.wanted();
         if (!kept.contains(wanted)) {
@@ -97,7 +97,7 @@ public final class SnapshotFiles {
      * @throws IOException if the snapshot is unreadable, belongs to another founding, or is not read to its end. The
      *     state may be incomplete, so the node must apply nothing afterwards
      */
-    public InstallReport restore(SnapshotId id, @Nullable FoundingId founding, ApplySequence sequence)
+    public InstallResult restore(SnapshotId id, @Nullable FoundingId founding, LogApplier sequence)
             throws IOException {
         try (SnapshotReader reader = store.read(id)) {
             SnapshotMeta meta = reader.meta();
@@ -105,7 +105,7 @@ public final class SnapshotFiles {
                 throw new IOException(
                         "snapshot " + id + " is of founding " + meta.founding() + ", this directory is of " + founding);
             }
-            InstallReport report =
+            InstallResult report =
                     sequence.restore(id, meta.agreedTimeMillis(), meta.chain(), reader.sessions(), reader.state());
             long left = report.older() ? 0 : reader.readToEnd();
             if (left > 0) {

@@ -12,15 +12,15 @@ import io.paxos.model.Value;
 public interface SnapshotPorts {
 
     /**
-     * Captures the state after all slots queued so far, and writes it durably. Then calls {@link SnapshotDuties#taken}
-     * or {@link SnapshotDuties#notTaken}.
+     * Captures the state after all slots queued so far, and writes it durably. Then calls {@link SnapshotCoordinator#taken}
+     * or {@link SnapshotCoordinator#notTaken}.
      *
      * @param founding the founding that the log belongs to, with the current membership
      */
     void take(Founding founding);
 
-    /** Reads a piece for another member, and then calls {@link SnapshotDuties#read}. */
-    void read(SnapshotRead read);
+    /** Reads a piece for another member, and then calls {@link SnapshotCoordinator#read}. */
+    void read(SnapshotReadRequest read);
 
     /**
      * Protects this snapshot from deletion and releases the previously held one. {@link SnapshotId#NONE} only releases.
@@ -29,12 +29,12 @@ public interface SnapshotPorts {
     void hold(SnapshotId id);
 
     /**
-     * Starts or resumes receiving a snapshot. Then calls {@link SnapshotDuties#stored} with the offset to continue at,
-     * or {@link SnapshotDuties#notStored}.
+     * Starts or resumes receiving a snapshot. Then calls {@link SnapshotCoordinator#stored} with the offset to continue at,
+     * or {@link SnapshotCoordinator#notStored}.
      */
     void receive(SnapshotId id);
 
-    /** Appends a piece, and then calls {@link SnapshotDuties#stored} or {@link SnapshotDuties#notStored}. */
+    /** Appends a piece, and then calls {@link SnapshotCoordinator#stored} or {@link SnapshotCoordinator#notStored}. */
     void store(SnapshotId id, long offset, Value piece);
 
     /** Closes the files of the snapshot being received, and keeps their content. Reports no result. */
@@ -42,8 +42,8 @@ public interface SnapshotPorts {
 
     /**
      * Verifies a completely received snapshot and makes it durable. Restores from it after all slots queued so far,
-     * unless the state is then at least as new. Then calls {@link SnapshotDuties#installed} or
-     * {@link SnapshotDuties#notStored}.
+     * unless the state is then at least as new. Then calls {@link SnapshotCoordinator#installed} or
+     * {@link SnapshotCoordinator#notStored}.
      */
     void install(SnapshotId id);
 }

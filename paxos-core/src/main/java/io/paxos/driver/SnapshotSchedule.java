@@ -38,10 +38,10 @@ final class SnapshotSchedule {
     SnapshotSchedule(SnapshotOptions options, long seed) {
         this.options = options;
         this.random = new SplittableRandom(seed);
-        draw();
+        scheduleNext();
     }
 
-    private void draw() {
+    private void scheduleNext() {
         bytesDue = jittered(options.everyBytes());
         slotsDue = jittered(options.everySlots());
     }
@@ -69,7 +69,7 @@ final class SnapshotSchedule {
         taking = true;
         bytes = 0;
         slots = 0;
-        draw();
+        scheduleNext();
         return true;
     }
 

@@ -15,7 +15,7 @@ final class UnforcedWrites {
     private final ArrayDeque<Write> writes = new ArrayDeque<>();
     private long bytes;
 
-    void handedOver(long sequence, List<DurableRecord> records, long nowMillis) {
+    void onWrite(long sequence, List<DurableRecord> records, long nowMillis) {
         long size = 0;
         for (DurableRecord record : records) {
             size += RECORD_BYTES + valueBytes(record);

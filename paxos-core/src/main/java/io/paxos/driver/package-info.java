@@ -6,13 +6,13 @@
  *   frames, submissions, "forced", "applied"        records to the journal, frames to the transport
  *              │                                                ▲
  *              ▼                                                │
- *        FrameGate ──▶ Driver ──▶ Replica.step ──▶ Driver ──▶ ReleaseQueue
+ *        FrameFilter ──▶ Driver ──▶ Replica.step ──▶ Driver ──▶ ReleaseQueue
  *                        │                           │
- *                   OwnSession ◀── applied ── ApplySequence ◀── ApplyFeed
+ *                   NodeSession ◀── applied ── LogApplier ◀── ApplyFeed
  * </pre>
  *
- * <p>One thread at a time uses these classes, with two exceptions. {@link io.paxos.driver.ApplySequence} belongs to the
- * applying thread, and {@link io.paxos.driver.SubmissionWindow} is thread-safe.
+ * <p>One thread at a time uses these classes, with two exceptions. {@link io.paxos.driver.LogApplier} belongs to the
+ * applying thread, and {@link io.paxos.driver.SubmissionLimiter} is thread-safe.
  *
  * <p>What must never happen here: using a clock, thread, file or logger; blocking; sending a message before the writes
  * that it reveals are forced; applying a slot twice or out of order.

@@ -25,7 +25,7 @@ public final class DirectFile implements StorageFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectFile.class);
 
-    private static final int BLOCK_BYTES = FileBytes.BLOCK_BYTES;
+    private static final int BLOCK_BYTES = StorageIo.BLOCK_BYTES;
 
     /** File systems whose direct writes are known to be durable, and visible to cached reads. */
     private static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
@@ -66,7 +66,7 @@ public final class DirectFile implements StorageFile {
             FileChannel writing = FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, direct);
             try {
                 DirectFile file = new DirectFile(new ChannelFile(reading), new ChannelFile(writing));
-                file.writeFirstBlockAsItIs();
+                file.rewriteFirstBlock();
                 return file;
             } catch (IOException | RuntimeException refused) {
                 writing.close();
@@ -79,10 +79,10 @@ public final class DirectFile implements StorageFile {
     }
 
     /** Rewrites the first block as a test, because some devices accept the open and refuse the write. */
-    private void writeFirstBlockAsItIs() throws IOException {
-        ByteBuffer block = FileBytes.blocks(BLOCK_BYTES);
-        FileBytes.readFully(this, "", block, 0);
-        FileBytes.writeFully(this, block.clear(), 0);
+    private void rewriteFirstBlock() throws IOException {
+        ByteBuffer block = StorageIo.blocks(BLOCK_BYTES);
+        StorageIo.readFully(this, "", block, 0);
+        StorageIo.writeFully(this, block.clear(), 0);
     }
 
     @Override

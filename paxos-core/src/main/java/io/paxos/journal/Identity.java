@@ -46,7 +46,7 @@ record Identity(
         long boot,
         long lastSegment,
         long keptFrom,
-        Forced forced,
+        DurableWatermark forced,
         @Nullable Founding founding,
         boolean activated,
         boolean voteless) {
@@ -74,7 +74,7 @@ record Identity(
 
     /** Returns the identity of a newly formatted directory. */
     static Identity fresh(ClusterId cluster, MemberId self) {
-        return new Identity(cluster, self, 0, 0, 1, Forced.NOTHING, null, false, false);
+        return new Identity(cluster, self, 0, 0, 1, DurableWatermark.NOTHING, null, false, false);
     }
 
     /** Returns a copy that never votes. Allowed only before a founding is adopted. */
@@ -85,11 +85,11 @@ record Identity(
         return new Identity(cluster, self, boot, lastSegment, keptFrom, forced, null, false, true);
     }
 
-    Identity withBoot(long newBoot, Forced known) {
+    Identity withBoot(long newBoot, DurableWatermark known) {
         return new Identity(cluster, self, newBoot, lastSegment, keptFrom, known, founding, activated, voteless);
     }
 
-    Identity withSegment(long newest, Forced known) {
+    Identity withSegment(long newest, DurableWatermark known) {
         return new Identity(cluster, self, boot, newest, keptFrom, known, founding, activated, voteless);
     }
 
@@ -106,7 +106,7 @@ record Identity(
     }
 
     /** Returns whether this node is the only voter. */
-    boolean isAlone() {
+    boolean isOnlyVoter() {
         return founding != null
                 && !voteless
                 && founding.membership().voters().size() == 1
@@ -131,7 +131,7 @@ record Identity(
             encode(founding, out);
         }
         out.putInt(LENGTH_OFFSET, out.position() + Integer.BYTES);
-        out.putInt(Crc.of(out, 0, out.position()));
+        out.putInt(Crc32c.of(out, 0, out.position()));
         return out.flip();
     }
 
@@ -170,7 +170,7 @@ record Identity(
         if (end < LENGTH_OFFSET + Integer.BYTES
                 || in.getLong(0) != MAGIC
                 || in.getInt(LENGTH_OFFSET) != in.remaining()
-                || in.getInt(end) != Crc.of(in, 0, end)) {
+                || in.getInt(end) != Crc32c.of(in, 0, end)) {
             throw JournalException.damaged(
                     file,
                     0,
@@ -195,7 +195,7 @@ record Identity(
             long boot = in.getLong();
             long lastSegment = in.getLong();
             long keptFrom = in.getLong();
-            Forced forced = Forced.decode(in);
+            DurableWatermark forced = DurableWatermark.decode(in);
             Founding founding = (flags & FLAG_ADOPTED) == 0 ? null : decodeFounding(in);
             if (in.remaining() != Integer.BYTES) {
                 throw new IllegalArgumentException(in.remaining() + " bytes left over");

@@ -10,11 +10,11 @@ import io.paxos.journal.JournalInspection.Reading;
 import io.paxos.journal.JournalInspection.Refusal;
 import io.paxos.journal.JournalInspection.Segment;
 import io.paxos.journal.JournalInspection.Summary;
-import io.paxos.journal.Situation.DirectoryLook;
-import io.paxos.journal.Situation.Place;
-import io.paxos.journal.Situation.Proof;
-import io.paxos.journal.Situation.RecordLook;
-import io.paxos.journal.Situation.SegmentLook;
+import io.paxos.journal.RecoveryCase.DirectoryState;
+import io.paxos.journal.RecoveryCase.Place;
+import io.paxos.journal.RecoveryCase.Proof;
+import io.paxos.journal.RecoveryCase.RecordState;
+import io.paxos.journal.RecoveryCase.SegmentState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
@@ -119,18 +119,18 @@ final class Inspector implements RecoveryObserver {
 
     private @Nullable JournalDirectory open() throws IOException {
         try {
-            JournalDirectory directory = JournalDirectory.look(storage);
+            JournalDirectory directory = JournalDirectory.readIdentityOnly(storage);
             identity = directory.identity();
             return directory;
         } catch (JournalException refused) {
-            DirectoryLook look =
+            DirectoryState look =
                     switch (refused.kind()) {
-                        case NOT_FORMATTED -> segments.isEmpty() ? DirectoryLook.EMPTY : DirectoryLook.IDENTITY_MISSING;
-                        case UNSUPPORTED -> DirectoryLook.IDENTITY_NEWER;
-                        default -> DirectoryLook.IDENTITY_DAMAGED;
+                        case NOT_FORMATTED -> segments.isEmpty() ? DirectoryState.EMPTY : DirectoryState.IDENTITY_MISSING;
+                        case UNSUPPORTED -> DirectoryState.IDENTITY_NEWER;
+                        default -> DirectoryState.IDENTITY_DAMAGED;
                     };
             refusing = RecoveryTable.rowFor(
-                    new Situation(look, SegmentLook.MISSING, Place.LAST, RecordLook.END_OF_FILE, Proof.NONE));
+                    new RecoveryCase(look, SegmentState.MISSING, Place.LAST, RecordState.END_OF_FILE, Proof.NONE));
             refuse(refused);
         } catch (AccessDeniedException | ResourceShortageException denied) {
             throw denied;
@@ -146,7 +146,7 @@ final class Inspector implements RecoveryObserver {
             return true;
         }
         try {
-            return !JournalDirectory.look(storage).identity().equals(directory.identity());
+            return !JournalDirectory.readIdentityOnly(storage).identity().equals(directory.identity());
         } catch (JournalException unreadable) {
             return true; // the identity has changed since the first read
         }
@@ -158,14 +158,14 @@ final class Inspector implements RecoveryObserver {
             notes.bytes = file.size();
             bytesTotal += notes.bytes;
             ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
-            FileBytes.readFully(file, name, bytes, 0);
+            StorageIo.readFully(file, name, bytes, 0);
             SegmentHeader header = SegmentHeader.decode(bytes.flip(), name);
             notes.generation = header.generation();
             notes.firstRecord = header.firstRecord();
             boolean isForeign = identity != null && identity.activated() && !header.belongsTo(identity);
-            notes.header = (isForeign ? SegmentLook.FOREIGN : SegmentLook.WHOLE).words;
+            notes.header = (isForeign ? SegmentState.FOREIGN : SegmentState.WHOLE).words;
         } catch (JournalException unreadable) {
-            notes.header = SegmentLook.ofUnreadable(unreadable).words;
+            notes.header = SegmentState.ofUnreadable(unreadable).words;
         } catch (IOException unreadable) {
             notes.header = "cannot be read";
         }
@@ -177,7 +177,7 @@ final class Inspector implements RecoveryObserver {
         long stamp = 0;
         try {
             reading.read();
-            stamp = lastStamp(directory, reading.log());
+            stamp = lastTimestamp(directory, reading.log());
         } catch (AccessDeniedException | ResourceShortageException denied) {
             throw denied; // the node's own process may be able to read the file
         } catch (IOException refused) {
@@ -187,8 +187,8 @@ final class Inspector implements RecoveryObserver {
         for (long sequence : log.superseded()) {
             notes(sequence).reading = Reading.SUPERSEDED;
         }
-        Identity next = directory.identity().withBoot(directory.identity().boot() + 1, Forced.NOTHING);
-        Marks marks = log.fold().marks();
+        Identity next = directory.identity().withBoot(directory.identity().boot() + 1, DurableWatermark.NOTHING);
+        LogSummary marks = log.fold().marks();
         summary = new Summary(
                 log.fold().toState(next, stamp),
                 marks.knownChosen(),
@@ -198,13 +198,13 @@ final class Inspector implements RecoveryObserver {
     }
 
     /** Reads the last chosen value as startup does. Startup has indexed the tail by then, so this method does too. */
-    private static long lastStamp(JournalDirectory directory, Recovery.Log log) throws IOException {
-        for (LogSoFar.Located each : log.tail()) {
+    private static long lastTimestamp(JournalDirectory directory, Recovery.Log log) throws IOException {
+        for (RecoveredLog.Located each : log.tail()) {
             log.index().add(log.tailSegment(), each.offset(), each.length(), each.valueSlot());
         }
-        ChosenReader reader = new ChosenReader(
+        ChosenValueReader reader = new ChosenValueReader(
                 directory.storage(), directory.identity().self().incarnation(), log.index());
-        return ChosenSlots.lastStamp(directory.storage(), reader, log.fold().knownChosen(), log.fold());
+        return JournalReadView.lastAgreedTime(directory.storage(), reader, log.fold().knownChosen(), log.fold());
     }
 
     private void refuse(IOException refused) {

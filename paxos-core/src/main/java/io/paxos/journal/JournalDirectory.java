@@ -26,7 +26,7 @@ final class JournalDirectory implements Closeable {
 
     private static final String LOCK = "lock";
     private static final String IDENTITY = "identity";
-    private static final String ASIDE = ".new";
+    private static final String TEMPORARY_SUFFIX = ".new";
     private static final String SNAPSHOT = "snapshot-";
 
     private final Storage storage;
@@ -136,7 +136,7 @@ final class JournalDirectory implements Closeable {
      *
      * @throws JournalException if it is unformatted, or its identity is damaged or has a newer format
      */
-    static JournalDirectory look(ReadOnlyStorage storage) throws IOException {
+    static JournalDirectory readIdentityOnly(ReadOnlyStorage storage) throws IOException {
         requireFormatted(storage);
         return new JournalDirectory(storage, () -> {}, readIdentity(storage));
     }
@@ -157,14 +157,14 @@ final class JournalDirectory implements Closeable {
     private static Identity readIdentity(Storage storage) throws IOException {
         try (StorageFile file = storage.open(IDENTITY)) {
             ByteBuffer bytes = ByteBuffer.allocate(Identity.BYTES_MAX);
-            FileBytes.readFully(file, IDENTITY, bytes, 0);
+            StorageIo.readFully(file, IDENTITY, bytes, 0);
             return Identity.decode(bytes.flip(), IDENTITY);
         }
     }
 
     private void removeLeftovers() throws IOException {
         for (String file : storage.list()) {
-            String name = file.endsWith(ASIDE) ? file.substring(0, file.length() - ASIDE.length()) : "";
+            String name = file.endsWith(TEMPORARY_SUFFIX) ? file.substring(0, file.length() - TEMPORARY_SUFFIX.length()) : "";
             if (name.equals(IDENTITY) || SegmentHeader.sequenceOf(name) > 0) {
                 storage.delete(file);
             }
@@ -219,15 +219,15 @@ final class JournalDirectory implements Closeable {
      * may retry.
      */
     void reserveIdentity() throws IOException {
-        if (nextIdentity != null && storage.status(aside(IDENTITY)) == null) {
+        if (nextIdentity != null && storage.status(temporaryName(IDENTITY)) == null) {
             takeNextIdentity().close(); // an operator has deleted it
         }
         if (nextIdentity == null) {
-            nextIdentity = storage.create(aside(IDENTITY));
+            nextIdentity = storage.create(temporaryName(IDENTITY));
         }
         if (!isIdentityReserved()) {
             int bytes = identity.encode().remaining();
-            FileBytes.writeFully(nextIdentity, FileBytes.zeros(bytes), 0);
+            StorageIo.writeFully(nextIdentity, StorageIo.zeros(bytes), 0);
             nextIdentityBytes = bytes;
         }
     }
@@ -236,7 +236,7 @@ final class JournalDirectory implements Closeable {
         StorageFile reserved = nextIdentity;
         nextIdentity = null;
         nextIdentityBytes = 0;
-        return reserved == null ? storage.create(aside(IDENTITY)) : reserved;
+        return reserved == null ? storage.create(temporaryName(IDENTITY)) : reserved;
     }
 
     /** Replaces the identity, and returns when the new one is durable. */
@@ -247,7 +247,7 @@ final class JournalDirectory implements Closeable {
         }
         checkOwnership();
         StorageFile written = publish(IDENTITY, takeNextIdentity(), aside -> {
-            FileBytes.writeFully(aside, encoded, 0);
+            StorageIo.writeFully(aside, encoded, 0);
             return aside;
         });
         written.close();
@@ -284,17 +284,17 @@ final class JournalDirectory implements Closeable {
     }
 
     /** Returns the temporary name that a file has until it is published. */
-    static String aside(String name) {
-        return name + ASIDE;
+    static String temporaryName(String name) {
+        return name + TEMPORARY_SUFFIX;
     }
 
-    /** Fills a file that has its {@link #aside} name, and renames it durably. The file stays open on success. */
+    /** Fills a file that has its {@link #temporaryName} name, and renames it durably. The file stays open on success. */
     <T> T publish(String name, StorageFile file, Content<T> content) throws IOException {
         boolean published = false;
         try {
             T written = content.write(file);
             file.force();
-            storage.rename(name + ASIDE, name);
+            storage.rename(name + TEMPORARY_SUFFIX, name);
             storage.force();
             published = true;
             return written;

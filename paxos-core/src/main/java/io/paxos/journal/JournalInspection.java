@@ -87,7 +87,7 @@ public record JournalInspection(
             SecondPlace secondPlace) {
 
         static Owner of(Identity identity) {
-            Forced forced = identity.forced();
+            DurableWatermark forced = identity.forced();
             return new Owner(
                     identity.cluster(),
                     identity.self(),

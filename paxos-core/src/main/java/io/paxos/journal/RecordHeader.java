@@ -128,7 +128,7 @@ record RecordHeader(
         int start = in.position();
         return in.remaining() >= BYTES
                 && in.getInt(start) == MAGIC
-                && in.getInt(start + CRC_OFFSET) == Crc.of(salt, in, start, start + CRC_OFFSET);
+                && in.getInt(start + CRC_OFFSET) == Crc32c.of(salt, in, start, start + CRC_OFFSET);
     }
 
     /** Returns the unverified generation, or 0 without the magic number. The buffer's position is unchanged. */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
-import io.paxos.journal.Situation.DirectoryLook;
-import io.paxos.journal.Situation.Place;
-import io.paxos.journal.Situation.Proof;
-import io.paxos.journal.Situation.RecordLook;
-import io.paxos.journal.Situation.SegmentLook;
+import io.paxos.journal.RecoveryCase.DirectoryState;
+import io.paxos.journal.RecoveryCase.Place;
+import io.paxos.journal.RecoveryCase.Proof;
+import io.paxos.journal.RecoveryCase.RecordState;
+import io.paxos.journal.RecoveryCase.SegmentState;
 import io.paxos.model.SlotRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and verifies the whole log at startup. Each finding becomes a {@link Situation}, and the {@link RecoveryTable}
+ * Reads and verifies the whole log at startup. Each finding becomes a {@link RecoveryCase}, and the {@link RecoveryTable}
  * decides what to do.
  *
  * <p><b>The tail.</b> After a failed force, intact records may exist only in the page cache. Reading cannot detect
@@ -35,8 +35,8 @@ final class Recovery {
 
     private final JournalDirectory directory;
     private final Identity identity;
-    private final Findings findings;
-    private final LogSoFar log;
+    private final RecoveryFindings findings;
+    private final RecoveredLog log;
     private final List<Long> superseded = new ArrayList<>();
     private @Nullable ByteBuffer window;
     private long largest;
@@ -45,8 +45,8 @@ final class Recovery {
     Recovery(JournalDirectory directory, RecoveryObserver observer) {
         this.directory = directory;
         this.identity = directory.identity();
-        this.findings = new Findings(observer);
-        this.log = new LogSoFar(identity.forced());
+        this.findings = new RecoveryFindings(observer);
+        this.log = new RecoveredLog(identity.forced());
     }
 
     /**
@@ -64,14 +64,14 @@ final class Recovery {
      * @param damage the tolerated damage
      */
     record Log(
-            StateFold fold,
+            DurableStateBuilder fold,
             SlotIndex index,
             NavigableMap<Long, Long> segments,
             long lastSegment,
             long lastRecord,
             long provenRecord,
             long tailSegment,
-            List<LogSoFar.Located> tail,
+            List<RecoveredLog.Located> tail,
             List<Long> superseded,
             List<JournalDamage> damage) {
 
@@ -143,9 +143,9 @@ final class Recovery {
     private void requireNoRecords(List<Long> found) throws IOException {
         for (long sequence : found) {
             try (SegmentReader reader = open(sequence)) {
-                RecordLook look = reader.look(SegmentHeader.BYTES, 1).look();
+                RecordState look = reader.inspect(SegmentHeader.BYTES, 1).state();
                 findings.decide(
-                        new Situation(DirectoryLook.NOT_ACTIVATED, SegmentLook.WHOLE, Place.LAST, look, Proof.NONE),
+                        new RecoveryCase(DirectoryState.NOT_ACTIVATED, SegmentState.WHOLE, Place.LAST, look, Proof.NONE),
                         reader.name(),
                         SegmentHeader.BYTES,
                         "there are records, but the identity file has no activated founding");
@@ -157,7 +157,7 @@ final class Recovery {
     private void scan(List<Long> found) throws IOException {
         if (lastSegment < identity.lastSegment() || found.isEmpty()) {
             findings.decide(
-                    Situation.inSegment(SegmentLook.MISSING, Place.LAST),
+                    RecoveryCase.inSegment(SegmentState.MISSING, Place.LAST),
                     SegmentHeader.fileName(Math.max(1, identity.lastSegment())),
                     0,
                     "the segment is missing");
@@ -168,7 +168,7 @@ final class Recovery {
             if (log.lastRecord() + 1 >= limits[i] || limits[i] <= identity.keptFrom()) {
                 superseded.add(found.get(i));
             } else {
-                log.needs(found.get(i), log.lastRecord() + 1);
+                log.addSegment(found.get(i), log.lastRecord() + 1);
                 scan(found.get(i), limits[i], i + 1 < limits.length ? Place.FOLLOWED : Place.LAST);
             }
         }
@@ -179,7 +179,7 @@ final class Recovery {
                     "the log contains boot " + log.fold().marks().boot() + ", but the identity file has boot "
                             + identity.boot() + ": the identity file was restored from a copy");
         }
-        requireOthersIfInDoubt();
+        refuseUnknownSlotsOfSingleVoter();
     }
 
     private void scan(long segment, long limit, Place place) throws IOException {
@@ -217,8 +217,8 @@ final class Recovery {
     }
 
     /** A single voter cannot fetch unknown slots from another member, so it refuses to start. */
-    private void requireOthersIfInDoubt() throws JournalException {
-        if (!identity.isAlone() || log.fold().doubt().isEmpty()) {
+    private void refuseUnknownSlotsOfSingleVoter() throws JournalException {
+        if (!identity.isOnlyVoter() || log.fold().unknownSlots().isEmpty()) {
             return;
         }
         for (JournalDamage each : findings.damage()) {

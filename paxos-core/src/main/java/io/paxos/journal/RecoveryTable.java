@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
-import static io.paxos.journal.Situation.DirectoryLook.ACTIVATED;
-import static io.paxos.journal.Situation.Place.FOLLOWED;
-import static io.paxos.journal.Situation.Place.LAST;
-import static io.paxos.journal.Situation.Proof.FORCED;
-import static io.paxos.journal.Situation.Proof.NONE;
+import static io.paxos.journal.RecoveryCase.DirectoryState.ACTIVATED;
+import static io.paxos.journal.RecoveryCase.Place.FOLLOWED;
+import static io.paxos.journal.RecoveryCase.Place.LAST;
+import static io.paxos.journal.RecoveryCase.Proof.FORCED;
+import static io.paxos.journal.RecoveryCase.Proof.NONE;
 
-import io.paxos.journal.Situation.DirectoryLook;
-import io.paxos.journal.Situation.Place;
-import io.paxos.journal.Situation.Proof;
-import io.paxos.journal.Situation.RecordLook;
-import io.paxos.journal.Situation.SegmentLook;
+import io.paxos.journal.RecoveryCase.DirectoryState;
+import io.paxos.journal.RecoveryCase.Place;
+import io.paxos.journal.RecoveryCase.Proof;
+import io.paxos.journal.RecoveryCase.RecordState;
+import io.paxos.journal.RecoveryCase.SegmentState;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -21,129 +21,129 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The decisions of {@link Recovery}. Every {@link Situation} matches exactly one row. Users see the names of the rows
+ * The decisions of {@link Recovery}. Every {@link RecoveryCase} matches exactly one row. Users see the names of the rows
  * in messages and in {@code docs/durability.md}.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the sets are never modified
 enum RecoveryTable {
     NOT_FORMATTED(
-            directory(DirectoryLook.EMPTY),
+            directory(DirectoryState.EMPTY),
             Decision.REFUSE_NOT_FORMATTED,
             "only an operator knows whether this is a new member or a lost disk"),
     IDENTITY_LOST(
-            directory(DirectoryLook.IDENTITY_MISSING),
+            directory(DirectoryState.IDENTITY_MISSING),
             Decision.REFUSE_NOT_FORMATTED,
             "the owner of these promises is unknown without the identity file"),
     IN_USE(
-            directory(DirectoryLook.LOCKED),
+            directory(DirectoryState.LOCKED),
             Decision.REFUSE_LOCKED,
             "two processes could make conflicting promises as one member"),
     IDENTITY_UNREADABLE(
-            directory(DirectoryLook.IDENTITY_DAMAGED),
+            directory(DirectoryState.IDENTITY_DAMAGED),
             Decision.REFUSE_DAMAGED,
             "no other file holds the complete identity"),
     IDENTITY_OF_LATER_VERSION(
-            directory(DirectoryLook.IDENTITY_NEWER),
+            directory(DirectoryState.IDENTITY_NEWER),
             Decision.REFUSE_UNSUPPORTED,
             "a newer release wrote it; start that release"),
     NOT_OURS(
-            directory(DirectoryLook.OTHER_OWNER),
+            directory(DirectoryState.OTHER_OWNER),
             Decision.REFUSE_FOREIGN,
             "the configuration names the wrong directory"),
     FOUNDED_WITHOUT_RECORDS(
             new Condition(
-                    EnumSet.of(DirectoryLook.NOT_ACTIVATED),
-                    EnumSet.of(SegmentLook.MISSING),
+                    EnumSet.of(DirectoryState.NOT_ACTIVATED),
+                    EnumSet.of(SegmentState.MISSING),
                     all(Place.class),
-                    all(RecordLook.class),
+                    all(RecordState.class),
                     all(Proof.class)),
             Decision.BEGIN,
             "nothing was promised yet"),
     SEGMENT_BEFORE_ACTIVATION(
             new Condition(
-                    EnumSet.of(DirectoryLook.NOT_ACTIVATED),
-                    not(SegmentLook.MISSING),
+                    EnumSet.of(DirectoryState.NOT_ACTIVATED),
+                    not(SegmentState.MISSING),
                     all(Place.class),
-                    EnumSet.of(RecordLook.END_OF_FILE, RecordLook.ZEROS, RecordLook.OLD_BYTES),
+                    EnumSet.of(RecordState.END_OF_FILE, RecordState.ZEROS, RecordState.OLD_BYTES),
                     all(Proof.class)),
             Decision.BEGIN,
             "a crash during the activation left an empty segment"),
     RECORDS_BEFORE_ACTIVATION(
             new Condition(
-                    EnumSet.of(DirectoryLook.NOT_ACTIVATED),
-                    not(SegmentLook.MISSING),
+                    EnumSet.of(DirectoryState.NOT_ACTIVATED),
+                    not(SegmentState.MISSING),
                     all(Place.class),
-                    not(RecordLook.END_OF_FILE, RecordLook.ZEROS, RecordLook.OLD_BYTES),
+                    not(RecordState.END_OF_FILE, RecordState.ZEROS, RecordState.OLD_BYTES),
                     all(Proof.class)),
             Decision.REFUSE_DAMAGED,
             "records exist only after the activation, so the identity file was restored from an older copy"),
     LAST_SEGMENT_MISSING(
-            segment(EnumSet.of(SegmentLook.MISSING), EnumSet.of(LAST)),
+            segment(EnumSet.of(SegmentState.MISSING), EnumSet.of(LAST)),
             Decision.REFUSE_PROMISE_LOST,
             "the promise is lost; move the directory away and rejoin with an empty one"),
     SEGMENT_MISSING(
-            segment(EnumSet.of(SegmentLook.MISSING), EnumSet.of(FOLLOWED)),
+            segment(EnumSet.of(SegmentState.MISSING), EnumSet.of(FOLLOWED)),
             Decision.UNKNOWN_SLOTS,
             "the lost records may concern any open slot; the next segment holds the promise"),
     SEGMENT_OF_LATER_VERSION(
-            segment(EnumSet.of(SegmentLook.NEWER), all(Place.class)),
+            segment(EnumSet.of(SegmentState.NEWER), all(Place.class)),
             Decision.REFUSE_UNSUPPORTED,
             "a newer release wrote it; start that release"),
     SEGMENT_RENAMED(
-            segment(EnumSet.of(SegmentLook.MISNAMED), all(Place.class)),
+            segment(EnumSet.of(SegmentState.MISNAMED), all(Place.class)),
             Decision.REFUSE_DAMAGED,
             "the file was renamed, and the directory may have other changes"),
     SEGMENT_FOREIGN(
-            segment(EnumSet.of(SegmentLook.FOREIGN), all(Place.class)),
+            segment(EnumSet.of(SegmentState.FOREIGN), all(Place.class)),
             Decision.REFUSE_FOREIGN,
             "files of two directories were mixed"),
     RECORD_WHOLE(
-            record(readable(), all(Place.class), EnumSet.of(RecordLook.WHOLE), all(Proof.class)),
+            record(readable(), all(Place.class), EnumSet.of(RecordState.WHOLE), all(Proof.class)),
             Decision.TAKE,
             "its checksums match"),
     RECORD_OF_LATER_VERSION(
-            record(readable(), all(Place.class), EnumSet.of(RecordLook.NEWER), all(Proof.class)),
+            record(readable(), all(Place.class), EnumSet.of(RecordState.NEWER), all(Proof.class)),
             Decision.REFUSE_UNSUPPORTED,
             "it cannot be skipped, because it may be a promise"),
     RECORD_IMPOSSIBLE(
-            record(readable(), all(Place.class), EnumSet.of(RecordLook.IMPOSSIBLE), all(Proof.class)),
+            record(readable(), all(Place.class), EnumSet.of(RecordState.IMPOSSIBLE), all(Proof.class)),
             Decision.REFUSE_DAMAGED,
             "its checksums match, so a bug or a manual edit caused this"),
     END_OF_LOG(
-            record(readable(), EnumSet.of(LAST), EnumSet.of(RecordLook.END_OF_FILE), EnumSet.of(NONE)),
+            record(readable(), EnumSet.of(LAST), EnumSet.of(RecordState.END_OF_FILE), EnumSet.of(NONE)),
             Decision.STOP,
             "no later record was written"),
     END_IN_SPACE_AHEAD(
-            record(readable(), EnumSet.of(LAST), EnumSet.of(RecordLook.ZEROS), EnumSet.of(NONE)),
+            record(readable(), EnumSet.of(LAST), EnumSet.of(RecordState.ZEROS), EnumSet.of(NONE)),
             Decision.STOP,
             "no record has reached this preallocated space"),
     END_IN_OLD_BYTES(
-            record(readable(), EnumSet.of(LAST), EnumSet.of(RecordLook.OLD_BYTES), EnumSet.of(NONE)),
+            record(readable(), EnumSet.of(LAST), EnumSet.of(RecordState.OLD_BYTES), EnumSet.of(NONE)),
             Decision.STOP,
             "these bytes remain from an earlier use of the file"),
     TORN_TAIL(
             record(
-                    EnumSet.of(SegmentLook.WHOLE),
+                    EnumSet.of(SegmentState.WHOLE),
                     EnumSet.of(LAST),
                     EnumSet.of(
-                            RecordLook.HEADER_CUT,
-                            RecordLook.HEADER_DAMAGED,
-                            RecordLook.OUT_OF_SEQUENCE,
-                            RecordLook.PAYLOAD_CUT,
-                            RecordLook.PAYLOAD_DAMAGED),
+                            RecordState.HEADER_CUT,
+                            RecordState.HEADER_DAMAGED,
+                            RecordState.OUT_OF_SEQUENCE,
+                            RecordState.PAYLOAD_CUT,
+                            RecordState.PAYLOAD_DAMAGED),
                     EnumSet.of(NONE)),
             Decision.STOP,
             "a crash interrupted the last batch before the node acknowledged it"),
     TAIL_UNDER_DAMAGED_HEADER(
             record(
-                    EnumSet.of(SegmentLook.HEADER_DAMAGED),
+                    EnumSet.of(SegmentState.HEADER_DAMAGED),
                     EnumSet.of(LAST),
                     EnumSet.of(
-                            RecordLook.HEADER_CUT,
-                            RecordLook.HEADER_DAMAGED,
-                            RecordLook.OUT_OF_SEQUENCE,
-                            RecordLook.PAYLOAD_CUT,
-                            RecordLook.PAYLOAD_DAMAGED),
+                            RecordState.HEADER_CUT,
+                            RecordState.HEADER_DAMAGED,
+                            RecordState.OUT_OF_SEQUENCE,
+                            RecordState.PAYLOAD_CUT,
+                            RecordState.PAYLOAD_DAMAGED),
                     EnumSet.of(NONE)),
             Decision.REFUSE_PROMISE_LOST,
             "the damaged segment header may hide a proof that this record was forced"),
@@ -152,7 +152,7 @@ enum RecoveryTable {
                     EnumSet.of(ACTIVATED),
                     readable(),
                     all(Place.class),
-                    EnumSet.of(RecordLook.PAYLOAD_DAMAGED, RecordLook.PAYLOAD_CUT),
+                    EnumSet.of(RecordState.PAYLOAD_DAMAGED, RecordState.PAYLOAD_CUT),
                     all(Proof.class),
                     true),
             Decision.UNKNOWN_SLOT,
@@ -163,12 +163,12 @@ enum RecoveryTable {
                     readable(),
                     all(Place.class),
                     EnumSet.of(
-                            RecordLook.END_OF_FILE,
-                            RecordLook.ZEROS,
-                            RecordLook.OLD_BYTES,
-                            RecordLook.HEADER_CUT,
-                            RecordLook.HEADER_DAMAGED,
-                            RecordLook.OUT_OF_SEQUENCE),
+                            RecordState.END_OF_FILE,
+                            RecordState.ZEROS,
+                            RecordState.OLD_BYTES,
+                            RecordState.HEADER_CUT,
+                            RecordState.HEADER_DAMAGED,
+                            RecordState.OUT_OF_SEQUENCE),
                     all(Proof.class),
                     true),
             Decision.UNKNOWN_SLOTS,
@@ -213,23 +213,23 @@ enum RecoveryTable {
      * @param onlyDamage whether the record must have been forced. An explicit proof or a later segment shows that
      */
     private record Condition(
-            Set<DirectoryLook> directories,
-            Set<SegmentLook> segments,
+            Set<DirectoryState> directories,
+            Set<SegmentState> segments,
             Set<Place> places,
-            Set<RecordLook> records,
+            Set<RecordState> records,
             Set<Proof> proofs,
             boolean onlyDamage) {
 
         Condition(
-                Set<DirectoryLook> directories,
-                Set<SegmentLook> segments,
+                Set<DirectoryState> directories,
+                Set<SegmentState> segments,
                 Set<Place> places,
-                Set<RecordLook> records,
+                Set<RecordState> records,
                 Set<Proof> proofs) {
             this(directories, segments, places, records, proofs, false);
         }
 
-        boolean matches(Situation situation) {
+        boolean matches(RecoveryCase situation) {
             return directories.contains(situation.directory())
                     && segments.contains(situation.segment())
                     && places.contains(situation.place())
@@ -249,22 +249,22 @@ enum RecoveryTable {
         this.reason = reason;
     }
 
-    private static Condition directory(DirectoryLook look) {
+    private static Condition directory(DirectoryState look) {
         return new Condition(
-                EnumSet.of(look), all(SegmentLook.class), all(Place.class), all(RecordLook.class), all(Proof.class));
+                EnumSet.of(look), all(SegmentState.class), all(Place.class), all(RecordState.class), all(Proof.class));
     }
 
-    private static Condition segment(Set<SegmentLook> looks, Set<Place> places) {
-        return new Condition(EnumSet.of(ACTIVATED), looks, places, all(RecordLook.class), all(Proof.class));
+    private static Condition segment(Set<SegmentState> looks, Set<Place> places) {
+        return new Condition(EnumSet.of(ACTIVATED), looks, places, all(RecordState.class), all(Proof.class));
     }
 
     private static Condition record(
-            Set<SegmentLook> segments, Set<Place> places, Set<RecordLook> looks, Set<Proof> proofs) {
+            Set<SegmentState> segments, Set<Place> places, Set<RecordState> looks, Set<Proof> proofs) {
         return new Condition(EnumSet.of(ACTIVATED), segments, places, looks, proofs);
     }
 
-    private static EnumSet<SegmentLook> readable() {
-        return EnumSet.of(SegmentLook.WHOLE, SegmentLook.HEADER_DAMAGED);
+    private static EnumSet<SegmentState> readable() {
+        return EnumSet.of(SegmentState.WHOLE, SegmentState.HEADER_DAMAGED);
     }
 
     private static <E extends Enum<E>> EnumSet<E> all(Class<E> of) {
@@ -277,7 +277,7 @@ enum RecoveryTable {
         return EnumSet.complementOf(EnumSet.of(first, rest));
     }
 
-    boolean matches(Situation situation) {
+    boolean matches(RecoveryCase situation) {
         return condition.matches(situation);
     }
 
@@ -294,7 +294,7 @@ enum RecoveryTable {
     }
 
     /** Returns the only row that matches. */
-    static RecoveryTable rowFor(Situation situation) {
+    static RecoveryTable rowFor(RecoveryCase situation) {
         for (RecoveryTable row : values()) {
             if (row.matches(situation)) {
                 return row;
@@ -313,11 +313,11 @@ enum RecoveryTable {
                 + list(absent(), each -> each.words) + ".\n";
     }
 
-    private static Set<RecordLook> broken() {
+    private static Set<RecordState> broken() {
         return TORN_TAIL.condition.records;
     }
 
-    private static Set<RecordLook> absent() {
+    private static Set<RecordState> absent() {
         return SEGMENT_BEFORE_ACTIVATION.condition.records;
     }
 
@@ -332,7 +332,7 @@ enum RecoveryTable {
         if (condition.places.size() == 1) {
             parts.add(list(condition.places, each -> each.words));
         }
-        if (!condition.records.equals(all(RecordLook.class))) {
+        if (!condition.records.equals(all(RecordState.class))) {
             parts.add("record: " + recordWords());
         }
         if (condition.onlyDamage) {
@@ -344,7 +344,7 @@ enum RecoveryTable {
     }
 
     private String recordWords() {
-        EnumSet<RecordLook> looks = EnumSet.copyOf(condition.records);
+        EnumSet<RecordState> looks = EnumSet.copyOf(condition.records);
         if (looks.equals(broken())) {
             return "*broken*";
         }

@@ -41,7 +41,7 @@ record SegmentHeader(
         long sequence,
         int generation,
         long firstRecord,
-        Forced published,
+        DurableWatermark published,
         Checkpoint before) {
 
     static final int BYTES = 4096;
@@ -120,7 +120,7 @@ record SegmentHeader(
     /** Returns the unverified generation of the segment that a file last held, or 0 if it held none. */
     static int generationIn(StorageFile file) throws IOException {
         ByteBuffer head = ByteBuffer.allocate(Long.BYTES + 2 * Short.BYTES + Integer.BYTES);
-        FileBytes.readFully(file, "", head, 0);
+        StorageIo.readFully(file, "", head, 0);
         boolean isSegment = !head.hasRemaining() && head.getLong(0) == MAGIC;
         int generation = isSegment ? head.getInt(Long.BYTES + 2 * Short.BYTES) : 0;
         return generation < 0 || generation == Integer.MAX_VALUE ? 0 : generation;
@@ -138,7 +138,7 @@ record SegmentHeader(
         out.putLong(member.incarnation().bits()).putInt(member.node().number());
         out.putInt(name.length).put(name);
         out.put(new byte[start + CRC_OFFSET - out.position()]);
-        out.putInt(Crc.of(out, start, start + CRC_OFFSET));
+        out.putInt(Crc32c.of(out, start, start + CRC_OFFSET));
     }
 
     /**
@@ -153,7 +153,7 @@ record SegmentHeader(
             throw damaged(file, "only " + in.remaining() + " of the " + BYTES + " header bytes are there");
         }
         int start = in.position();
-        if (Crc.of(in, start, start + CRC_OFFSET) != in.getInt(start + CRC_OFFSET)) {
+        if (Crc32c.of(in, start, start + CRC_OFFSET) != in.getInt(start + CRC_OFFSET)) {
             throw damaged(file, "the segment header does not match its checksum");
         }
         if (in.getLong() != MAGIC) {
@@ -184,7 +184,7 @@ record SegmentHeader(
             int generation = in.getInt();
             long sequence = in.getLong();
             long firstRecord = in.getLong();
-            Forced published = Forced.decode(in);
+            DurableWatermark published = DurableWatermark.decode(in);
             Checkpoint before = Checkpoint.decode(in);
             FoundingId founding = new FoundingId(in.getLong(), in.getLong());
             Incarnation incarnation = new Incarnation(in.getLong());

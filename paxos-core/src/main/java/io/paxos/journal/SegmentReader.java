@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
-import io.paxos.journal.Situation.RecordLook;
+import io.paxos.journal.RecoveryCase.RecordState;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Incarnation;
@@ -42,20 +42,20 @@ final class SegmentReader implements Closeable {
     /**
      * The content at an offset.
      *
-     * @param look its classification
+     * @param state its classification
      * @param header the header, if it is intact and has a known format
      * @param payload the encoded record, if its payload is intact too
      * @param record the decoded record; null if it is invalid or an idle mark
      * @param detail a description for operators
      */
     record Found(
-            RecordLook look,
+            RecordState state,
             @Nullable RecordHeader header,
             @Nullable EncodedRecord payload,
             @Nullable DurableRecord record,
             String detail) {
 
-        static Found defect(RecordLook look, String detail) {
+        static Found defect(RecordState look, String detail) {
             return new Found(look, null, null, null, detail);
         }
     }
@@ -93,7 +93,7 @@ final class SegmentReader implements Closeable {
      */
     SegmentHeader header() throws IOException {
         ByteBuffer head = ByteBuffer.allocate(SegmentHeader.BYTES);
-        FileBytes.readFully(file, name, head, 0);
+        StorageIo.readFully(file, name, head, 0);
         return SegmentHeader.decode(head.flip(), name);
     }
 
@@ -107,35 +107,35 @@ final class SegmentReader implements Closeable {
     }
 
     /** Classifies the bytes where the record with the expected sequence should begin. */
-    Found look(long offset, long expected) throws IOException {
+    Found inspect(long offset, long expected) throws IOException {
         if (offset >= size) {
-            return Found.defect(RecordLook.END_OF_FILE, "the file ends");
+            return Found.defect(RecordState.END_OF_FILE, "the file ends");
         }
         if (size - offset < RecordHeader.BYTES) {
             int rest = (int) (size - offset);
-            show(offset, rest);
+            loadWindow(offset, rest);
             return isZeros(rest) // padding of the last block
-                    ? Found.defect(RecordLook.ZEROS, "there are zeros up to the end of the file")
-                    : Found.defect(RecordLook.HEADER_CUT, "the record header is cut short by the end of the file");
+                    ? Found.defect(RecordState.ZEROS, "there are zeros up to the end of the file")
+                    : Found.defect(RecordState.HEADER_CUT, "the record header is cut short by the end of the file");
         }
-        show(offset, RecordHeader.BYTES);
+        loadWindow(offset, RecordHeader.BYTES);
         if (!RecordHeader.isIntact(window, salt)) {
             return unreadable();
         }
-        if (!looksLikeThisLife(window.position())) {
+        if (!hasCurrentGeneration(window.position())) {
             // An earlier start wrote a segment with the same sequence here, and a power loss undid its rename.
-            return Found.defect(RecordLook.OLD_BYTES, "there is a record of another generation");
+            return Found.defect(RecordState.OLD_BYTES, "there is a record of another generation");
         }
         byte typeCode = RecordHeader.typeCode(window);
         RecordHeader header = RecordHeader.decode(window);
         if (header == null) {
             return Found.defect(
-                    RecordLook.NEWER,
+                    RecordState.NEWER,
                     "a record of type " + typeCode + " has fields that this release does not support");
         }
         if (header.sequence() != expected) {
             return new Found(
-                    RecordLook.OUT_OF_SEQUENCE,
+                    RecordState.OUT_OF_SEQUENCE,
                     header,
                     null,
                     null,
@@ -143,7 +143,7 @@ final class SegmentReader implements Closeable {
         }
         if (header.length() > size - offset) {
             String detail = "the payload of " + header.payloadLength() + " bytes is cut short by the end of the file";
-            return new Found(RecordLook.PAYLOAD_CUT, header, null, null, detail);
+            return new Found(RecordState.PAYLOAD_CUT, header, null, null, detail);
         }
         return payload(offset, header);
     }
@@ -151,12 +151,12 @@ final class SegmentReader implements Closeable {
     private Found unreadable() {
         int start = window.position();
         if (isZeros(RecordHeader.BYTES)) {
-            return Found.defect(RecordLook.ZEROS, "there are zeros instead of a record header");
+            return Found.defect(RecordState.ZEROS, "there are zeros instead of a record header");
         }
         // A reused file holds old records with another salt. Only their generation distinguishes them from damage.
-        return RecordHeader.claimedGeneration(window) > 0 && !looksLikeThisLife(start)
-                ? Found.defect(RecordLook.OLD_BYTES, "there are bytes of another generation")
-                : Found.defect(RecordLook.HEADER_DAMAGED, "the record header does not match its checksum");
+        return RecordHeader.claimedGeneration(window) > 0 && !hasCurrentGeneration(start)
+                ? Found.defect(RecordState.OLD_BYTES, "there are bytes of another generation")
+                : Found.defect(RecordState.HEADER_DAMAGED, "the record header does not match its checksum");
     }
 
     /** Returns whether the next bytes of the window are all zero. */
@@ -169,7 +169,7 @@ final class SegmentReader implements Closeable {
         return true;
     }
 
-    private boolean looksLikeThisLife(int start) {
+    private boolean hasCurrentGeneration(int start) {
         return generation == 0 || window.getInt(start + 4) == generation;
     }
 
@@ -183,13 +183,13 @@ final class SegmentReader implements Closeable {
         try {
             record = recordAt(offset, header);
         } catch (JournalException damaged) {
-            return new Found(RecordLook.PAYLOAD_DAMAGED, header, null, null, "the payload does not match its checksum");
+            return new Found(RecordState.PAYLOAD_DAMAGED, header, null, null, "the payload does not match its checksum");
         }
         try {
-            return new Found(RecordLook.WHOLE, header, record, record.decode(), "");
+            return new Found(RecordState.WHOLE, header, record, record.decode(), "");
         } catch (IllegalArgumentException outOfRange) {
             String detail = "the record is invalid: " + outOfRange.getMessage();
-            return new Found(RecordLook.IMPOSSIBLE, header, null, null, detail);
+            return new Found(RecordState.IMPOSSIBLE, header, null, null, detail);
         }
     }
 
@@ -199,7 +199,7 @@ final class SegmentReader implements Closeable {
         if (size - offset < RecordHeader.BYTES) {
             return null;
         }
-        show(offset, RecordHeader.BYTES);
+        loadWindow(offset, RecordHeader.BYTES);
         return RecordHeader.isIntact(window, salt) ? RecordHeader.decode(window) : null;
     }
 
@@ -216,7 +216,7 @@ final class SegmentReader implements Closeable {
         long at = offset + RecordHeader.BYTES;
         int taken = 0;
         while (taken < bytes.length) {
-            show(at + taken, 1);
+            loadWindow(at + taken, 1);
             int part = Math.min(window.remaining(), bytes.length - taken);
             window.get(bytes, taken, part);
             taken += part;
@@ -242,7 +242,7 @@ final class SegmentReader implements Closeable {
         long end = Math.min(to, size - RecordHeader.BYTES + 1);
         long offset = from;
         while (offset < end) {
-            show(offset, RecordHeader.BYTES);
+            loadWindow(offset, RecordHeader.BYTES);
             int start = window.position();
             int last = (int) Math.min(window.limit() - RecordHeader.BYTES, start + (end - 1 - offset));
             int candidate = nextMagic(start, last);
@@ -274,12 +274,12 @@ final class SegmentReader implements Closeable {
     }
 
     /** Positions the window at a file offset, with at least {@code bytes} remaining. */
-    private void show(long offset, int bytes) throws IOException {
+    private void loadWindow(long offset, int bytes) throws IOException {
         long ahead = offset - windowOffset;
         if (ahead < 0 || ahead + bytes > window.limit()) {
             window.clear().limit((int) Math.min(window.capacity(), size - offset));
             windowOffset = Long.MAX_VALUE;
-            FileBytes.readFully(file, name, window, offset);
+            StorageIo.readFully(file, name, window, offset);
             window.flip();
             windowOffset = offset;
             if (window.limit() < bytes) {

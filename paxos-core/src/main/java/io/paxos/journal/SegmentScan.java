@@ -2,11 +2,11 @@
 package io.paxos.journal;
 
 import io.paxos.journal.RecoveryTable.Decision;
-import io.paxos.journal.Situation.DirectoryLook;
-import io.paxos.journal.Situation.Place;
-import io.paxos.journal.Situation.Proof;
-import io.paxos.journal.Situation.RecordLook;
-import io.paxos.journal.Situation.SegmentLook;
+import io.paxos.journal.RecoveryCase.DirectoryState;
+import io.paxos.journal.RecoveryCase.Place;
+import io.paxos.journal.RecoveryCase.Proof;
+import io.paxos.journal.RecoveryCase.RecordState;
+import io.paxos.journal.RecoveryCase.SegmentState;
 import io.paxos.model.SlotRange;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +26,13 @@ final class SegmentScan {
     private static final long TAKEN_OVER_BYTES_MAX = 64 << 10;
 
     private final Identity identity;
-    private final LogSoFar log;
-    private final Findings findings;
+    private final RecoveredLog log;
+    private final RecoveryFindings findings;
     private final SegmentReader reader;
     private final long segment;
     private final long limit;
     private final Place place;
-    private SegmentLook look = SegmentLook.WHOLE;
+    private SegmentState state = SegmentState.WHOLE;
     private long offset = SegmentHeader.BYTES;
 
     /**
@@ -43,8 +43,8 @@ final class SegmentScan {
      */
     SegmentScan(
             Identity identity,
-            LogSoFar log,
-            Findings findings,
+            RecoveredLog log,
+            RecoveryFindings findings,
             SegmentReader reader,
             long segment,
             long limit,
@@ -81,7 +81,7 @@ final class SegmentScan {
         reader.expectGeneration(header.generation());
         if (!header.belongsTo(identity)) {
             findings.decide(
-                    Situation.inSegment(SegmentLook.FOREIGN, place),
+                    RecoveryCase.inSegment(SegmentState.FOREIGN, place),
                     reader.name(),
                     0,
                     "it belongs to " + header.member() + " of cluster " + header.cluster() + ", founding "
@@ -96,9 +96,9 @@ final class SegmentScan {
         try {
             return reader.header();
         } catch (JournalException unreadable) {
-            look = SegmentLook.ofUnreadable(unreadable);
+            state = SegmentState.ofUnreadable(unreadable);
             RecoveryTable row = findings.decide(
-                    Situation.inSegment(look, place), reader.name(), 0, String.valueOf(unreadable.getMessage()));
+                    RecoveryCase.inSegment(state, place), reader.name(), 0, String.valueOf(unreadable.getMessage()));
             findings.report(
                     row,
                     reader.name(),
@@ -117,7 +117,7 @@ final class SegmentScan {
         boolean trimmed = first <= identity.keptFrom();
         if (first > missingFrom && !trimmed) {
             RecoveryTable row = findings.decide(
-                    Situation.inSegment(SegmentLook.MISSING, Place.FOLLOWED),
+                    RecoveryCase.inSegment(SegmentState.MISSING, Place.FOLLOWED),
                     reader.name(),
                     0,
                     "segments before it are missing");
@@ -134,21 +134,21 @@ final class SegmentScan {
         }
         log.fold().raiseTo(before);
         log.skipTo(first - 1);
-        log.needs(segment, first);
+        log.addSegment(segment, first);
     }
 
     /** Processes the next record, and returns whether more may follow. */
     private boolean next() throws IOException {
-        SegmentReader.Found found = reader.look(offset, log.lastRecord() + 1);
+        SegmentReader.Found found = reader.inspect(offset, log.lastRecord() + 1);
         if (isCopyOfEarlier(found)) {
             return true;
         }
-        Situation situation = new Situation(
-                DirectoryLook.ACTIVATED,
-                look,
+        RecoveryCase situation = new RecoveryCase(
+                DirectoryState.ACTIVATED,
+                state,
                 place,
-                found.look(),
-                found.look() == RecordLook.WHOLE ? Proof.NONE : proofOfForce());
+                found.state(),
+                found.state() == RecordState.WHOLE ? Proof.NONE : proofOfForce());
         RecoveryTable row = findings.decide(situation, reader.name(), offset, found.detail());
         if (row.decision() == Decision.TAKE && found.header() != null) {
             take(found, found.header());
@@ -170,8 +170,8 @@ final class SegmentScan {
     /** Skips a copy of an earlier record. With a damaged segment header, recovery cannot foresee such copies. */
     private boolean isCopyOfEarlier(SegmentReader.Found found) {
         RecordHeader header = found.header();
-        boolean copy = look == SegmentLook.HEADER_DAMAGED
-                && found.look() == RecordLook.OUT_OF_SEQUENCE
+        boolean copy = state == SegmentState.HEADER_DAMAGED
+                && found.state() == RecordState.OUT_OF_SEQUENCE
                 && header != null
                 && header.sequence() <= log.lastRecord();
         if (copy && header != null) {
@@ -186,7 +186,7 @@ final class SegmentScan {
         if (found.record() != null) {
             log.fold().apply(found.record());
         }
-        Marks marks = log.fold().marks();
+        LogSummary marks = log.fold().marks();
         if (!header.promised().equals(marks.promised()) || header.highestSlot() != marks.highestSlot()) {
             throw impossible("the header states the promise " + header.promised() + " and the highest slot "
                     + header.highestSlot() + ", but the records result in " + marks.promised() + " and "
@@ -194,7 +194,7 @@ final class SegmentScan {
         }
         findings.observer().record(segment, offset, header);
         long valueSlot = header.type().holdsValue() ? header.slot() : 0;
-        log.take(new LogSoFar.Located(header.sequence(), offset, header.length(), valueSlot, before));
+        log.addRecord(new RecoveredLog.Located(header.sequence(), offset, header.length(), valueSlot, before));
         offset += header.length();
         if (offset > TAKEN_OVER_BYTES_MAX) {
             log.indexProven();
@@ -202,7 +202,7 @@ final class SegmentScan {
     }
 
     private JournalException impossible(String detail) {
-        Situation situation = new Situation(DirectoryLook.ACTIVATED, look, place, RecordLook.IMPOSSIBLE, Proof.NONE);
+        RecoveryCase situation = new RecoveryCase(DirectoryState.ACTIVATED, state, place, RecordState.IMPOSSIBLE, Proof.NONE);
         return findings.refusal(RecoveryTable.rowFor(situation), reader.name(), offset, detail);
     }
 
@@ -211,7 +211,7 @@ final class SegmentScan {
         if (place == Place.FOLLOWED || log.isProven(sequence)) {
             return Proof.FORCED;
         }
-        if (look == SegmentLook.HEADER_DAMAGED && offset == SegmentHeader.BYTES) {
+        if (state == SegmentState.HEADER_DAMAGED && offset == SegmentHeader.BYTES) {
             return Proof.FORCED; // startup forces its records before it publishes the segment
         }
         // A header with a newer format counts as proof, because a torn batch of this release contains none.
@@ -242,13 +242,13 @@ final class SegmentScan {
                 Long.MAX_VALUE,
                 header -> header == null || (header.sequence() >= missingFrom && header.sequence() < limit));
         if (at < 0) {
-            return loseTheRest(row, detail);
+            return markRemainderLost(row, detail);
         }
         RecordHeader header = reader.headerAt(at);
         if (header == null) {
-            SegmentReader.Found later = reader.look(at, missingFrom);
+            SegmentReader.Found later = reader.inspect(at, missingFrom);
             findings.decide(
-                    new Situation(DirectoryLook.ACTIVATED, look, place, later.look(), Proof.NONE),
+                    new RecoveryCase(DirectoryState.ACTIVATED, state, place, later.state(), Proof.NONE),
                     reader.name(),
                     at,
                     later.detail());
@@ -271,7 +271,7 @@ final class SegmentScan {
      * Handles a segment without further readable records. The next segment header supplies the promise. In the last
      * segment the promise is lost, because the node may have acknowledged a higher one than any remaining header shows.
      */
-    private boolean loseTheRest(RecoveryTable row, String detail) throws JournalException {
+    private boolean markRemainderLost(RecoveryTable row, String detail) throws JournalException {
         if (place == Place.LAST) {
             String all = "nothing can be read from here on: " + detail;
             throw findings.refusal(RecoveryTable.LAST_SEGMENT_MISSING, reader.name(), offset, all);

@@ -29,7 +29,7 @@ final class SegmentWriter implements Closeable {
      * Begins a segment by putting its header into the buffer.
      *
      * @param file a file whose content may be overwritten
-     * @param buffer an {@linkplain FileBytes#blocks aligned buffer} for this writer's exclusive use
+     * @param buffer an {@linkplain StorageIo#blocks aligned buffer} for this writer's exclusive use
      */
     SegmentWriter(StorageFile file, SegmentHeader header, ByteBuffer buffer) throws IOException {
         this.file = file;
@@ -92,7 +92,7 @@ final class SegmentWriter implements Closeable {
     /** Writes all buffered bytes to the file. */
     void flush() throws IOException {
         int end = buffer.position();
-        buffer.put(FileBytes.zeros(-end & (blockBytes - 1)));
+        buffer.put(StorageIo.zeros(-end & (blockBytes - 1)));
         write(buffer.position(), end);
     }
 
@@ -108,7 +108,7 @@ final class SegmentWriter implements Closeable {
      * @param end buffer position after the last added byte
      */
     private void write(int length, int end) throws IOException {
-        FileBytes.writeFully(file, buffer.limit(length).position(0), bufferedFrom);
+        StorageIo.writeFully(file, buffer.limit(length).position(0), bufferedFrom);
         int whole = Math.min(length, end & -blockBytes);
         buffer.limit(end).position(whole).compact();
         bufferedFrom += whole;
@@ -136,11 +136,11 @@ final class SegmentWriter implements Closeable {
      * @param most offset beyond which the file grows only as far as needed
      */
     void preallocate(long needed, long most) throws IOException {
-        fileBytes = FileBytes.wholeBlocks(Math.max(fileBytes, size()), blockBytes);
-        long limit = Math.max(most & -blockBytes, FileBytes.wholeBlocks(needed, blockBytes));
+        fileBytes = StorageIo.wholeBlocks(Math.max(fileBytes, size()), blockBytes);
+        long limit = Math.max(most & -blockBytes, StorageIo.wholeBlocks(needed, blockBytes));
         while (fileBytes < needed) {
             long end = Math.min(limit, (fileBytes / LENGTHENED_BYTES + 1) * LENGTHENED_BYTES);
-            FileBytes.writeFully(file, FileBytes.zeros((int) (end - fileBytes)), fileBytes);
+            StorageIo.writeFully(file, StorageIo.zeros((int) (end - fileBytes)), fileBytes);
             fileBytes = end;
         }
     }

@@ -38,14 +38,14 @@ public final class SegmentedJournal implements Journal {
 
     private final JournalDirectory directory;
     private final JournalOptions options;
-    private final Marks marks;
-    private final Doubt doubt;
-    private final NextSegment next;
+    private final LogSummary marks;
+    private final UnknownSlots unknownSlots;
+    private final SegmentAllocator next;
     private final SlotIndex index;
-    private final ChosenSlots chosen;
+    private final JournalReadView chosen;
     private final NavigableMap<Long, Long> segments;
-    private final ByteBuffer buffer = FileBytes.blocks(BUFFER_BYTES);
-    private final Unforced unforced;
+    private final ByteBuffer buffer = StorageIo.blocks(BUFFER_BYTES);
+    private final UnforcedRecords unforced;
     private final DurableState recovered;
     private @Nullable SegmentWriter writer;
     private long lastSegment;
@@ -62,15 +62,15 @@ public final class SegmentedJournal implements Journal {
         Recovery.Log log = Recovery.run(directory);
         Identity identity = directory.identity();
         marks = log.fold().marks();
-        doubt = log.fold().doubt();
+        unknownSlots = log.fold().unknownSlots();
         directory.writeIdentity(identity.withBoot(identity.boot() + 1, marks.forcedUpTo(log.provenRecord())));
-        next = new NextSegment(directory, options);
+        next = new SegmentAllocator(directory, options);
         index = log.index();
-        unforced = new Unforced(index, doubt, marks.knownChosen());
+        unforced = new UnforcedRecords(index, unknownSlots, marks.knownChosen());
         segments = log.segments();
-        ChosenReader reader =
-                new ChosenReader(directory.storage(), identity.self().incarnation(), index);
-        chosen = new ChosenSlots(reader, doubt, log.damage());
+        ChosenValueReader reader =
+                new ChosenValueReader(directory.storage(), identity.self().incarnation(), index);
+        chosen = new JournalReadView(reader, unknownSlots, log.damage());
         lastSegment = log.lastSegment();
         lastRecord = log.lastRecord() - log.tail().size();
         forcedRecord = lastRecord;
@@ -90,7 +90,7 @@ public final class SegmentedJournal implements Journal {
             recovered = log.fold()
                     .toState(
                             directory.identity(),
-                            ChosenSlots.lastStamp(directory.storage(), reader, knownChosen, log.fold()));
+                            JournalReadView.lastAgreedTime(directory.storage(), reader, knownChosen, log.fold()));
             opened = true;
         } finally {
             if (!opened) {
@@ -171,7 +171,7 @@ public final class SegmentedJournal implements Journal {
                     log.tailSegment(),
                     Long.MAX_VALUE,
                     null)) {
-                for (LogSoFar.Located located : log.tail()) {
+                for (RecoveredLog.Located located : log.tail()) {
                     RecordHeader header = old.headerAt(located.offset());
                     if (header == null) {
                         throw JournalException.damaged(
@@ -200,7 +200,7 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public List<SlotRange> unknown() {
-        return doubt.ranges();
+        return unknownSlots.ranges();
     }
 
     @Override
@@ -231,7 +231,7 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public void markIdle() throws IOException {
-        orLatchShut(() -> {
+        runOrFail(() -> {
             SegmentWriter current = writer;
             next.beginBatch();
             if (current != null && provenRecord < forcedRecord && next.tryReserve(current, RecordHeader.BYTES)) {
@@ -244,14 +244,14 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public void checkOwnership() throws IOException {
-        orLatchShut(directory::checkOwnership);
+        runOrFail(directory::checkOwnership);
     }
 
     private interface Writing {
         void run() throws IOException;
     }
 
-    private void orLatchShut(Writing writing) throws IOException {
+    private void runOrFail(Writing writing) throws IOException {
         requireUsable();
         try {
             writing.run();
@@ -295,7 +295,7 @@ public final class SegmentedJournal implements Journal {
         }
         marks.apply(record);
         add(segment, encoded, marks.promised(), marks.highestSlot());
-        unforced.says(record);
+        unforced.record(record);
         return true;
     }
 
@@ -305,8 +305,8 @@ public final class SegmentedJournal implements Journal {
      */
     private void trim() throws IOException {
         isTrimDeferred = false;
-        doubt.trimmed(marks.floor());
-        if (!doubt.isEmpty()) {
+        unknownSlots.trimmed(marks.floor());
+        if (!unknownSlots.isEmpty()) {
             return;
         }
         List<Long> gone = new ArrayList<>();
@@ -325,7 +325,7 @@ public final class SegmentedJournal implements Journal {
                 segments.remove(segment);
                 index.remove(segment);
             }
-            next.offer(gone.stream().map(SegmentHeader::fileName).toList());
+            next.recycle(gone.stream().map(SegmentHeader::fileName).toList());
         }
     }
 
@@ -337,7 +337,7 @@ public final class SegmentedJournal implements Journal {
         if (isTrimDeferred) {
             try {
                 next.beginBatch();
-                orLatchShut(this::trim);
+                runOrFail(this::trim);
             } catch (IOException failed) {
                 return; // the next append or ownership check reports it
             }
@@ -384,7 +384,7 @@ public final class SegmentedJournal implements Journal {
         SegmentWriter current = Objects.requireNonNull(writer);
         // Records without a value may use the reserve, because a trim can end the shortage.
         boolean isReserved = next.space().isShort() && !record.type().holdsValue();
-        long most = options.segmentBytesMax() + (isReserved ? NextSegment.RESERVE_BYTES : 0L);
+        long most = options.segmentBytesMax() + (isReserved ? SegmentAllocator.RESERVE_BYTES : 0L);
         long bytesWithIdleMark = record.length() + RecordHeader.BYTES;
         if (current.size() + record.length() <= most || current.size() == SegmentHeader.BYTES) {
             if (next.tryReserve(current, bytesWithIdleMark)) {
@@ -401,12 +401,12 @@ public final class SegmentedJournal implements Journal {
 
     private @Nullable SegmentWriter tryBeginSegment(Checkpoint before) throws IOException {
         directory.checkOwnership(); // another process may have written a segment of the same name
-        NextSegment.Taken taken = next.tryTake(nextSegmentName());
+        SegmentAllocator.Taken taken = next.tryTake(nextSegmentName());
         return taken == null ? null : beginSegment(taken, before, 0, aside -> {});
     }
 
     private String nextSegmentName() {
-        return JournalDirectory.aside(SegmentHeader.fileName(lastSegment + 1));
+        return JournalDirectory.temporaryName(SegmentHeader.fileName(lastSegment + 1));
     }
 
     private void add(SegmentWriter segment, EncodedRecord record, Ballot promised, long highestSlot)
@@ -422,7 +422,7 @@ public final class SegmentedJournal implements Journal {
         void addTo(SegmentWriter aside) throws IOException;
     }
 
-    private SegmentWriter beginSegment(NextSegment.Taken taken, Checkpoint before, int count, FirstRecords records)
+    private SegmentWriter beginSegment(SegmentAllocator.Taken taken, Checkpoint before, int count, FirstRecords records)
             throws IOException {
         Identity identity = directory.identity();
         FoundingId founding = Objects.requireNonNull(identity.founding()).id();

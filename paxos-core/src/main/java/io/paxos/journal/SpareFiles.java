@@ -121,7 +121,7 @@ final class SpareFiles implements Closeable {
             growing = storage.create(growingName);
         }
         int step = (int) Math.min(STEP_BYTES, fileBytes - grownBytes);
-        FileBytes.writeFully(growing, FileBytes.zeros(step), grownBytes);
+        StorageIo.writeFully(growing, StorageIo.zeros(step), grownBytes);
         grownBytes += step;
         growing.force();
         if (grownBytes >= fileBytes) {
@@ -170,7 +170,7 @@ final class SpareFiles implements Closeable {
     }
 
     /** Renames a spare file and returns it, or returns null if none exists. After a failure the caller may retry. */
-    NextSegment.@Nullable Taken take(String name) throws IOException {
+    SegmentAllocator.@Nullable Taken take(String name) throws IOException {
         forgetDeleted();
         openFirst();
         StorageFile file = first;
@@ -181,7 +181,7 @@ final class SpareFiles implements Closeable {
         storage.rename(complete.element(), name);
         complete.remove();
         first = null;
-        return new NextSegment.Taken(file, generation);
+        return new SegmentAllocator.Taken(file, generation);
     }
 
     private void closeFirst() throws IOException {

@@ -27,7 +27,7 @@ import java.util.List;
  * </pre>
  *
  * <p>Every answer reveals a promise or a vote, so it waits for the writes of this step and all earlier steps. While the
- * disk is full ({@link Fitness}), the acceptor does not answer.
+ * disk is full ({@link MemberHealth}), the acceptor does not answer.
  */
 final class Acceptor {
 
@@ -38,31 +38,31 @@ final class Acceptor {
     static final long ROUND_JUMP_MAX = 1L << 40;
 
     private final MemberId self;
-    private final Limits limits;
+    private final ProtocolLimits limits;
     private final OpenVotes votes;
     private final Learner learner;
     private final FollowedLeader followed;
-    private final Fitness fitness;
-    private final Holes holes;
+    private final MemberHealth health;
+    private final LostValues lostValues;
     private final List<SlotRange> unknown;
     private Ballot promised;
     private long attempt;
 
     Acceptor(
             DurableState remembered,
-            Limits limits,
+            ProtocolLimits limits,
             OpenVotes votes,
             Learner learner,
             FollowedLeader followed,
-            Fitness fitness,
-            Holes holes) {
+            MemberHealth health,
+            LostValues lostValues) {
         this.self = remembered.self();
         this.limits = limits;
         this.votes = votes;
         this.learner = learner;
         this.followed = followed;
-        this.fitness = fitness;
-        this.holes = holes;
+        this.health = health;
+        this.lostValues = lostValues;
         this.promised = remembered.promised();
         this.attempt = remembered.attempt();
         this.unknown = new ArrayList<>(remembered.unknown());
@@ -73,15 +73,15 @@ final class Acceptor {
     }
 
     /** Phase 1. Returns whether the promise was raised. */
-    boolean onPrepare(MemberId from, Prepare prepare, Outbox out) {
+    boolean onPrepare(MemberId from, Prepare prepare, EffectsBuilder out) {
         Ballot ballot = prepare.ballot();
         if (!ballot.owner().equals(from)) {
             return false; // only the owner of a ballot may prepare it
         }
-        if (!fitness.mayVote()) {
+        if (!health.mayVote()) {
             return false; // the disk is full, and a promise must be durable before it is sent
         }
-        boolean raises = ballot.isAbove(promised) && !isPoison(ballot);
+        boolean raises = ballot.isAbove(promised) && !isRoundOutOfRange(ballot);
         boolean sameAttempt = ballot.equals(promised) && (attempt == 0 || attempt == prepare.attempt());
         if (!raises && !sameAttempt) {
             reject(from, ballot, prepare.attempt(), prepare.from(), out);
@@ -98,7 +98,7 @@ final class Acceptor {
 
     /**
      * Builds one bounded page of the promise. The page states the known-chosen prefix and omits the votes within it,
-     * because the proposer fetches those values. The stated prefix ends before the first {@linkplain Holes lost value}.
+     * because the proposer fetches those values. The stated prefix ends before the first {@linkplain LostValues lost value}.
      * The remaining slots of the real prefix are reported as unknown.
      */
     private Promise page(Prepare prepare) {
@@ -126,7 +126,7 @@ final class Acceptor {
             slot = nextReported(slot + 1);
         }
         SlotRange covered = new SlotRange(prepare.from(), last);
-        long prefix = holes.prefixFor(prepare.from(), learner.knownChosen());
+        long prefix = lostValues.servablePrefix(prepare.from(), learner.knownChosen());
         return new Promise(
                 prepare.ballot(),
                 prepare.attempt(),
@@ -149,7 +149,7 @@ final class Acceptor {
 
     /** Returns the unknown slots that the page covers. A slot whose chosen value is present is not unknown. */
     private List<SlotRange> unknownWithin(SlotRange covered, long prefix) {
-        learner.knownFrom(1).keySet().forEach(this::known);
+        learner.knownFrom(1).keySet().forEach(this::clearUnknown);
         long lowest = Math.max(covered.first(), learner.knownChosen() + 1);
         List<SlotRange> clipped = new ArrayList<>();
         long notVouchedFor = Math.max(covered.first(), prefix + 1);
@@ -167,16 +167,16 @@ final class Acceptor {
     }
 
     /** Phase 2. */
-    void onAccept(MemberId from, Accept accept, Outbox out) {
+    void onAccept(MemberId from, Accept accept, EffectsBuilder out) {
         Proposal proposal = accept.proposal();
         Ballot ballot = proposal.ballot();
         if (!ballot.owner().equals(from)) {
             return; // only the owner of a ballot may propose at it
         }
-        if (!fitness.mayVote()) {
+        if (!health.mayVote()) {
             return; // no disk space for a vote
         }
-        if (promised.isAbove(ballot) || isPoison(ballot)) {
+        if (promised.isAbove(ballot) || isRoundOutOfRange(ballot)) {
             reject(from, ballot, 0, proposal.slot(), out);
             return;
         }
@@ -204,7 +204,7 @@ final class Acceptor {
     }
 
     /** Whether this acceptor has a vote in the slot at the ballot or above, or reports the slot as unknown. */
-    boolean answersFor(long slot, Ballot ballot) {
+    boolean accountsForVote(long slot, Ballot ballot) {
         Proposal vote = votes.in(slot);
         return (vote != null && !ballot.isAbove(vote.ballot()))
                 || unknown.stream().anyMatch(range -> range.contains(slot));
@@ -214,11 +214,11 @@ final class Acceptor {
         return votes.count() >= limits.openVotesMax() || votes.bytes() >= limits.openVotesBytesMax();
     }
 
-    private boolean isPoison(Ballot ballot) {
+    private boolean isRoundOutOfRange(Ballot ballot) {
         return ballot.round() - promised.round() > ROUND_JUMP_MAX;
     }
 
-    private void vote(Proposal proposal, Outbox out) {
+    private void vote(Proposal proposal, EffectsBuilder out) {
         InvariantViolation.require(
                 !promised.isAbove(proposal.ballot()), "a vote below the promise", promised, proposal);
         if (proposal.ballot().isAbove(promised)) {
@@ -226,12 +226,12 @@ final class Acceptor {
             attempt = 0;
         }
         votes.put(proposal);
-        known(proposal.slot());
+        clearUnknown(proposal.slot());
         out.write(new DurableRecord.Accepted(proposal));
     }
 
     /** Removes a slot from the unknown ranges, because it has a new vote or its chosen value. */
-    private void known(long slot) {
+    private void clearUnknown(long slot) {
         for (int i = 0; i < unknown.size(); i++) {
             SlotRange range = unknown.get(i);
             if (range.contains(slot)) {
@@ -247,7 +247,7 @@ final class Acceptor {
         }
     }
 
-    private void reject(MemberId from, Ballot ballot, long attempt, long slot, Outbox out) {
+    private void reject(MemberId from, Ballot ballot, long attempt, long slot, EffectsBuilder out) {
         out.sendAfterWrites(
                 from.node(),
                 new Rejected(

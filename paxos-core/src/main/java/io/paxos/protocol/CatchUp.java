@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class CatchUp {
 
     private final Timing timing;
-    private final Limits limits;
+    private final ProtocolLimits limits;
     private final MemberId self;
     private final Learner learner;
     private final PageRequests requests;
@@ -38,7 +38,7 @@ final class CatchUp {
     private long lastPrefix;
     private long prefixMovedMillis;
 
-    CatchUp(Timing timing, Limits limits, MemberId self, Learner learner, SplittableRandom random) {
+    CatchUp(Timing timing, ProtocolLimits limits, MemberId self, Learner learner, SplittableRandom random) {
         this.timing = timing;
         this.limits = limits;
         this.self = self;
@@ -47,7 +47,7 @@ final class CatchUp {
     }
 
     /** Records the known-chosen prefix that a member reported. */
-    void heardPrefix(MemberId member, long knownChosen) {
+    void onPeerPrefix(MemberId member, long knownChosen) {
         if (!member.equals(self)) {
             prefixes.merge(member.node(), knownChosen, Math::max);
             wanted = Math.max(wanted, knownChosen);
@@ -55,7 +55,7 @@ final class CatchUp {
     }
 
     /** Marks a chosen slot as missing, so it is fetched without the usual delay. */
-    void missing(long slot) {
+    void requestSoon(long slot) {
         if (slot > learner.knownChosen()) {
             wanted = Math.max(wanted, slot);
             urgent = true;
@@ -63,31 +63,31 @@ final class CatchUp {
     }
 
     /** Returns the highest slot that any member reported as chosen, or 0. */
-    long highestHeard() {
+    long highestReported() {
         return wanted;
     }
 
     /** Sends a request if one is due. Called at the end of each step. */
-    void pull(Outbox out) {
+    void requestIfNeeded(EffectsBuilder out) {
         long now = out.nowMillis();
         long prefix = learner.knownChosen();
         if (prefix > lastPrefix) {
             lastPrefix = prefix;
             prefixMovedMillis = now;
         }
-        if (wanted <= prefix || !learner.takesValuesIn()) {
+        if (wanted <= prefix || !learner.canStoreValues()) {
             urgent = false;
             requests.end();
             prefixMovedMillis = now;
             return;
         }
         boolean stalled = now - prefixMovedMillis >= 2 * timing.heartbeatMillis();
-        if (requests.isOverdue(now) || (!requests.isUnderWay() && (urgent || stalled))) {
+        if (requests.isOverdue(now) || (!requests.isInFlight() && (urgent || stalled))) {
             ask(nextSource(), out);
         }
     }
 
-    private void ask(@Nullable NodeId from, Outbox out) {
+    private void ask(@Nullable NodeId from, EffectsBuilder out) {
         if (from == null) {
             requests.end();
             return;
@@ -120,9 +120,9 @@ final class CatchUp {
         return first;
     }
 
-    void onPage(MemberId from, CatchUpPage page, Outbox out) {
+    void onPage(MemberId from, CatchUpPage page, EffectsBuilder out) {
         PageRequests.Answer answer = requests.answered(page.nonce(), out.nowMillis());
-        if (answer == PageRequests.Answer.STRANGE) {
+        if (answer == PageRequests.Answer.UNKNOWN) {
             return;
         }
         for (Proposal chosen : page.chosen()) {
@@ -142,7 +142,7 @@ final class CatchUp {
         }
     }
 
-    void onRequest(MemberId from, CatchUpRequest request, Outbox out) {
+    void onRequest(MemberId from, CatchUpRequest request, EffectsBuilder out) {
         SlotRange slots = request.slots();
         long last = Math.min(slots.last(), learner.knownChosen());
         last = Math.min(last, slots.first() + limits.pageSlotsMax() - 1);

@@ -30,10 +30,10 @@ final class Election {
     private final Acceptor acceptor;
     private final FollowedLeader followed;
     private final Proposer proposer;
-    private final Fitness fitness;
+    private final MemberHealth health;
     private final LeaseGrants grants;
     private final SplittableRandom random;
-    private final Backoff backoff;
+    private final ElectionBackoff backoff;
     private boolean started;
     private long dueMillis;
     private long failuresSeen;
@@ -49,7 +49,7 @@ final class Election {
             Acceptor acceptor,
             FollowedLeader followed,
             Proposer proposer,
-            Fitness fitness,
+            MemberHealth health,
             LeaseGrants grants,
             SplittableRandom random) {
         this.timing = timing;
@@ -58,26 +58,26 @@ final class Election {
         this.acceptor = acceptor;
         this.followed = followed;
         this.proposer = proposer;
-        this.fitness = fitness;
+        this.health = health;
         this.grants = grants;
         this.random = random;
-        this.backoff = new Backoff(random);
+        this.backoff = new ElectionBackoff(random);
     }
 
-    void onTime(Outbox out) {
+    void onTime(EffectsBuilder out) {
         long now = out.nowMillis();
         followed.forgetIfSilent(now);
         if (!started) {
             started = true;
-            rest(now);
+            postpone(now);
         }
         if (proposer.failures() != failuresSeen) {
             failuresSeen = proposer.failures();
             backoff.failed();
-            rest(now);
+            postpone(now);
         }
-        if (!proposer.isIdle() || !fitness.isFit()) {
-            rest(now); // only an idle replica that is able to lead starts an election
+        if (!proposer.isIdle() || !health.canLead()) {
+            postpone(now); // only an idle replica that is able to lead starts an election
             return;
         }
         if (now >= dueMillis && !grants.isBound(now)) {
@@ -85,23 +85,23 @@ final class Election {
         }
     }
 
-    private void canvass(Outbox out) {
-        rest(out.nowMillis());
+    private void canvass(EffectsBuilder out) {
+        postpone(out.nowMillis());
         nonce = random.nextLong(1, Long.MAX_VALUE);
         long slot = learner.knownChosen() + 1;
         granted = memberships.add(slot, VoterSet.EMPTY, memberships.self());
         for (NodeId other : memberships.others()) {
             out.sendNow(other, new Canvass(nonce, learner.knownChosen()));
         }
-        standIfGranted(out);
+        campaignIfGranted(out);
     }
 
     /**
      * Answers a canvass. Refuses if the disk is full, if a granted lease binds this member, or if it follows a
      * {@linkplain FollowedLeader#isLive live} leader.
      */
-    void onCanvass(MemberId from, Canvass canvass, Outbox out) {
-        boolean yes = fitness.mayVote() && !followed.isLive(out.nowMillis()) && !grants.isBound(out.nowMillis());
+    void onCanvass(MemberId from, Canvass canvass, EffectsBuilder out) {
+        boolean yes = health.mayVote() && !followed.isLive(out.nowMillis()) && !grants.isBound(out.nowMillis());
         out.sendAfterWrites(
                 from.node(),
                 new CanvassReply(
@@ -112,20 +112,20 @@ final class Election {
                         learner.knownChosen()));
     }
 
-    void onCanvassReply(MemberId from, CanvassReply reply, Outbox out) {
-        proposer.seen(reply.promised());
-        if (reply.nonce() != nonce || !proposer.isIdle() || !fitness.isFit()) {
+    void onCanvassReply(MemberId from, CanvassReply reply, EffectsBuilder out) {
+        proposer.noteBallot(reply.promised());
+        if (reply.nonce() != nonce || !proposer.isIdle() || !health.canLead()) {
             return;
         }
         if (reply.granted()) {
             granted = memberships.add(learner.knownChosen() + 1, granted, from);
-            standIfGranted(out);
+            campaignIfGranted(out);
         } else if (!reply.leader().owner().equals(memberships.self())) { // the sender may still follow this replica
-            followed.heardThrough(from.node(), reply.leader(), out.nowMillis());
+            followed.onLeaderNamed(from.node(), reply.leader(), out.nowMillis());
         }
     }
 
-    private void standIfGranted(Outbox out) {
+    private void campaignIfGranted(EffectsBuilder out) {
         long slot = learner.knownChosen() + 1;
         boolean suffices = memberships.isPhase1Quorum(slot, granted) && memberships.isPhase2Quorum(slot, granted);
         if (suffices && !grants.isBound(out.nowMillis())) {
@@ -135,24 +135,24 @@ final class Election {
     }
 
     /** Resets the election timer after a heartbeat from a leader with a quorum. */
-    void heardLeader(long nowMillis) {
+    void onLeaderContact(long nowMillis) {
         backoff.succeeded();
-        rest(nowMillis);
+        postpone(nowMillis);
     }
 
     /**
      * Resets the election timer when the promised candidate requests a new page. Transferring many pages can take
      * longer than one timeout. A repeated request is no progress and does not reset the timer.
      */
-    void asked(Prepare page, long nowMillis) {
+    void onCandidateProgress(Prepare page, long nowMillis) {
         if (page.ballot().isAbove(askedBallot) || page.from() > askedFrom) {
             askedBallot = page.ballot();
             askedFrom = page.from();
-            rest(nowMillis);
+            postpone(nowMillis);
         }
     }
 
-    private void rest(long nowMillis) {
+    private void postpone(long nowMillis) {
         nonce = 0;
         dueMillis = nowMillis
                 + backoff.drawMillis(

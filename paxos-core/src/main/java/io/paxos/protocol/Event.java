@@ -104,7 +104,7 @@ public sealed interface Event {
     record ReadPointWanted(long nonce, boolean byLease) implements Event {}
 
     /** The node was paused. The following {@link TimeIsNow} reports less time than has really passed. */
-    record TimeWasLost() implements Event {}
+    record PauseDetected() implements Event {}
 
     /**
      * The disk's health has changed. All flags are initially true, and the driver reports only changes.
@@ -113,13 +113,13 @@ public sealed interface Event {
      * @param mayVote if false, the replica also stops promising, voting and catching up
      * @param keepsUp if false, too many writes are queued, and a leader opens no slots
      */
-    record FitnessChanged(boolean fitToLead, boolean mayVote, boolean keepsUp) implements Event {}
+    record HealthChanged(boolean fitToLead, boolean mayVote, boolean keepsUp) implements Event {}
 
     /**
-     * The application requests a leadership transfer. {@link Notice.HandOverEnded} reports the outcome, even if this
+     * The application requests a leadership transfer. {@link Notice.TransferFinished} reports the outcome, even if this
      * replica does not lead.
      *
      * @param target the new leader, or null for the most up-to-date member
      */
-    record HandOverAsked(@Nullable NodeId target) implements Event {}
+    record TransferRequested(@Nullable NodeId target) implements Event {}
 }

@@ -23,49 +23,49 @@ final class FollowedLeader {
     private final Timing timing;
     private Ballot ballot = Ballot.NONE;
     private NodeId via = NodeId.NONE;
-    private long heardMillis;
-    private long quorumHeardMillis;
-    private boolean quorumHeard;
+    private long lastContactMillis;
+    private long quorumReportedMillis;
+    private boolean quorumReported;
 
     FollowedLeader(Timing timing) {
         this.timing = timing;
     }
 
     /** Records a heartbeat. Returns whether this replica follows its sender. */
-    boolean heard(Ballot from, boolean hasQuorum, long nowMillis) {
+    boolean onHeartbeat(Ballot from, boolean hasQuorum, long nowMillis) {
         if (ballot.isAbove(from) && isLive(nowMillis)) {
             return false;
         }
         if (!from.equals(ballot)) {
-            quorumHeard = false;
+            quorumReported = false;
         }
         ballot = from;
         via = from.owner().node();
-        heardMillis = nowMillis;
+        lastContactMillis = nowMillis;
         if (hasQuorum) {
-            quorumHeard = true;
-            quorumHeardMillis = nowMillis;
+            quorumReported = true;
+            quorumReportedMillis = nowMillis;
         }
         return true;
     }
 
     /** Records a leader that another member named, with that member as the relay. */
-    void heardThrough(NodeId relay, Ballot leader, long nowMillis) {
+    void onLeaderNamed(NodeId relay, Ballot leader, long nowMillis) {
         boolean better = leader.compareTo(ballot) >= 0 || !isKnown(nowMillis);
         if (leader.isNone() || !better || isLive(nowMillis)) {
             return;
         }
         ballot = leader;
         via = relay;
-        heardMillis = nowMillis;
-        quorumHeard = false;
+        lastContactMillis = nowMillis;
+        quorumReported = false;
     }
 
     /** Forgets the leader, for example after a new promise or when this replica becomes a candidate. */
     void forget() {
         ballot = Ballot.NONE;
         via = NodeId.NONE;
-        quorumHeard = false;
+        quorumReported = false;
     }
 
     void forgetIfSilent(long nowMillis) {
@@ -76,11 +76,11 @@ final class FollowedLeader {
 
     /** Whether a heartbeat that reported a quorum arrived within the minimum election timeout. */
     boolean isLive(long nowMillis) {
-        return quorumHeard && nowMillis - quorumHeardMillis < timing.electionTimeoutMinMillis();
+        return quorumReported && nowMillis - quorumReportedMillis < timing.electionTimeoutMinMillis();
     }
 
     private boolean isKnown(long nowMillis) {
-        return !ballot.isNone() && nowMillis - heardMillis < 2 * timing.electionTimeoutMaxMillis();
+        return !ballot.isNone() && nowMillis - lastContactMillis < 2 * timing.electionTimeoutMaxMillis();
     }
 
     /** The live leader's ballot, for refusals; {@link Ballot#NONE} if there is none. */
@@ -97,7 +97,7 @@ final class FollowedLeader {
         return via;
     }
 
-    boolean isHeardDirectly() {
+    boolean hasDirectContact() {
         return !ballot.isNone() && via.equals(ballot.owner().node());
     }
 }

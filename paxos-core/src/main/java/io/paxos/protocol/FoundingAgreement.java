@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * form. It cannot activate that founding, because the members of the first one never confirm it.
  *
  * <p>Learners do not take part, because safety does not depend on their state. The founding names them by node only.
- * They can request it from an activated voter at any time ({@link VotelessFollower}).
+ * They can request it from an activated voter at any time ({@link NonVotingReplica}).
  *
  * <p>A member announces adoption and activation, even to itself, only after they are forced.
  */
@@ -53,7 +53,7 @@ final class FoundingAgreement {
     private final FoundingPlan plan;
     private final FoundingId candidate;
     private final Timing timing;
-    private final TreeMap<NodeId, MemberId> heard = new TreeMap<>();
+    private final TreeMap<NodeId, MemberId> greeted = new TreeMap<>();
     private final TreeSet<NodeId> confirmed = new TreeSet<>();
     private @Nullable Founding adopted;
 
@@ -72,7 +72,7 @@ final class FoundingAgreement {
         this.adopted = remembered.founding();
         this.activated = remembered.activated();
         this.active = remembered.activated();
-        heard.put(self.node(), self);
+        greeted.put(self.node(), self);
     }
 
     /** Whether this member may promise and vote: its activation is durable. */
@@ -97,7 +97,7 @@ final class FoundingAgreement {
         }
         for (NodeId node : plan.voters()) {
             boolean confirms = isFounder() && adopted != null;
-            boolean done = confirms ? confirmed.contains(node) : heard.containsKey(node);
+            boolean done = confirms ? confirmed.contains(node) : greeted.containsKey(node);
             if (!done) {
                 waiting.add(node);
             }
@@ -112,7 +112,7 @@ final class FoundingAgreement {
         return plan.founder().equals(self.node());
     }
 
-    void onTime(Outbox out) {
+    void onTime(EffectsBuilder out) {
         if (activated || out.nowMillis() < greetMillis) {
             return;
         }
@@ -125,11 +125,11 @@ final class FoundingAgreement {
         if (adopted != null && isFounder()) {
             offer(adopted, out);
         }
-        mintIfAllHeard(out);
+        createIfAllGreeted(out);
     }
 
     /** Sends the offer after the adoption is forced. No member may hold a founding that its founder can forget. */
-    private void offer(Founding founding, Outbox out) {
+    private void offer(Founding founding, EffectsBuilder out) {
         for (MemberId voter : founding.membership().voters()) {
             if (!confirmed.contains(voter.node()) && !voter.equals(self)) {
                 out.sendAfterWrites(voter.node(), new FoundingOffer(founding));
@@ -140,24 +140,24 @@ final class FoundingAgreement {
         }
     }
 
-    private void mintIfAllHeard(Outbox out) {
-        if (!isFounder() || adopted != null || !heard.keySet().containsAll(plan.voters())) {
+    private void createIfAllGreeted(EffectsBuilder out) {
+        if (!isFounder() || adopted != null || !greeted.keySet().containsAll(plan.voters())) {
             return;
         }
-        List<MemberId> voters = plan.voters().stream().map(heard::get).toList();
+        List<MemberId> voters = plan.voters().stream().map(greeted::get).toList();
         Founding minted =
                 new Founding(candidate, new Membership(1, voters, plan.learners(), plan.quorums(), plan.alpha()));
         adopt(minted, out);
         offer(minted, out);
     }
 
-    private void adopt(Founding founding, Outbox out) {
+    private void adopt(Founding founding, EffectsBuilder out) {
         adopted = founding;
         out.write(new DurableRecord.FoundingAdopted(founding));
     }
 
     /** Handles a founding message. Returns false if the message is of another kind. */
-    boolean onMessage(MemberId from, Message message, Outbox out) {
+    boolean onMessage(MemberId from, Message message, EffectsBuilder out) {
         if (message instanceof FoundingGreeting greeting) {
             onGreeting(from, greeting, out);
         } else if (message instanceof FoundingOffer offer) {
@@ -182,7 +182,7 @@ final class FoundingAgreement {
         return true;
     }
 
-    private void onGreeting(MemberId from, FoundingGreeting greeting, Outbox out) {
+    private void onGreeting(MemberId from, FoundingGreeting greeting, EffectsBuilder out) {
         if (activated) {
             answerLateComer(from, greeting, out);
         } else if (!plan.voters().contains(from.node())) {
@@ -205,12 +205,12 @@ final class FoundingAgreement {
                             + (adopted == null ? "is the founder and has adopted none" : "adopted " + adoptedId())
                             + ": two foundings are in conflict");
         } else {
-            heard.put(from.node(), from);
-            mintIfAllHeard(out);
+            greeted.put(from.node(), from);
+            createIfAllGreeted(out);
         }
     }
 
-    private void answerLateComer(MemberId from, FoundingGreeting greeting, Outbox out) {
+    private void answerLateComer(MemberId from, FoundingGreeting greeting, EffectsBuilder out) {
         Founding mine = requireAdopted();
         boolean ofThisFounding =
                 mine.membership().isVoter(from) && greeting.adopted().equals(mine.id());
@@ -225,7 +225,7 @@ final class FoundingAgreement {
         }
     }
 
-    private void onOffer(MemberId from, FoundingOffer offer, Outbox out) {
+    private void onOffer(MemberId from, FoundingOffer offer, EffectsBuilder out) {
         Founding founding = offer.founding();
         if (!from.node().equals(plan.founder()) || !founding.membership().isVoter(from)) {
             return; // a valid offer comes from the founder and includes it
@@ -252,7 +252,7 @@ final class FoundingAgreement {
         out.sendAfterWrites(from.node(), new FoundingAdopted(founding.id()));
     }
 
-    private void onAdopted(MemberId from, FoundingAdopted confirmation, Outbox out) {
+    private void onAdopted(MemberId from, FoundingAdopted confirmation, EffectsBuilder out) {
         Founding mine = adopted;
         if (!isFounder() || mine == null) {
             return;
@@ -271,7 +271,7 @@ final class FoundingAgreement {
         }
     }
 
-    private void onActivation(MemberId from, FoundingActivation activation, Outbox out) {
+    private void onActivation(MemberId from, FoundingActivation activation, EffectsBuilder out) {
         Founding mine = adopted;
         if (mine == null) {
             return;
@@ -291,14 +291,14 @@ final class FoundingAgreement {
     }
 
     /** Writes the activation. The member becomes active when its message to itself arrives after the force. */
-    private void activate(Founding founding, Outbox out) {
+    private void activate(Founding founding, EffectsBuilder out) {
         activated = true;
         out.write(new DurableRecord.FoundingActivated(founding.id()));
         out.sendAfterWrites(self.node(), new FoundingActivation(founding.id()));
     }
 
     /** Handles a conflicting founding. An activated member refuses the sender, and any other member stops. */
-    private void conflict(MemberId from, FoundingId theirs, FoundingId mine, Outbox out) {
+    private void conflict(MemberId from, FoundingId theirs, FoundingId mine, EffectsBuilder out) {
         if (activated) {
             out.sendAfterWrites(from.node(), new FoundingRefusal(mine));
         } else {
@@ -317,7 +317,7 @@ final class FoundingAgreement {
         return founding;
     }
 
-    private static void mustStop(Outbox out, String reason) {
+    private static void mustStop(EffectsBuilder out, String reason) {
         out.notice(new Notice.MustStop(reason));
     }
 }

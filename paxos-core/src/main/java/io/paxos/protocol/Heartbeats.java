@@ -65,7 +65,7 @@ final class Heartbeats {
     }
 
     /** Sends a round if one is due. Returns whether it did. */
-    boolean beatIfDue(long nextSlot, long knownChosen, Outbox out) {
+    boolean sendIfDue(long nextSlot, long knownChosen, EffectsBuilder out) {
         if (out.nowMillis() < dueMillis) {
             return false;
         }

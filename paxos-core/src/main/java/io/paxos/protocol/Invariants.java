@@ -8,7 +8,7 @@ import io.paxos.model.Ballot;
 /** Checks the invariants after every step, in production too. Each check costs a few comparisons. */
 final class Invariants {
 
-    private final Limits limits;
+    private final ProtocolLimits limits;
     private final Acceptor acceptor;
     private final Learner learner;
     private final OpenVotes votes;
@@ -18,7 +18,7 @@ final class Invariants {
     private long lastKnownChosen;
 
     Invariants(
-            Limits limits,
+            ProtocolLimits limits,
             Acceptor acceptor,
             Learner learner,
             OpenVotes votes,

@@ -25,7 +25,7 @@ final class Learner {
 
     private final OpenVotes votes;
     private final int openSlotsMax;
-    private final Fitness fitness;
+    private final MemberHealth health;
     private final TreeMap<Long, Proposal> chosenAbove = new TreeMap<>();
     private long knownChosen;
     private long marked;
@@ -33,10 +33,10 @@ final class Learner {
     private long floor;
     private long markDueMillis;
 
-    Learner(DurableState remembered, OpenVotes votes, int openSlotsMax, Fitness fitness) {
+    Learner(DurableState remembered, OpenVotes votes, int openSlotsMax, MemberHealth health) {
         this.votes = votes;
         this.openSlotsMax = openSlotsMax;
-        this.fitness = fitness;
+        this.health = health;
         this.knownChosen = remembered.knownChosen();
         this.marked = remembered.knownChosen();
         this.floor = remembered.floor();
@@ -62,8 +62,8 @@ final class Learner {
     }
 
     /** Whether the disk has space for fetched values. */
-    boolean takesValuesIn() {
-        return fitness.mayVote();
+    boolean canStoreValues() {
+        return health.mayVote();
     }
 
     boolean knows(long slot) {
@@ -79,7 +79,7 @@ final class Learner {
      *
      * @return the highest slot of the notice whose value must be fetched, or 0
      */
-    long onChosenNotice(ChosenNotice notice, Outbox out) {
+    long onChosenNotice(ChosenNotice notice, EffectsBuilder out) {
         SlotRange slots = notice.slots();
         long unproven = 0;
         long last = Math.min(slots.last(), knownChosen + openSlotsMax);
@@ -98,7 +98,7 @@ final class Learner {
     }
 
     /** Records a chosen proposal. The proof is a phase-2 quorum, or a member that knows the value is chosen. */
-    void learn(Proposal proposal, Outbox out) {
+    void learn(Proposal proposal, EffectsBuilder out) {
         long slot = proposal.slot();
         if (slot <= knownChosen) {
             return;
@@ -121,7 +121,7 @@ final class Learner {
                     "a vote above the chosen ballot holds another value",
                     vote,
                     proposal);
-            if (!fitness.mayVote()) {
+            if (!health.mayVote()) {
                 return; // fetched again when the disk has space
             }
             out.write(new DurableRecord.Chosen(proposal));
@@ -134,7 +134,7 @@ final class Learner {
     }
 
     /** Extends the prefix over consecutive chosen values and emits them. */
-    void advance(Outbox out) {
+    void advance(EffectsBuilder out) {
         Proposal next = chosenAbove.remove(knownChosen + 1);
         while (next != null) {
             knownChosen = next.slot();
@@ -146,7 +146,7 @@ final class Learner {
     }
 
     /** Raises the floor to a slot that local snapshots cover, so the journal may delete the values. */
-    void trim(long slot, Outbox out) {
+    void trim(long slot, EffectsBuilder out) {
         InvariantViolation.require(slot <= knownChosen, "a snapshot above the known-chosen prefix", slot, knownChosen);
         if (slot > floor) {
             floor = slot;
@@ -158,7 +158,7 @@ final class Learner {
      * Advances to an installed snapshot and discards the votes and values that it covers. Votes above its slot stay,
      * because they may be part of a quorum.
      */
-    void install(long slot, long timeMillis, Outbox out) {
+    void install(long slot, long timeMillis, EffectsBuilder out) {
         lastTimeMillis = Math.max(lastTimeMillis, timeMillis); // the log may hold no batch with a timestamp
         if (slot > knownChosen) {
             knownChosen = slot;
@@ -173,8 +173,8 @@ final class Learner {
      * Writes the known-chosen mark together with other writes. After {@code idleMillis} without writes, the mark is
      * written alone, so that a restart finds it.
      */
-    void mark(Outbox out, long idleMillis) {
-        boolean behind = knownChosen > marked && fitness.mayVote();
+    void mark(EffectsBuilder out, long idleMillis) {
+        boolean behind = knownChosen > marked && health.mayVote();
         boolean due = behind && out.nowMillis() >= markDueMillis;
         if (behind && (out.hasWrites() || due)) {
             out.write(new DurableRecord.KnownChosen(knownChosen));

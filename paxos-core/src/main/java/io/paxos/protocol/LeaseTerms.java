@@ -18,7 +18,7 @@ public record LeaseTerms(long leaseMillis, long leaderMillis) {
     public static final LeaseTerms OFF = new LeaseTerms(0, 0);
 
     /** Maximum declared clock drift: 10 percent. */
-    public static final int DRIFT_MOST_PARTS_PER_MILLION = 100_000;
+    public static final int DRIFT_PARTS_PER_MILLION_MAX = 100_000;
 
     private static final long PARTS = 1_000_000;
 
@@ -40,9 +40,9 @@ public record LeaseTerms(long leaseMillis, long leaderMillis) {
      * @throws IllegalArgumentException if the drift is out of range or leaves the leader less than 1 ms
      */
     public static LeaseTerms of(long leaseMillis, int driftPartsPerMillion) {
-        if (driftPartsPerMillion < 0 || driftPartsPerMillion > DRIFT_MOST_PARTS_PER_MILLION) {
+        if (driftPartsPerMillion < 0 || driftPartsPerMillion > DRIFT_PARTS_PER_MILLION_MAX) {
             throw new IllegalArgumentException("clock drift: " + driftPartsPerMillion
-                    + " parts per million is outside the allowed range 0.." + DRIFT_MOST_PARTS_PER_MILLION);
+                    + " parts per million is outside the allowed range 0.." + DRIFT_PARTS_PER_MILLION_MAX);
         }
         long shrunk = leaseMillis * (PARTS - driftPartsPerMillion) / (PARTS + driftPartsPerMillion);
         return new LeaseTerms(leaseMillis, shrunk - ROUNDING_MILLIS);

@@ -45,7 +45,7 @@ final class Memberships {
     }
 
     /** Whether the member is a voter, so that its promises, votes and heartbeats count. */
-    boolean knows(MemberId member) {
+    boolean isVoter(MemberId member) {
         return founding.isVoter(member);
     }
 
@@ -59,7 +59,7 @@ final class Memberships {
      * Such a member receives chosen values and may submit commands, but counts in no quorum.
      */
     boolean mayFollow(MemberId other) {
-        return !knows(other) && (others.contains(other.node()) || isLearner(other));
+        return !isVoter(other) && (others.contains(other.node()) || isLearner(other));
     }
 
     boolean isPhase1Quorum(long slot, VoterSet set) {

@@ -27,7 +27,7 @@ public sealed interface Notice {
      *
      * @param ballot the leader's ballot
      */
-    record HandOverBegan(Ballot ballot) implements Notice {}
+    record TransferStarted(Ballot ballot) implements Notice {}
 
     /**
      * A leadership transfer has ended or could not start.
@@ -35,7 +35,7 @@ public sealed interface Notice {
      * @param target the node that received the offer or was requested; otherwise {@link NodeId#NONE}
      * @param result the outcome
      */
-    record HandOverEnded(NodeId target, Result result) implements Notice {
+    record TransferFinished(NodeId target, Result result) implements Notice {
 
         /** The outcome of a leadership transfer. */
         public enum Result {
@@ -93,7 +93,7 @@ public sealed interface Notice {
      * @param slot the repaired slot
      * @param from the member that supplied the value
      */
-    record Refilled(long slot, MemberId from) implements Notice {}
+    record ValueRepaired(long slot, MemberId from) implements Notice {}
 
     /**
      * The founding was activated: this replica votes from now on.
@@ -107,14 +107,14 @@ public sealed interface Notice {
      *
      * @param id the founding
      */
-    record Follows(FoundingId id) implements Notice {}
+    record FollowsWithoutVote(FoundingId id) implements Notice {}
 
     /**
      * This replica has joined a founding as a learner.
      *
      * @param id the founding
      */
-    record Learns(FoundingId id) implements Notice {}
+    record FollowsAsLearner(FoundingId id) implements Notice {}
 
     /**
      * The node must stop, because of a founding conflict, a configuration mismatch or a restored directory.

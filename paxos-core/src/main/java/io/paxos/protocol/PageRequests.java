@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * Tracks the current page request and the last few that timed out. Late answers are still accepted.
  *
- * <p>The timeout is twice the last response time, between the minimum and {@link #PATIENCE_TIMES_MAX} times the
+ * <p>The timeout is twice the last response time, between the minimum and {@link #TIMEOUT_FACTOR_MAX} times the
  * minimum. With a fixed timeout, a slow page would be requested repeatedly, and each copy would delay the others. A
  * lost request does not change the timeout.
  */
@@ -17,14 +17,14 @@ final class PageRequests {
     /** The request that an answer belongs to. */
     enum Answer {
         /** An unknown or already answered request. */
-        STRANGE,
+        UNKNOWN,
         /** A request that a newer one has replaced. */
         LATE,
         /** The current request, which the answer completes. */
         IN_TIME
     }
 
-    static final int PATIENCE_TIMES_MAX = 4;
+    static final int TIMEOUT_FACTOR_MAX = 4;
 
     private static final int LATE_MAX = 4;
 
@@ -35,12 +35,12 @@ final class PageRequests {
 
     private long nonce;
     private long askedMillis;
-    private long patienceMillis;
+    private long timeoutMillis;
 
     /** @param timeoutMillisMin lower bound of the timeout */
     PageRequests(long timeoutMillisMin, SplittableRandom random) {
         this.patienceMillisMin = timeoutMillisMin;
-        this.patienceMillis = timeoutMillisMin;
+        this.timeoutMillis = timeoutMillisMin;
         this.random = random;
     }
 
@@ -62,30 +62,30 @@ final class PageRequests {
         nonce = 0;
     }
 
-    boolean isUnderWay() {
+    boolean isInFlight() {
         return nonce != 0;
     }
 
     boolean isOverdue(long nowMillis) {
-        return nonce != 0 && nowMillis - askedMillis >= patienceMillis;
+        return nonce != 0 && nowMillis - askedMillis >= timeoutMillis;
     }
 
     Answer answered(long toNonce, long nowMillis) {
         if (nonce != 0 && toNonce == nonce) {
             nonce = 0;
-            took(nowMillis - askedMillis);
+            recordDuration(nowMillis - askedMillis);
             return Answer.IN_TIME;
         }
         Long asked = late.remove(toNonce);
         if (asked == null) {
-            return Answer.STRANGE;
+            return Answer.UNKNOWN;
         }
-        took(nowMillis - asked);
+        recordDuration(nowMillis - asked);
         return Answer.LATE;
     }
 
-    private void took(long millis) {
-        long maxMillis = PATIENCE_TIMES_MAX * patienceMillisMin;
-        patienceMillis = Math.min(maxMillis, Math.max(patienceMillisMin, 2 * millis));
+    private void recordDuration(long millis) {
+        long maxMillis = TIMEOUT_FACTOR_MAX * patienceMillisMin;
+        timeoutMillis = Math.min(maxMillis, Math.max(patienceMillisMin, 2 * millis));
     }
 }

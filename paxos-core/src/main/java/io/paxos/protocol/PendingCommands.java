@@ -13,12 +13,12 @@ import java.util.List;
  */
 final class PendingCommands {
 
-    private final Limits limits;
+    private final ProtocolLimits limits;
     private final ArrayDeque<Command> queue = new ArrayDeque<>();
-    private final TakenRuns taken = new TakenRuns();
+    private final DuplicateFilter taken = new DuplicateFilter();
     private long bytes;
 
-    PendingCommands(Limits limits) {
+    PendingCommands(ProtocolLimits limits) {
         this.limits = limits;
     }
 
@@ -66,7 +66,7 @@ final class PendingCommands {
 
     private boolean offerRun(List<Command> run) {
         int known = 0;
-        while (known < run.size() && taken.holds(run.get(known))) {
+        while (known < run.size() && taken.contains(run.get(known))) {
             known++;
         }
         // Skip only leading duplicates. A new command may start a new run, so its successors must be queued again.

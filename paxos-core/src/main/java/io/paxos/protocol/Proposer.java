@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one leadership attempt at a time, each at a new ballot. After phase 1, a {@link Window} runs phase 2.
+ * Runs one leadership attempt at a time, each at a new ballot. After phase 1, a {@link SlotWindow} runs phase 2.
  * <pre>
  *          begin: round above every one seen,              a phase-1 quorum promised:
  *   IDLE ── promise it durably, then ask ──▶ PREPARING ────── heartbeats start ──────────▶ FETCHING
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *                           PREPARING ◀── a promise is stranded above this ballot ───────────┘
  * </pre>
  *
- * <p>During a {@link HandOver}, the leader takes no commands and opens no slots. Any higher promise then ends its
+ * <p>During a {@link LeadershipTransfer}, the leader takes no commands and opens no slots. Any higher promise then ends its
  * leadership, because it must not compete with its successor.
  *
  * <p><b>A stranded promise.</b> B promised ballot 9 to a candidate that crashed, and follows leader A at ballot 7. B
@@ -53,11 +53,11 @@ final class Proposer {
     private final FollowedLeader followed;
     private final CatchUp catchUp;
     private final PendingCommands pending;
-    private final Fitness fitness;
+    private final MemberHealth health;
     private final Heartbeats heartbeats;
-    private final Window window;
+    private final SlotWindow window;
     private final SplittableRandom random;
-    private final Backoff restarts;
+    private final ElectionBackoff restarts;
 
     private State state = State.IDLE;
     private Ballot ballot = Ballot.NONE;
@@ -80,16 +80,16 @@ final class Proposer {
 
     Proposer(
             Timing timing,
-            Limits limits,
+            ProtocolLimits limits,
             Memberships memberships,
             Acceptor acceptor,
             Learner learner,
             FollowedLeader followed,
             CatchUp catchUp,
             PendingCommands pending,
-            Pushes pushes,
-            Expiry expiry,
-            Fitness fitness,
+            LearnerReplication pushes,
+            SessionExpiry expiry,
+            MemberHealth health,
             SplittableRandom random) {
         this.timing = timing;
         this.memberships = memberships;
@@ -98,11 +98,11 @@ final class Proposer {
         this.followed = followed;
         this.catchUp = catchUp;
         this.pending = pending;
-        this.fitness = fitness;
+        this.health = health;
         this.random = random;
-        this.restarts = new Backoff(random);
+        this.restarts = new ElectionBackoff(random);
         this.heartbeats = new Heartbeats(timing, memberships);
-        this.window = new Window(limits, timing, memberships, acceptor, learner, pending, pushes, expiry, fitness);
+        this.window = new SlotWindow(limits, timing, memberships, acceptor, learner, pending, pushes, expiry, health);
     }
 
     // ---- phase 1 ---------------------------------------------------------------------------------------------
@@ -111,7 +111,7 @@ final class Proposer {
      * Starts an attempt. The prepares wait until the local promise is forced, so a crash cannot cause a ballot to be
      * reused.
      */
-    void begin(Outbox out) {
+    void begin(EffectsBuilder out) {
         long round = Math.max(acceptor.promised().round(), highestSeen.round());
         InvariantViolation.require(round < Ballot.ROUND_MAX, "ballot rounds are used up", round);
         window.clear();
@@ -134,7 +134,7 @@ final class Proposer {
      * Requests the next page from each voter whose promise is incomplete. The retry interval doubles, because a page
      * may be slow to transfer and each copy delays the next page.
      */
-    private void prepareOthers(Outbox out) {
+    private void prepareOthers(EffectsBuilder out) {
         PromiseTally pages = requireTally();
         for (MemberId voter : memberships.forSlot(learner.knownChosen() + 1).voters()) {
             if (!voter.equals(memberships.self()) && !pages.isComplete(voter)) {
@@ -145,7 +145,7 @@ final class Proposer {
         repeatAfterMillis = Math.min(2 * repeatAfterMillis, timing.electionTimeoutMinMillis());
     }
 
-    void onPromise(MemberId from, Promise page, Outbox out) {
+    void onPromise(MemberId from, Promise page, EffectsBuilder out) {
         if (state != State.PREPARING || !requireTally().add(from, page)) {
             return;
         }
@@ -161,9 +161,9 @@ final class Proposer {
         } else if (pages.hasQuorum()) {
             state = State.FETCHING;
             progressPrefix = learner.knownChosen();
-            catchUp.missing(pages.prefix());
+            catchUp.requestSoon(pages.prefix());
             heartbeats.start(ballot, pages.completeMembers(), out.nowMillis());
-            beat(out);
+            sendHeartbeatIfDue(out);
         }
         if (page.isLast()) {
             undecidableSlot = pages.undecidable();
@@ -171,7 +171,7 @@ final class Proposer {
     }
 
     /** Starts phase 2 once this replica has fetched the longest prefix that the quorum reported. */
-    void leadWhenFetched(Outbox out) {
+    void leadWhenFetched(EffectsBuilder out) {
         if (state != State.FETCHING || learner.knownChosen() < requireTally().prefix()) {
             return;
         }
@@ -207,8 +207,8 @@ final class Proposer {
 
     // ---- refusals --------------------------------------------------------------------------------------------
 
-    void onRejected(MemberId from, Rejected rejected, Outbox out) {
-        seen(rejected.promised());
+    void onRejected(MemberId from, Rejected rejected, EffectsBuilder out) {
+        noteBallot(rejected.promised());
         if (!rejected.ballot().equals(ballot) || state == State.IDLE) {
             return;
         }
@@ -216,18 +216,18 @@ final class Proposer {
             if (rejected.attempt() == attempt) {
                 fail();
                 if (!rejected.leader().owner().equals(memberships.self())) {
-                    followed.heardThrough(from.node(), rejected.leader(), out.nowMillis());
+                    followed.onLeaderNamed(from.node(), rejected.leader(), out.nowMillis());
                 }
             }
         } else if (rejected.promised().isAbove(ballot)) {
             refusedAbove(rejected.promised(), rejected.leader(), out);
         } else {
-            catchUp.missing(Math.min(rejected.slot(), rejected.knownChosen()));
+            catchUp.requestSoon(Math.min(rejected.slot(), rejected.knownChosen()));
         }
     }
 
-    void onHeartbeatAck(MemberId from, HeartbeatAck ack, Outbox out) {
-        seen(ack.promised());
+    void onHeartbeatAck(MemberId from, HeartbeatAck ack, EffectsBuilder out) {
+        noteBallot(ack.promised());
         if (!isElected() || !ack.ballot().equals(ballot)) {
             return;
         }
@@ -241,9 +241,9 @@ final class Proposer {
         }
     }
 
-    private void refusedAbove(Ballot promisedThere, Ballot leaderThere, Outbox out) {
+    private void refusedAbove(Ballot promisedThere, Ballot leaderThere, EffectsBuilder out) {
         boolean liveLeaderThere = leaderThere.compareTo(promisedThere) >= 0;
-        if (liveLeaderThere || draining || !fitness.isFit()) {
+        if (liveLeaderThere || draining || !health.canLead()) {
             resign();
         } else if (restartMillis == Long.MAX_VALUE) {
             restartMillis = out.nowMillis() + restarts.drawMillis(0, timing.heartbeatMillis());
@@ -252,7 +252,7 @@ final class Proposer {
     }
 
     /** Records a ballot that the next attempt must exceed. Ignores rounds that acceptors would reject as too high. */
-    void seen(Ballot other) {
+    void noteBallot(Ballot other) {
         if (other.round() - acceptor.promised().round() <= Acceptor.ROUND_JUMP_MAX) {
             highestSeen = Ballot.max(highestSeen, other);
         }
@@ -260,21 +260,21 @@ final class Proposer {
 
     // ---- phase 2 ---------------------------------------------------------------------------------------------
 
-    void onAccepted(MemberId from, Accepted accepted, Outbox out) {
+    void onAccepted(MemberId from, Accepted accepted, EffectsBuilder out) {
         if (state == State.LEADING) {
             window.onAccepted(from, accepted, out);
         }
     }
 
     /** Announces chosen slots without delay for one heartbeat interval, because callers wait at another member. */
-    void isWaitedFor(Outbox out) {
+    void announcePromptly(EffectsBuilder out) {
         waitedForUntilMillis = out.nowMillis() + timing.heartbeatMillis();
     }
 
     /** Announces chosen slots, then fills the window. Called at the end of each step. */
-    void propose(Outbox out) {
+    void propose(EffectsBuilder out) {
         if (state == State.LEADING) {
-            window.dropKnown();
+            window.removeChosen();
             // The notice precedes the accepts, because it frees capacity at members that hold too many open votes.
             boolean atOnce = draining || window.hasWork() || out.nowMillis() < waitedForUntilMillis;
             window.announce(atOnce, out);
@@ -289,12 +289,12 @@ final class Proposer {
 
     // ---- time ------------------------------------------------------------------------------------------------
 
-    void onTime(Outbox out) {
+    void onTime(EffectsBuilder out) {
         long now = out.nowMillis();
         switch (state) {
             case IDLE -> {}
             case PREPARING -> {
-                if (now - progressMillis >= timing.electionTimeoutMaxMillis() || !fitness.isFit()) {
+                if (now - progressMillis >= timing.electionTimeoutMaxMillis() || !health.canLead()) {
                     fail();
                 } else if (now >= repeatMillis) {
                     prepareOthers(out);
@@ -320,23 +320,23 @@ final class Proposer {
         }
     }
 
-    private void keepLeading(Outbox out) {
-        if (out.nowMillis() >= restartMillis && (draining || !fitness.isFit())) {
+    private void keepLeading(EffectsBuilder out) {
+        if (out.nowMillis() >= restartMillis && (draining || !health.canLead())) {
             resign();
         } else if (out.nowMillis() >= restartMillis) {
             begin(out);
         } else if (heartbeats.hasLostQuorum(governedSlot(), out.nowMillis())) {
             resign();
         } else {
-            beat(out);
+            sendHeartbeatIfDue(out);
         }
     }
 
-    private void beat(Outbox out) {
+    private void sendHeartbeatIfDue(EffectsBuilder out) {
         long slot = governedSlot();
-        if (heartbeats.beatIfDue(slot, learner.knownChosen(), out)) {
+        if (heartbeats.sendIfDue(slot, learner.knownChosen(), out)) {
             boolean quorum = heartbeats.hasQuorum(slot, timing.electionTimeoutMinMillis(), out.nowMillis());
-            followed.heard(ballot, quorum, out.nowMillis());
+            followed.onHeartbeat(ballot, quorum, out.nowMillis());
         }
     }
 

@@ -111,41 +111,41 @@ final class ReadRounds {
     // ---- requests --------------------------------------------------------------------------------------------
 
     /** Requests a read point for this node. Does nothing if no leader is known, because the driver retries. */
-    void wanted(long nonce, boolean byLease, Outbox out) {
+    void requestPoint(long nonce, boolean byLease, EffectsBuilder out) {
         NodeId self = memberships.self().node();
         if (byLease) {
             if (holdsLease(out.nowMillis())) {
                 out.notice(new Notice.ReadPointReady(nonce, learner.knownChosen(), leaseEndMillis()));
             }
         } else if (proposer.isElected()) {
-            wait(new Request(self, self, nonce));
+            enqueue(new Request(self, self, nonce));
         } else if (proposer.isIdle() && !followed.ballot().isNone()) {
             out.sendNow(followed.via(), new ReadPointRequest(1, self, nonce));
         }
     }
 
     /** Queues another node's request, or relays it to the leader. */
-    void onRequest(MemberId from, ReadPointRequest request, Outbox out) {
+    void onRequest(MemberId from, ReadPointRequest request, EffectsBuilder out) {
         NodeId leader = followed.ballot().owner().node();
         if (proposer.isElected()) {
-            proposer.isWaitedFor(out);
-            wait(new Request(request.origin(), from.node(), request.nonce()));
+            proposer.announcePromptly(out);
+            enqueue(new Request(request.origin(), from.node(), request.nonce()));
         } else if (request.relays() > 0
                 && proposer.isIdle()
-                && followed.isHeardDirectly()
+                && followed.hasDirectContact()
                 && !leader.equals(from.node())) {
             out.sendNow(leader, new ReadPointRequest(0, request.origin(), request.nonce()));
         }
     }
 
-    private void wait(Request request) {
+    private void enqueue(Request request) {
         if (waiting.size() < ORIGINS_MAX || waiting.containsKey(request.origin())) {
             waiting.put(request.origin(), request);
         }
     }
 
     /** Delivers the leader's answer to the driver, or relays it to the requesting node. */
-    void onPoint(MemberId from, ReadPointAnswer answer, Outbox out) {
+    void onPoint(MemberId from, ReadPointAnswer answer, EffectsBuilder out) {
         NodeId origin = answer.origin();
         if (origin.equals(memberships.self().node())) {
             out.notice(new Notice.ReadPointReady(answer.nonce(), answer.point(), 0));
@@ -159,7 +159,7 @@ final class ReadRounds {
     // ---- the follower's side ---------------------------------------------------------------------------------
 
     /** Confirms unless a higher ballot is promised. The answer reveals no promise, so it waits for no force. */
-    void onRound(MemberId from, ReadRound round, Outbox out) {
+    void onRound(MemberId from, ReadRound round, EffectsBuilder out) {
         if (!round.ballot().owner().equals(from) || acceptor.promised().isAbove(round.ballot())) {
             return;
         }
@@ -170,7 +170,7 @@ final class ReadRounds {
 
     // ---- the leader's rounds ---------------------------------------------------------------------------------
 
-    void onAnswer(MemberId from, ReadRoundAnswer answer, Outbox out) {
+    void onAnswer(MemberId from, ReadRoundAnswer answer, EffectsBuilder out) {
         Round round = current;
         if (round == null || !answer.ballot().equals(ballot) || answer.round() != round.number) {
             return; // an answer to an earlier round may predate this round
@@ -182,7 +182,7 @@ final class ReadRounds {
         count(round, out);
     }
 
-    private void count(Round round, Outbox out) {
+    private void count(Round round, EffectsBuilder out) {
         long slot = round.point + 1;
         if (!round.confirmed && isQuorum(slot, round.answered)) {
             round.confirmed = true;
@@ -204,7 +204,7 @@ final class ReadRounds {
         return memberships.isPhase2Quorum(slot, set);
     }
 
-    private void answer(Request request, long point, Outbox out) {
+    private void answer(Request request, long point, EffectsBuilder out) {
         if (request.origin().equals(memberships.self().node())) {
             out.notice(new Notice.ReadPointReady(request.nonce(), point, 0));
         } else {
@@ -213,7 +213,7 @@ final class ReadRounds {
     }
 
     /** Resets the state if leadership has changed, and starts the next round if one is needed. */
-    void finishStep(Outbox out) {
+    void finishStep(EffectsBuilder out) {
         Ballot now = proposer.isRecovered() ? proposer.ballot() : Ballot.NONE;
         if (!now.equals(ballot)) {
             ballot = now;
@@ -231,7 +231,7 @@ final class ReadRounds {
         }
     }
 
-    private void begin(Outbox out) {
+    private void begin(EffectsBuilder out) {
         Round round = new Round(++lastRound, learner.knownChosen(), out.nowMillis(), new ArrayList<>(waiting.values()));
         waiting.clear();
         current = round;
@@ -240,7 +240,7 @@ final class ReadRounds {
         count(round, out); // the leader alone may be a quorum
     }
 
-    private void send(Round round, Outbox out) {
+    private void send(Round round, EffectsBuilder out) {
         round.sentMillis = out.nowMillis();
         ReadRound question = new ReadRound(ballot, round.number, mayLease() ? terms.leaseMillis() : 0);
         for (MemberId voter : memberships.forSlot(round.point + 1).voters()) {
@@ -251,7 +251,7 @@ final class ReadRounds {
     }
 
     /** Retransmits the current round to the voters that have not answered. */
-    void onTime(Outbox out) {
+    void onTime(EffectsBuilder out) {
         Round round = current;
         if (round != null && !round.confirmed && out.nowMillis() - round.sentMillis >= timing.retransmitMillis()) {
             send(round, out);
@@ -281,7 +281,7 @@ final class ReadRounds {
     }
 
     /** Drops the lease after a pause of unknown length. The round in progress cannot establish a new one. */
-    void timeWasLost() {
+    void onPause() {
         leased = null;
         if (current != null) {
             current.timed = false;
@@ -289,19 +289,19 @@ final class ReadRounds {
     }
 
     /** Gives up the lease and notifies the voters. Must precede a leadership offer. */
-    void surrender(Outbox out) {
+    void surrender(EffectsBuilder out) {
         surrendered = proposer.ballot();
         leased = null;
-        tellSurrender(surrendered, out);
+        announceSurrender(surrendered, out);
     }
 
     /** Ends the grant to the old leader, and forwards its surrender before this member requests promises. */
-    void surrenderedBy(Ballot leader, Outbox out) {
+    void surrenderedBy(Ballot leader, EffectsBuilder out) {
         grants.surrendered(leader);
-        tellSurrender(leader, out);
+        announceSurrender(leader, out);
     }
 
-    private void tellSurrender(Ballot of, Outbox out) {
+    private void announceSurrender(Ballot of, EffectsBuilder out) {
         if (!terms.areOff()) {
             for (NodeId other : memberships.others()) {
                 out.sendNow(other, new LeaseSurrender(of));

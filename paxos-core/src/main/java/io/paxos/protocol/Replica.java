@@ -11,8 +11,8 @@ import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Event.CommandsSubmitted;
-import io.paxos.protocol.Event.FitnessChanged;
-import io.paxos.protocol.Event.HandOverAsked;
+import io.paxos.protocol.Event.HealthChanged;
+import io.paxos.protocol.Event.TransferRequested;
 import io.paxos.protocol.Event.MessageArrived;
 import io.paxos.protocol.Event.NextExpiry;
 import io.paxos.protocol.Event.PeerStarted;
@@ -20,7 +20,7 @@ import io.paxos.protocol.Event.ReadPointWanted;
 import io.paxos.protocol.Event.SnapshotInstalled;
 import io.paxos.protocol.Event.SnapshotTaken;
 import io.paxos.protocol.Event.TimeIsNow;
-import io.paxos.protocol.Event.TimeWasLost;
+import io.paxos.protocol.Event.PauseDetected;
 import io.paxos.protocol.Event.ValuesUnknown;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * One member of the replicated log, as a deterministic state machine: {@code Effects step(Event)}. It uses no clock,
  * disk or network. The same state, events and seed produce identical effects.
  *
- * <p>A voter first takes part in the {@link FoundingAgreement}. After activation, {@link ActiveMember} runs the
- * protocol. A learner, or a node that has rejoined without a vote, runs only a {@link VotelessFollower}.
+ * <p>A voter first takes part in the {@link FoundingAgreement}. After activation, {@link VotingReplica} runs the
+ * protocol. A learner, or a node that has rejoined without a vote, runs only a {@link NonVotingReplica}.
  *
  * <p>Not thread-safe. If an invariant is violated, {@link #step} throws {@link IllegalStateException} and has no
  * effects. Every later step throws too.
@@ -39,13 +39,13 @@ public final class Replica {
 
     private final DurableState remembered;
     private final Timing timing;
-    private final Limits limits;
+    private final ProtocolLimits limits;
     private final LeaseTerms leases;
     private final long seed;
     private final FoundingAgreement founding;
-    private final Fitness fitness = new Fitness();
-    private final @Nullable VotelessFollower follower;
-    private @Nullable ActiveMember member;
+    private final MemberHealth health = new MemberHealth();
+    private final @Nullable NonVotingReplica follower;
+    private @Nullable VotingReplica member;
     private long nowMillis;
     private boolean dead;
 
@@ -55,7 +55,7 @@ public final class Replica {
             FoundingPlan plan,
             FoundingId foundingCandidate,
             Timing timing,
-            Limits limits,
+            ProtocolLimits limits,
             long seed) {
         this(remembered, plan, foundingCandidate, timing, limits, LeaseTerms.OFF, seed);
     }
@@ -74,7 +74,7 @@ public final class Replica {
             FoundingPlan plan,
             FoundingId foundingCandidate,
             Timing timing,
-            Limits limits,
+            ProtocolLimits limits,
             LeaseTerms leases,
             long seed) {
         this.remembered = remembered;
@@ -84,7 +84,7 @@ public final class Replica {
         this.seed = seed;
         this.founding = new FoundingAgreement(remembered, plan, foundingCandidate, timing);
         this.follower = remembered.voteless() || learns(remembered, plan)
-                ? new VotelessFollower(remembered, plan, timing, limits, fitness, seed)
+                ? new NonVotingReplica(remembered, plan, timing, limits, health, seed)
                 : null;
         activateIfAgreed();
     }
@@ -107,7 +107,7 @@ public final class Replica {
         }
         boolean completed = false;
         try {
-            Outbox out = new Outbox(timeOf(event));
+            EffectsBuilder out = new EffectsBuilder(timeOf(event));
             if (event instanceof MessageArrived arrived) {
                 onMessage(arrived.from(), arrived.message(), out);
             } else if (event instanceof PeerStarted started) {
@@ -124,12 +124,12 @@ public final class Replica {
                 onNextExpiry(expiry);
             } else if (event instanceof ReadPointWanted wanted) {
                 onReadPointWanted(wanted, out);
-            } else if (event instanceof TimeWasLost) {
-                onTimeWasLost();
-            } else if (event instanceof FitnessChanged changed) {
-                onFitness(changed, out);
-            } else if (event instanceof HandOverAsked asked) {
-                onHandOverAsked(asked, out);
+            } else if (event instanceof PauseDetected) {
+                onPauseDetected();
+            } else if (event instanceof HealthChanged changed) {
+                onHealthChanged(changed, out);
+            } else if (event instanceof TransferRequested asked) {
+                onTransferRequested(asked, out);
             } else {
                 onTime(out);
             }
@@ -153,7 +153,7 @@ public final class Replica {
         return nowMillis;
     }
 
-    private void onTime(Outbox out) {
+    private void onTime(EffectsBuilder out) {
         if (follower != null) {
             follower.onTime(out);
             return;
@@ -172,11 +172,11 @@ public final class Replica {
         }
     }
 
-    private void onCommands(CommandsSubmitted submitted, Outbox out) {
+    private void onCommands(CommandsSubmitted submitted, EffectsBuilder out) {
         if (follower != null) {
             follower.onSubmitted(submitted.commands(), out);
         } else if (member == null) {
-            Forwarding.refuseHere(Forwarding.firstOfEach(submitted.commands()), RefusalReason.NO_LEADER, out);
+            CommandForwarder.refuseHere(CommandForwarder.firstOfEach(submitted.commands()), RefusalReason.NO_LEADER, out);
         } else {
             member.forwarding().onSubmitted(submitted.commands(), out);
         }
@@ -188,42 +188,42 @@ public final class Replica {
         }
     }
 
-    private void onReadPointWanted(ReadPointWanted wanted, Outbox out) {
+    private void onReadPointWanted(ReadPointWanted wanted, EffectsBuilder out) {
         if (follower != null) {
             follower.onReadPointWanted(wanted, out);
         } else if (member != null) {
-            member.readRounds().wanted(wanted.nonce(), wanted.byLease(), out);
+            member.readRounds().requestPoint(wanted.nonce(), wanted.byLease(), out);
         }
     }
 
-    private void onTimeWasLost() {
+    private void onPauseDetected() {
         if (member != null) {
-            member.readRounds().timeWasLost();
+            member.readRounds().onPause();
         }
     }
 
-    private void onPeerStarted(MemberId peer, Outbox out) {
+    private void onPeerStarted(MemberId peer, EffectsBuilder out) {
         if (member != null) {
             member.onPeerStarted(peer, out);
         }
     }
 
-    private void onFitness(FitnessChanged changed, Outbox out) {
-        fitness.changed(changed);
+    private void onHealthChanged(HealthChanged changed, EffectsBuilder out) {
+        health.changed(changed);
         if (member != null) {
-            member.onFitnessChanged(out);
+            member.onHealthChanged(out);
         }
     }
 
-    private void onHandOverAsked(HandOverAsked asked, Outbox out) {
+    private void onTransferRequested(TransferRequested asked, EffectsBuilder out) {
         if (member == null) {
-            out.notice(new Notice.HandOverEnded(NodeId.NONE, Notice.HandOverEnded.Result.NOT_LEADING));
+            out.notice(new Notice.TransferFinished(NodeId.NONE, Notice.TransferFinished.Result.NOT_LEADING));
         } else {
-            member.onHandOverAsked(asked.target(), out);
+            member.onTransferRequested(asked.target(), out);
         }
     }
 
-    private void onSnapshotTaken(long floor, Outbox out) {
+    private void onSnapshotTaken(long floor, EffectsBuilder out) {
         if (follower != null) {
             follower.onSnapshotTaken(floor, out);
         } else {
@@ -231,7 +231,7 @@ public final class Replica {
         }
     }
 
-    private void onSnapshotInstalled(SnapshotInstalled installed, Outbox out) {
+    private void onSnapshotInstalled(SnapshotInstalled installed, EffectsBuilder out) {
         if (follower != null) {
             follower.onSnapshotInstalled(installed.slot(), installed.agreedTimeMillis(), out);
         } else {
@@ -239,15 +239,15 @@ public final class Replica {
         }
     }
 
-    private ActiveMember requireMember() {
-        ActiveMember active = member;
+    private VotingReplica requireMember() {
+        VotingReplica active = member;
         if (active == null) {
             throw new InvariantViolation("a snapshot before the founding was activated");
         }
         return active;
     }
 
-    private void onMessage(MemberId from, Message message, Outbox out) {
+    private void onMessage(MemberId from, Message message, EffectsBuilder out) {
         if (follower != null) {
             follower.onMessage(from, message, out);
         } else if (founding.onMessage(from, message, out)) {
@@ -260,7 +260,7 @@ public final class Replica {
     private void activateIfAgreed() {
         Founding agreed = founding.adopted();
         if (follower == null && member == null && founding.isActive() && agreed != null) {
-            member = new ActiveMember(remembered, agreed, timing, limits, leases, fitness, seed);
+            member = new VotingReplica(remembered, agreed, timing, limits, leases, health, seed);
         }
     }
 

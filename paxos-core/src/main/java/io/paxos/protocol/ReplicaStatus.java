@@ -21,7 +21,7 @@ import java.util.List;
  * @param pendingBytes the size of the commands that wait at this leader for a slot
  * @param unknownSlot the lowest damaged slot that stalls this member, or 0. Either its chosen value awaits repair, or
  *     it blocks phase 1 because too many members have lost their votes
- * @param highestHeard the highest slot that any member reported as chosen, and at least {@code knownChosen}
+ * @param highestReported the highest slot that any member reported as chosen, and at least {@code knownChosen}
  * @param learners the reported progress of each learner; empty on non-voters
  */
 public record ReplicaStatus(
@@ -35,7 +35,7 @@ public record ReplicaStatus(
         int inFlightSlots,
         long pendingBytes,
         long unknownSlot,
-        long highestHeard,
+        long highestReported,
         List<LearnerProgress> learners) {
 
     /**

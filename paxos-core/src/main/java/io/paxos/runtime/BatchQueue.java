@@ -46,7 +46,7 @@ final class BatchQueue<T> {
     }
 
     /** Adds the items in order without waking the consumer. The caller must ensure that they are processed. */
-    void putAllQuietly(List<T> more) {
+    void putAllWithoutWakeup(List<T> more) {
         lock.lock();
         try {
             items.addAll(more);
@@ -56,7 +56,7 @@ final class BatchQueue<T> {
     }
 
     /** Adds an item without waking the consumer. */
-    void putQuietly(T item) {
+    void putWithoutWakeup(T item) {
         lock.lock();
         try {
             items.add(item);
@@ -66,7 +66,7 @@ final class BatchQueue<T> {
     }
 
     /** Ends the consumer's current or next {@link #await}, even if the queue is empty. */
-    void wakeTaker() {
+    void wakeConsumer() {
         lock.lock();
         try {
             woken = true;

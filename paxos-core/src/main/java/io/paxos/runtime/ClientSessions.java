@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.ApplyWork;
+import io.paxos.driver.ApplyTask;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
@@ -28,8 +28,8 @@ public final class ClientSessions {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSessions.class);
 
     private final String node;
-    private final Applier applier;
-    private final FrameInbox inbox;
+    private final ApplyWorker applier;
+    private final CoreInbox inbox;
     private final StopSignal stop;
     private final long waitingBytesMax;
 
@@ -45,7 +45,7 @@ public final class ClientSessions {
     private volatile NodeId leader = NodeId.NONE;
     private volatile boolean ended;
 
-    ClientSessions(String node, Applier applier, FrameInbox inbox, StopSignal stop, long waitingBytesMax) {
+    ClientSessions(String node, ApplyWorker applier, CoreInbox inbox, StopSignal stop, long waitingBytesMax) {
         this.node = node;
         this.applier = applier;
         this.inbox = inbox;
@@ -59,7 +59,7 @@ public final class ClientSessions {
         order.lock();
         try {
             Attached before = attached.put(session, fresh);
-            applier.put(new ApplyWork.Attach(session, boot, fresh));
+            applier.put(new ApplyTask.Attach(session, boot, fresh));
             if (before != null) {
                 before.ended("the session was attached again on this node");
             }
@@ -79,7 +79,7 @@ public final class ClientSessions {
             if (current != null && current.receiver == receiver) {
                 current.detached = true;
                 attached.remove(session);
-                applier.put(new ApplyWork.Detach(session, current));
+                applier.put(new ApplyTask.Detach(session, current));
             }
         } finally {
             order.unlock();
@@ -100,7 +100,7 @@ public final class ClientSessions {
             waitingBytes.addAndGet(-size);
             return false;
         }
-        inbox.putAndTurn(driver -> {
+        inbox.putAndRun(driver -> {
             waitingBytes.addAndGet(-size);
             driver.submitForClients(commands);
         });
@@ -146,10 +146,10 @@ public final class ClientSessions {
             return;
         }
         leader = now;
-        watchers.removeIf(watcher -> !tell(watcher, now));
+        watchers.removeIf(watcher -> !notifyReceiver(watcher, now));
     }
 
-    private boolean tell(Consumer<NodeId> watcher, NodeId now) {
+    private boolean notifyReceiver(Consumer<NodeId> watcher, NodeId now) {
         try {
             watcher.accept(now);
             return true;
@@ -180,7 +180,7 @@ public final class ClientSessions {
             this.receiver = receiver;
         }
 
-        private void tell(Consumer<SessionReceiver> call) {
+        private void deliver(Consumer<SessionReceiver> call) {
             if (detached) {
                 return;
             }
@@ -194,27 +194,27 @@ public final class ClientSessions {
 
         @Override
         public void attached(long due, List<SessionResult> cached) {
-            tell(target -> target.attached(due, cached));
+            deliver(target -> target.attached(due, cached));
         }
 
         @Override
         public void results(List<SessionResult> results) {
-            tell(target -> target.results(results));
+            deliver(target -> target.results(results));
         }
 
         @Override
         public void gap(long due) {
-            tell(target -> target.gap(due));
+            deliver(target -> target.gap(due));
         }
 
         @Override
         public void refused(long firstSequence, Refusal reason) {
-            tell(target -> target.refused(firstSequence, reason));
+            deliver(target -> target.refused(firstSequence, reason));
         }
 
         @Override
         public void ended(String reason) {
-            tell(target -> target.ended(reason));
+            deliver(target -> target.ended(reason));
             detached = true;
         }
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.ApplyWork;
+import io.paxos.driver.ApplyTask;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverPorts;
@@ -9,7 +9,7 @@ import io.paxos.driver.DriverStatus;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
 import io.paxos.driver.SnapshotPorts;
-import io.paxos.driver.SnapshotRead;
+import io.paxos.driver.SnapshotReadRequest;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.DurableRecord;
@@ -31,123 +31,123 @@ import java.util.concurrent.atomic.AtomicLong;
  * records, chosen slots and reads to their threads.
  *
  * <p>The core thread runs an iteration on every tick. Between ticks, a thread that delivers an input may run one
- * itself. See {@link Turnstile}.
+ * itself. See {@link CoreLock}.
  */
 final class CoreLoop implements DriverPorts {
 
-    private final FrameInbox inbox;
+    private final CoreInbox inbox;
     private final JournalWriter journal;
-    private final Applier applier;
-    private final Reading reading;
-    private final SnapshotKeeper keeper;
+    private final ApplyWorker applier;
+    private final DiskReader reading;
+    private final SnapshotWorker snapshotWorker;
     private final ClientSessions clients;
     private final Transport transport;
     private final StopSignal stop;
-    private final NodeNews news;
-    private final Callbacks callbacks;
+    private final EventReporter reporter;
+    private final CallbackExecutor callbacks;
     private final long tickNanos;
     private final NodeClock clock;
 
     private List<JournalWriter.Write> writes = new ArrayList<>();
-    private List<ApplyWork> work = new ArrayList<>();
+    private List<ApplyTask> work = new ArrayList<>();
     private List<Proposal> chosen = new ArrayList<>();
     private SnapshotId toInstall = SnapshotId.NONE;
     private final SnapshotPorts snapshots = new Snapshots();
     private boolean unflushed;
-    private final AtomicLong turns = new AtomicLong();
+    private final AtomicLong iterations = new AtomicLong();
 
     CoreLoop(
-            FrameInbox inbox,
+            CoreInbox inbox,
             JournalWriter journal,
-            Applier applier,
-            Reading reading,
-            SnapshotKeeper keeper,
+            ApplyWorker applier,
+            DiskReader reading,
+            SnapshotWorker snapshotWorker,
             ClientSessions clients,
             Transport transport,
             StopSignal stop,
-            NodeNews news,
-            Callbacks callbacks,
+            EventReporter reporter,
+            CallbackExecutor callbacks,
             NodeClock clock,
             long tickMillis) {
         this.inbox = inbox;
         this.journal = journal;
         this.applier = applier;
         this.reading = reading;
-        this.keeper = keeper;
+        this.snapshotWorker = snapshotWorker;
         this.clients = clients;
         this.transport = transport;
         this.stop = stop;
-        this.news = news;
+        this.reporter = reporter;
         this.callbacks = callbacks;
         this.clock = clock;
         this.tickNanos = TimeUnit.MILLISECONDS.toNanos(tickMillis);
     }
 
     /** Creates the lock through which threads run this driver. */
-    Turnstile turnstile(Driver driver, Publication publication) {
-        return new Turnstile(inbox, stop, mayWait -> turn(driver, publication, mayWait), this::afterTurn);
+    CoreLock coreLock(Driver driver, StatusPublisher publication) {
+        return new CoreLock(inbox, stop, mayWait -> runIteration(driver, publication, mayWait), this::afterIteration);
     }
 
     /** Writes before it applies, because other members wait for the vote. */
-    private void afterTurn() throws IOException {
+    private void afterIteration() throws IOException {
         journal.appendReserved();
-        applier.applyLent();
+        applier.tryApplyHere();
     }
 
     /** The body of the core thread. After a regular close, it completes the driver's open requests. */
-    void run(Driver driver, Turnstile turnstile) {
+    void run(Driver driver, CoreLock turnstile) {
         try {
-            inbox.turnedBy(turnstile);
+            inbox.setCoreLock(turnstile);
             while (!stop.isRequested()) {
                 inbox.await(tickNanos);
-                turnstile.enter();
+                turnstile.runWhenFree();
             }
         } catch (Throwable thrown) {
             // Record the failure first, so that no open command is reported as never sent.
             stop.fail("core", thrown);
         }
-        turnstile.closeForGood();
+        turnstile.closePermanently();
         if (stop.isOrderly()) {
             driver.close();
         }
     }
 
-    private void turn(Driver driver, Publication publication, boolean mayWait) {
-        List<FrameInbox.Input> inputs = inbox.poll();
+    private void runIteration(Driver driver, StatusPublisher publication, boolean mayWait) {
+        List<CoreInbox.Input> inputs = inbox.poll();
         long nowMillis = clock.nowMillis(); // Read the clock last, so that no input is newer than this time.
-        driver.beginTurn(nowMillis);
-        for (FrameInbox.Input input : inputs) {
+        driver.beginIteration(nowMillis);
+        for (CoreInbox.Input input : inputs) {
             if (stop.isRequested()) {
                 return;
             }
             input.give(driver);
         }
-        driver.endTurn();
+        driver.endIteration();
         // Do not block a thread on the leader's own fsync, because the followers can form a quorum.
-        handOver(mayWait && !driver.isLeading());
+        dispatchOutput(mayWait && !driver.isLeading());
         long dropped = inbox.takeDropped();
         if (dropped > 0) {
             driver.dropped(DropReason.INBOX_FULL, dropped);
         }
-        turns.incrementAndGet();
+        iterations.incrementAndGet();
         if (publication.isDue(nowMillis, driver.isReady()) || callbacks.isAwaitingStatus()) {
             DriverStatus status = driver.status();
             publication.publish(status, nowMillis);
-            news.turned(status, nowMillis);
+            reporter.onStatus(status, nowMillis);
             callbacks.runDeferred();
         }
     }
 
     /** Returns the number of completed iterations. Any thread may use it to check the core's progress. */
-    long turns() {
-        return turns.get();
+    long iterations() {
+        return iterations.get();
     }
 
     /**
      * Passes on the output of an iteration, in one batch per receiver. The journal comes first, so that the leader's
      * fsync overlaps with sending.
      */
-    private void handOver(boolean mayWait) {
+    private void dispatchOutput(boolean mayWait) {
         if (!writes.isEmpty()) {
             journal.append(writes, mayWait);
             writes = new ArrayList<>(writes.size());
@@ -156,20 +156,20 @@ final class CoreLoop implements DriverPorts {
             unflushed = false;
             transport.flush();
         }
-        endSlots();
+        flushChosen();
         if (!work.isEmpty()) {
-            applier.goOnWith(work);
+            applier.enqueue(work);
             work = new ArrayList<>(work.size());
         }
         if (!toInstall.isNone()) {
-            keeper.finish(toInstall, applier::put); // The install must follow the slots of this iteration.
+            snapshotWorker.finish(toInstall, applier::put); // The install must follow the slots of this iteration.
             toInstall = SnapshotId.NONE;
         }
     }
 
-    private void endSlots() {
+    private void flushChosen() {
         if (!chosen.isEmpty()) {
-            work.add(new ApplyWork.Slots(chosen));
+            work.add(new ApplyTask.Slots(chosen));
             chosen = new ArrayList<>(chosen.size());
         }
     }
@@ -194,7 +194,7 @@ final class CoreLoop implements DriverPorts {
         boolean connected = transport.isReachable(node);
         int version = transport.frameVersion(node);
         if (connected && version == FrameCodec.VERSION && transport.isReachable(node)) {
-            news.peerReadsOldFrames(node);
+            reporter.peerReadsOldFrames(node);
         }
         return version;
     }
@@ -205,8 +205,8 @@ final class CoreLoop implements DriverPorts {
     }
 
     @Override
-    public void read(ApplyWork.Reads reads) {
-        endSlots();
+    public void read(ApplyTask.Reads reads) {
+        flushChosen();
         work.add(reads);
     }
 
@@ -227,12 +227,12 @@ final class CoreLoop implements DriverPorts {
         } else if (notice instanceof Notice.LeaderChanged changed) {
             clients.leaderChanged(changed.leader().owner().node());
         }
-        news.notice(notice);
+        reporter.notice(notice);
     }
 
     @Override
     public void diverged(Divergence divergence) {
-        news.diverged(divergence);
+        reporter.diverged(divergence);
     }
 
     @Override
@@ -244,33 +244,33 @@ final class CoreLoop implements DriverPorts {
     private final class Snapshots implements SnapshotPorts {
         @Override
         public void take(Founding founding) {
-            endSlots();
-            work.add(new ApplyWork.Take(founding));
+            flushChosen();
+            work.add(new ApplyTask.Take(founding));
         }
 
         @Override
-        public void read(SnapshotRead read) {
+        public void read(SnapshotReadRequest read) {
             reading.serve(read);
         }
 
         @Override
         public void receive(SnapshotId id) {
-            keeper.receive(id);
+            snapshotWorker.receive(id);
         }
 
         @Override
         public void store(SnapshotId id, long offset, Value piece) {
-            keeper.store(id, offset, piece);
+            snapshotWorker.store(id, offset, piece);
         }
 
         @Override
         public void hold(SnapshotId id) {
-            keeper.hold(id);
+            snapshotWorker.hold(id);
         }
 
         @Override
         public void stopReceiving() {
-            keeper.stopReceiving();
+            snapshotWorker.stopReceiving();
         }
 
         @Override

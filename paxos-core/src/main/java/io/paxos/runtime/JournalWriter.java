@@ -34,7 +34,7 @@ final class JournalWriter {
     private static final long RESERVED_BYTES_IN_A_ROW_MAX = 256 << 10;
 
     /** Longest typical force for which a borrowed thread may block. */
-    static final long QUICK_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+    static final long FAST_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.IDLE_MARK_MILLIS);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.SPACE_RETRY_MILLIS);
@@ -44,7 +44,7 @@ final class JournalWriter {
     record Write(long sequence, List<DurableRecord> records) {}
 
     private final Journal journal;
-    private final FrameInbox inbox;
+    private final CoreInbox inbox;
     private final StopSignal stop;
     private final BatchQueue<Write> waiting = new BatchQueue<>();
     private final ReentrantLock appending = new ReentrantLock();
@@ -52,7 +52,7 @@ final class JournalWriter {
     // Guarded by the append lock.
     private @Nullable List<Write> reserved;
     private long reservedBytesInARow;
-    private final Quickness quickness = Quickness.unknown(QUICK_NANOS);
+    private final LatencyTracker latency = LatencyTracker.assumedSlow(FAST_NANOS);
     private boolean marked = true;
     private long appendedNanos;
     private long checkedNanos = System.nanoTime();
@@ -61,9 +61,9 @@ final class JournalWriter {
     private @Nullable Write deferred;
 
     /** Whether the last report to the driver was a shortage. Journal thread only. */
-    private boolean saidShort;
+    private boolean reportedShortage;
 
-    JournalWriter(Journal journal, FrameInbox inbox, StopSignal stop) {
+    JournalWriter(Journal journal, CoreInbox inbox, StopSignal stop) {
         this.journal = journal;
         this.inbox = inbox;
         this.stop = stop;
@@ -82,7 +82,7 @@ final class JournalWriter {
             return;
         }
         if (deferred == null
-                && quickness.isGiven()
+                && latency.isFast()
                 && reservedBytesInARow <= RESERVED_BYTES_IN_A_ROW_MAX
                 && waiting.isEmpty()) {
             reserved = writes; // appendReserved releases the lock
@@ -105,15 +105,15 @@ final class JournalWriter {
             }
             reservedBytesInARow += bytesOf(writes);
             if (marked) {
-                waiting.wakeTaker(); // the journal thread must schedule the idle mark
+                waiting.wakeConsumer(); // the journal thread must schedule the idle mark
             }
             if (!inbox.isEmpty()) {
                 inbox.wakeCore(); // new input must not wait for this force
             }
             if (appendNow(writes)) {
-                inbox.putQuietly(forced(writes));
+                inbox.putWithoutWakeup(forced(writes));
             } else {
-                waiting.wakeTaker();
+                waiting.wakeConsumer();
             }
         } catch (Throwable thrown) {
             stop.fail("journal", thrown); // before unlocking, so that no write follows the failed one
@@ -137,7 +137,7 @@ final class JournalWriter {
         return bytes;
     }
 
-    private static FrameInbox.Input forced(List<Write> writes) {
+    private static CoreInbox.Input forced(List<Write> writes) {
         long last = writes.get(writes.size() - 1).sequence();
         return driver -> driver.forced(last);
     }
@@ -155,7 +155,7 @@ final class JournalWriter {
         checkOwnershipIfDue(began);
         int count = journal.tryAppend(records);
         appendedNanos = System.nanoTime();
-        quickness.took(appendedNanos - began);
+        latency.record(appendedNanos - began);
         marked &= count == 0;
         if (count < records.size()) {
             defer(writes, records.subList(count, records.size()));
@@ -190,9 +190,9 @@ final class JournalWriter {
                 waiting.await(waitNanos);
                 List<Write> appended = locked(this::appendWaiting);
                 if (!appended.isEmpty()) {
-                    inbox.putAndTurn(forced(appended));
+                    inbox.putAndRun(forced(appended));
                 }
-                waitNanos = locked(this::lookAfter);
+                waitNanos = locked(this::markAndPreallocate);
             }
             locked(this::markEnd);
         } catch (Throwable thrown) {
@@ -239,7 +239,7 @@ final class JournalWriter {
     }
 
     /** Does the periodic work, and returns the nanoseconds until more is due. */
-    private long lookAfter() throws IOException {
+    private long markAndPreallocate() throws IOException {
         reservedBytesInARow = 0;
         if (stop.isRequested()) {
             return 0;
@@ -251,14 +251,14 @@ final class JournalWriter {
             marked = true;
         }
         if (deferred != null && journal.space().isShort()) {
-            tellSpace(); // the node stays paused until the deferred records are written
+            reportSpace(); // the node stays paused until the deferred records are written
         }
         journal.prepare(); // also when idle, because another process can fill the disk
         if (deferred == null) {
-            tellSpace();
+            reportSpace();
         }
         long untilCheckNanos = checkedNanos + CHECK_NANOS - now;
-        return Math.min(untilCheckNanos, !marked ? IDLE_NANOS : saidShort ? RETRY_NANOS : CHECK_NANOS);
+        return Math.min(untilCheckNanos, !marked ? IDLE_NANOS : reportedShortage ? RETRY_NANOS : CHECK_NANOS);
     }
 
     /**
@@ -273,10 +273,10 @@ final class JournalWriter {
         return marked;
     }
 
-    private void tellSpace() {
+    private void reportSpace() {
         JournalSpace space = journal.space();
-        if (space.isShort() != saidShort) {
-            saidShort = space.isShort();
+        if (space.isShort() != reportedShortage) {
+            reportedShortage = space.isShort();
             inbox.put(driver -> driver.journalSpace(!space.isShort(), space.detail()));
         }
     }

@@ -4,18 +4,18 @@ package io.paxos.runtime;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.paxos.driver.ApplySequence;
-import io.paxos.driver.ApplyWork;
+import io.paxos.driver.LogApplier;
+import io.paxos.driver.ApplyTask;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.NodeOutcomes;
-import io.paxos.driver.Read;
+import io.paxos.driver.ReadTask;
 import io.paxos.driver.ReadFailure;
-import io.paxos.driver.Restored;
-import io.paxos.driver.SessionFate;
-import io.paxos.driver.StartingState;
-import io.paxos.driver.Submission;
-import io.paxos.driver.SubmissionWindow;
+import io.paxos.driver.RestorePoint;
+import io.paxos.driver.CommandStatus;
+import io.paxos.driver.StartupState;
+import io.paxos.driver.SubmittedCommand;
+import io.paxos.driver.SubmissionLimiter;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.DurableState;
 import io.paxos.model.FoundingId;
@@ -54,22 +54,22 @@ public final class NodeRuntime {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
-    private final NodeParts parts;
+    private final NodeComponents parts;
     private final DurableState recovered;
     private final String node;
     private final StopSignal stop = new StopSignal();
-    private final SubmissionWindow window;
-    private final Callbacks callbacks;
+    private final SubmissionLimiter window;
+    private final CallbackExecutor callbacks;
     private final OpenSubmissions submissions;
     private final OpenReads reads;
-    private final FrameInbox inbox;
-    private final SnapshotKeeper keeper;
-    private final Applier applier;
-    private final NodeNews news;
-    private final LeadershipTransfers transfers;
+    private final CoreInbox inbox;
+    private final SnapshotWorker snapshotWorker;
+    private final ApplyWorker applier;
+    private final EventReporter reporter;
+    private final TransferRequests transfers;
     private final ClientSessions clients;
-    private final Turnstile turnstile;
-    private final Publication publication;
+    private final CoreLock coreLock;
+    private final StatusPublisher publication;
     private final NodeThreads threads;
     private final NodeShutdown shutdown;
 
@@ -78,26 +78,26 @@ public final class NodeRuntime {
      *
      * @throws IOException if a verified snapshot cannot be read, or the state machine rejects it
      */
-    public NodeRuntime(NodeParts parts) throws IOException {
+    public NodeRuntime(NodeComponents parts) throws IOException {
         this.parts = parts;
         this.recovered = parts.journal().recovered();
         this.node = recovered.self().node().toString();
-        this.window = new SubmissionWindow(parts.submittedCommandsMax(), parts.submittedBytesMax());
+        this.window = new SubmissionLimiter(parts.submittedCommandsMax(), parts.submittedBytesMax());
         int resultsMax = parts.submittedCommandsMax() + parts.readsMax();
-        this.callbacks = new Callbacks(node, parts.completionExecutor(), resultsMax, parts.listener(), stop);
+        this.callbacks = new CallbackExecutor(node, parts.completionExecutor(), resultsMax, parts.listener(), stop);
         this.submissions = new OpenSubmissions(callbacks);
         this.reads = new OpenReads(parts.readsMax(), callbacks);
-        this.inbox = new FrameInbox(parts.inboxBytesMax(), parts.transport().lendsThreads(), stop);
+        this.inbox = new CoreInbox(parts.inboxBytesMax(), parts.transport().lendsThreads(), stop);
         SessionId session = SessionId.ofNode(recovered.self());
-        ApplySequence sequence = new ApplySequence(parts.application(), session, recovered.boot());
-        this.keeper = new SnapshotKeeper(
-                node, parts.snapshots(), callbacks, inbox, stop, new DutyCycle(parts.snapshotWritePercentMax(), stop));
-        StartingState found = StartingState.find(parts.snapshots(), recovered);
-        Restored restored = Restoring.into(sequence, node, found, keeper.files(), recovered);
+        LogApplier sequence = new LogApplier(parts.application(), session, recovered.boot());
+        this.snapshotWorker = new SnapshotWorker(
+                node, parts.snapshots(), callbacks, inbox, stop, new DutyCycleThrottle(parts.snapshotWritePercentMax(), stop));
+        StartupState found = StartupState.find(parts.snapshots(), recovered);
+        RestorePoint restored = StartupRestore.restore(sequence, node, found, snapshotWorker.files(), recovered);
         NodeClock clock = new NodeClock();
         JournalWriter writer = new JournalWriter(parts.journal(), inbox, stop);
-        this.applier = new Applier(node, sequence, parts.application().isQuick(), keeper, inbox, stop, clock);
-        Reading reading = new Reading(parts.journal(), keeper, inbox, stop);
+        this.applier = new ApplyWorker(node, sequence, parts.application().isQuick(), snapshotWorker, inbox, stop, clock);
+        DiskReader reading = new DiskReader(parts.journal(), snapshotWorker, inbox, stop);
 
         SecureRandom random = new SecureRandom();
         Replica replica = new Replica(
@@ -110,36 +110,36 @@ public final class NodeRuntime {
                 random.nextLong());
         long tickMillis = Math.max(1, parts.options().timing().heartbeatMillis() / 5);
         this.transfers =
-                new LeadershipTransfers(callbacks, parts.options().timing().electionTimeoutMaxMillis());
-        news = new NodeNews(node, callbacks, transfers);
+                new TransferRequests(callbacks, parts.options().timing().electionTimeoutMaxMillis());
+        reporter = new EventReporter(node, callbacks, transfers);
         this.clients = new ClientSessions(node, applier, inbox, stop, parts.submittedBytesMax());
         CoreLoop loop = new CoreLoop(
                 inbox,
                 writer,
                 applier,
                 reading,
-                keeper,
+                snapshotWorker,
                 clients,
                 parts.transport(),
                 stop,
-                news,
+                reporter,
                 callbacks,
                 clock,
                 tickMillis);
         Driver driver = new Driver(replica, recovered, restored, parts.options(), window, loop, random.nextLong());
-        driver.snapshots().partlyHere(found.partly());
-        this.publication = new Publication(driver.status(), tickMillis);
-        this.turnstile = loop.turnstile(driver, publication);
+        driver.snapshots().resumeFrom(found.partly());
+        this.publication = new StatusPublisher(driver.status(), tickMillis);
+        this.coreLock = loop.coreLock(driver, publication);
         this.threads = new NodeThreads(node, stop);
         var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, clients, publication);
-        List<NodeThreads.Body> queueClosers = List.of(writer::close, applier::close, reading::close, keeper::close);
+        List<NodeThreads.Body> queueClosers = List.of(writer::close, applier::close, reading::close, snapshotWorker::close);
         this.shutdown = new NodeShutdown(node, parts, stop, callbacks, requests, threads, queueClosers);
-        threads.add(ThreadRole.CORE, () -> loop.run(driver, turnstile));
+        threads.add(ThreadRole.CORE, () -> loop.run(driver, coreLock));
         threads.add(ThreadRole.JOURNAL, writer::run);
         threads.add(ThreadRole.APPLY, applier::run);
         threads.add(ThreadRole.READ, reading::run);
-        threads.add(ThreadRole.SNAPSHOT, keeper::run);
-        threads.add(ThreadRole.STOP, () -> shutdown.run(loop::turns));
+        threads.add(ThreadRole.SNAPSHOT, snapshotWorker::run);
+        threads.add(ThreadRole.STOP, () -> shutdown.run(loop::iterations));
     }
 
     /**
@@ -189,16 +189,16 @@ public final class NodeRuntime {
      * @param completion receives the outcome of an accepted command once, on the completion executor
      * @return the refusal, or null if the node accepted the command
      */
-    public @Nullable CommandOutcome submit(byte[] payload, long timeoutMillis, Submission.Completion completion) {
+    public @Nullable CommandOutcome submit(byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion) {
         StopSignal.Stop before = stop.reason();
         if (before != null) {
             return before.outcome();
         }
-        if (callbacks.isBehind() || !window.tryReserve(payload.length)) {
+        if (callbacks.isOverloaded() || !window.tryReserve(payload.length)) {
             return NodeOutcomes.OVERLOADED;
         }
         OpenSubmissions.Ticket ticket = submissions.open(completion);
-        inbox.put(driver -> driver.submit(new Submission(payload, timeoutMillis, ticket)));
+        inbox.put(driver -> driver.submit(new SubmittedCommand(payload, timeoutMillis, ticket)));
         shutdown.completeIfMissed(ticket);
         return null;
     }
@@ -210,7 +210,7 @@ public final class NodeRuntime {
      * @param onExecutor whether the reader completes a future, and therefore needs the completion executor
      * @param reader receives exactly one answer or failure
      */
-    public void read(Read.Kind kind, long slot, long timeoutMillis, boolean onExecutor, Read.Reader reader) {
+    public void read(ReadTask.Kind kind, long slot, long timeoutMillis, boolean onExecutor, ReadTask.Reader reader) {
         StopSignal.Stop before = stop.reason();
         if (before != null) {
             reader.failed(before.readFailure());
@@ -223,7 +223,7 @@ public final class NodeRuntime {
             reader.failed(new ReadFailure(ReadFailure.Kind.OVERLOADED, full, null));
             return;
         }
-        inbox.put(driver -> driver.read(new Read(kind, slot, timeoutMillis, ticket)));
+        inbox.put(driver -> driver.read(new ReadTask(kind, slot, timeoutMillis, ticket)));
         StopSignal.Stop after = stop.reason();
         if (after != null) { // A later shutdown finds the ticket by itself.
             ticket.failed(after.readFailure());
@@ -232,14 +232,14 @@ public final class NodeRuntime {
 
     /** Takes a snapshot, or joins the one in progress. The future holds its slot once it is durable. */
     public CompletableFuture<Long> snapshot() {
-        CompletableFuture<Long> taken = keeper.next();
+        CompletableFuture<Long> taken = snapshotWorker.next();
         inbox.put(driver -> {
             if (!driver.snapshots().takeNow()) {
-                keeper.none();
+                snapshotWorker.failWaiters();
             }
         });
         if (stop.isRequested()) {
-            keeper.none();
+            snapshotWorker.failWaiters();
         }
         return taken;
     }
@@ -250,7 +250,7 @@ public final class NodeRuntime {
      * @param target the successor, or null for the most suitable voter
      */
     public CompletableFuture<NodeId> transferLeadership(@Nullable NodeId target) {
-        return transfers.ask(target, inbox, stop);
+        return transfers.request(target, inbox, stop);
     }
 
     /**
@@ -258,24 +258,24 @@ public final class NodeRuntime {
      *
      * @param completion receives one outcome by the timeout, on the completion executor
      */
-    public void ask(SessionId session, long boot, long sequence, long timeoutMillis, Submission.Completion completion) {
+    public void ask(SessionId session, long boot, long sequence, long timeoutMillis, SubmittedCommand.Completion completion) {
         OpenSubmissions.Ticket ticket = submissions.open(completion);
         CommandOutcome unknown = NodeOutcomes.timedOut(session, boot, sequence);
         boolean own = session.equals(SessionId.ofNode(recovered.self())) && boot == recovered.boot();
         inbox.put(driver -> {
             if (!own || !driver.ask(sequence, timeoutMillis, ticket)) {
                 long lookup = driver.lookUp(timeoutMillis, ticket, unknown);
-                applier.put(new ApplyWork.Look(
+                applier.put(new ApplyTask.StatusLookup(
                         session,
                         boot,
                         sequence,
-                        fate -> inbox.put(again -> again.found(lookup, outcomeOf(fate, unknown)))));
+                        fate -> inbox.put(again -> again.completeLookup(lookup, outcomeOf(fate, unknown)))));
             }
         });
         shutdown.completeIfMissed(ticket);
     }
 
-    private static CommandOutcome outcomeOf(SessionFate fate, CommandOutcome unknown) {
+    private static CommandOutcome outcomeOf(CommandStatus fate, CommandOutcome unknown) {
         SessionResult result = fate.result();
         return switch (fate.fate()) {
             case TOOK_EFFECT -> result == null ? new CommandOutcome.ResultGone(null) : CommandOutcome.of(result);
@@ -326,11 +326,11 @@ public final class NodeRuntime {
 
     /** Returns whether the calling thread runs the core. Not even a timeout can end a wait of that thread. */
     public boolean isCoreHeldByCurrentThread() {
-        return turnstile.isHeldByCurrentThread();
+        return coreLock.isHeldByCurrentThread();
     }
 
     private boolean isInsideNode() {
-        return threads.isCurrent() || turnstile.isHeldByCurrentThread() || applier.isHeldByCurrentThread();
+        return threads.isCurrent() || coreLock.isHeldByCurrentThread() || applier.isHeldByCurrentThread();
     }
 
     /**
@@ -342,13 +342,13 @@ public final class NodeRuntime {
             stop.close();
             return;
         }
-        handOver();
+        transferBeforeClose();
         stop.close();
         shutdown.awaitCompletion();
     }
 
     /** Transfers leadership if this node leads and can reach another voter. Waits at most one election timeout. */
-    private void handOver() {
+    private void transferBeforeClose() {
         long deadline = System.nanoTime()
                 + MILLISECONDS.toNanos(parts.options().timing().electionTimeoutMaxMillis());
         boolean another = parts.plan().voters().stream()
@@ -359,8 +359,8 @@ public final class NodeRuntime {
         }
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         inbox.put(driver -> {
-            news.closes();
-            driver.handOver(null);
+            reporter.closes();
+            driver.transferLeadership(null);
             begun.complete(driver.status().replica().role() == ReplicaStatus.Role.HANDING_OVER);
         });
         try {

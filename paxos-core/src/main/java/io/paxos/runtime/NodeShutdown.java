@@ -29,14 +29,14 @@ final class NodeShutdown {
     record OpenRequests(
             OpenSubmissions submissions,
             OpenReads reads,
-            LeadershipTransfers transfers,
+            TransferRequests transfers,
             ClientSessions clients,
-            Publication publication) {}
+            StatusPublisher publication) {}
 
     private final String node;
-    private final NodeParts parts;
+    private final NodeComponents parts;
     private final StopSignal stop;
-    private final Callbacks callbacks;
+    private final CallbackExecutor callbacks;
     private final OpenRequests requests;
     private final NodeThreads threads;
     private final List<NodeThreads.Body> queueClosers;
@@ -45,9 +45,9 @@ final class NodeShutdown {
     /** @param queueClosers close the queues that the node's threads wait on */
     NodeShutdown(
             String node,
-            NodeParts parts,
+            NodeComponents parts,
             StopSignal stop,
-            Callbacks callbacks,
+            CallbackExecutor callbacks,
             OpenRequests requests,
             NodeThreads threads,
             List<NodeThreads.Body> queueClosers) {
@@ -127,7 +127,7 @@ final class NodeShutdown {
         }
         attempt(() -> LOG.info("{}: {}", node, applyEnded ? "ended" : "ended, but the state machine is still running"));
         stop.ended().countDown();
-        attempt(callbacks::end); // This step is last, because a callback may block this thread.
+        attempt(callbacks::runRemaining); // This step is last, because a callback may block this thread.
     }
 
     /** Runs one step of the shutdown. If it fails, the following steps still run. */

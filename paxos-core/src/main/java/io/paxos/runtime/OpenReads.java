@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.Read;
+import io.paxos.driver.ReadTask;
 import io.paxos.driver.ReadFailure;
 import java.util.List;
 import java.util.Set;
@@ -19,9 +19,9 @@ final class OpenReads {
     private final Set<Ticket> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger count = new AtomicInteger();
     private final int readsMax;
-    private final Callbacks callbacks;
+    private final CallbackExecutor callbacks;
 
-    OpenReads(int readsMax, Callbacks callbacks) {
+    OpenReads(int readsMax, CallbackExecutor callbacks) {
         this.readsMax = readsMax;
         this.callbacks = callbacks;
     }
@@ -33,9 +33,9 @@ final class OpenReads {
      * @return null if too many reads or callbacks are in progress
      */
     @Nullable
-    Ticket open(Read.Reader reader, boolean onExecutor) {
+    Ticket open(ReadTask.Reader reader, boolean onExecutor) {
         int weight = reader.weight();
-        if (onExecutor && callbacks.isBehind()) {
+        if (onExecutor && callbacks.isOverloaded()) {
             return null;
         }
         if (count.addAndGet(weight) > readsMax) {
@@ -55,14 +55,14 @@ final class OpenReads {
     }
 
     /** Ensures that a read completes exactly once. */
-    final class Ticket implements Read.Reader {
+    final class Ticket implements ReadTask.Reader {
 
-        private final Read.Reader reader;
+        private final ReadTask.Reader reader;
         private final int weight;
         private final boolean onExecutor;
-        private final AtomicBoolean told = new AtomicBoolean();
+        private final AtomicBoolean completed = new AtomicBoolean();
 
-        Ticket(Read.Reader reader, int weight, boolean onExecutor) {
+        Ticket(ReadTask.Reader reader, int weight, boolean onExecutor) {
             this.reader = reader;
             this.weight = weight;
             this.onExecutor = onExecutor;
@@ -70,7 +70,7 @@ final class OpenReads {
 
         @Override
         public void read() {
-            if (!told.get()) { // Skip a read that has already failed.
+            if (!completed.get()) { // Skip a read that has already failed.
                 reader.read();
             }
         }
@@ -82,16 +82,16 @@ final class OpenReads {
 
         @Override
         public void answered(long slot, long ageMillis) {
-            tell(() -> reader.answered(slot, ageMillis));
+            complete(() -> reader.answered(slot, ageMillis));
         }
 
         @Override
         public void failed(ReadFailure failure) {
-            tell(() -> reader.failed(failure));
+            complete(() -> reader.failed(failure));
         }
 
-        private void tell(Runnable completion) {
-            if (told.compareAndSet(false, true)) {
+        private void complete(Runnable completion) {
+            if (completed.compareAndSet(false, true)) {
                 open.remove(this);
                 count.addAndGet(-weight);
                 if (onExecutor) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.Submission;
+import io.paxos.driver.SubmittedCommand;
 import io.paxos.session.client.CommandOutcome;
 import java.util.List;
 import java.util.Set;
@@ -15,13 +15,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class OpenSubmissions {
 
     private final Set<Ticket> open = ConcurrentHashMap.newKeySet();
-    private final Callbacks callbacks;
+    private final CallbackExecutor callbacks;
 
-    OpenSubmissions(Callbacks callbacks) {
+    OpenSubmissions(CallbackExecutor callbacks) {
         this.callbacks = callbacks;
     }
 
-    Ticket open(Submission.Completion completion) {
+    Ticket open(SubmittedCommand.Completion completion) {
         Ticket ticket = new Ticket(completion);
         open.add(ticket);
         return ticket;
@@ -35,18 +35,18 @@ final class OpenSubmissions {
     }
 
     /** Ensures that a command completes exactly once. */
-    final class Ticket implements Submission.Completion {
+    final class Ticket implements SubmittedCommand.Completion {
 
-        private final Submission.Completion completion;
-        private final AtomicBoolean told = new AtomicBoolean();
+        private final SubmittedCommand.Completion completion;
+        private final AtomicBoolean completed = new AtomicBoolean();
 
-        Ticket(Submission.Completion completion) {
+        Ticket(SubmittedCommand.Completion completion) {
             this.completion = completion;
         }
 
         @Override
         public void complete(CommandOutcome outcome) {
-            if (told.compareAndSet(false, true)) {
+            if (completed.compareAndSet(false, true)) {
                 open.remove(this);
                 callbacks.complete(completion, outcome);
             }

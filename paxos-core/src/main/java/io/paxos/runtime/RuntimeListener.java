@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.DiskReport;
+import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
 import io.paxos.model.Ballot;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ public interface RuntimeListener {
     void ready();
 
     /** The disk's health has changed. */
-    void diskChanged(DiskReport disk);
+    void diskChanged(DiskStatus disk);
 
     /** The log, digest or results of another member differ from this node's. */
     void diverged(Divergence divergence);

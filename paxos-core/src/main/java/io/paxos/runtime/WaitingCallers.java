@@ -12,10 +12,10 @@ import java.util.concurrent.CompletableFuture;
  */
 final class WaitingCallers<T> {
 
-    private final Callbacks callbacks;
+    private final CallbackExecutor callbacks;
     private List<CompletableFuture<T>> futures = new ArrayList<>();
 
-    WaitingCallers(Callbacks callbacks) {
+    WaitingCallers(CallbackExecutor callbacks) {
         this.callbacks = callbacks;
     }
 

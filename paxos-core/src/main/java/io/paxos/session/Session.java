@@ -31,7 +31,7 @@ final class Session {
     /** Whether the client closed it. The entry stays, so that a late duplicate of the opening cannot reopen it. */
     boolean closed;
 
-    /** The key in the expiry queue; at most {@link #lastMomentMillis}. */
+    /** The key in the expiry queue; at most {@link #expiresAfterMillis}. */
     long queuedAtMillis;
 
     /** Cached results, with consecutive sequence numbers that end at {@link #last}. */
@@ -55,7 +55,7 @@ final class Session {
     }
 
     /** Returns the agreed time after which a client session is removed. */
-    long lastMomentMillis() {
+    long expiresAfterMillis() {
         return closed ? opening.notAfterAgreedMillis() : activeMillis + opening.timeoutMillis();
     }
 }

@@ -162,10 +162,10 @@ public final class SessionTable {
         boolean tooLarge = result.length + RESULT_OVERHEAD_BYTES > SESSION_RESULT_BYTES_MAX;
         keep(session, tooLarge ? new SessionResult(session.last, Status.RESULT_GONE, position, NO_RESULT) : all);
         while (session.results.size() > SESSION_RESULTS_MAX || session.resultBytes > SESSION_RESULT_BYTES_MAX) {
-            letGoOfOldest(session);
+            evictOldest(session);
         }
         if (resultBytes > RESULT_BYTES_MAX) {
-            letGoOfOldest();
+            evictOldest();
         }
         return all;
     }
@@ -248,19 +248,19 @@ public final class SessionTable {
     private void acknowledge(Session session, long below) {
         long firstKept = session.last - session.results.size() + 1;
         while (firstKept < below && !session.results.isEmpty()) {
-            letGoOfOldest(session);
+            evictOldest(session);
             firstKept++;
         }
     }
 
-    private void letGoOfOldest(Session session) {
+    private void evictOldest(Session session) {
         long cost = costOf(session.results.removeFirst());
         session.resultBytes -= cost;
         resultBytes -= cost;
     }
 
     /** Evicts the oldest eighth of the cache at once, so that this scan is not needed for every command. */
-    private void letGoOfOldest() {
+    private void evictOldest() {
         PriorityQueue<Session> byOldest = new PriorityQueue<>(BY_OLDEST);
         for (Session session : sessions.values()) {
             if (!session.results.isEmpty()) {
@@ -269,7 +269,7 @@ public final class SessionTable {
         }
         while (resultBytes > RESULT_BYTES_MAX / 8 * 7) {
             Session session = byOldest.remove();
-            letGoOfOldest(session);
+            evictOldest(session);
             if (!session.results.isEmpty()) {
                 byOldest.add(session);
             }
@@ -278,7 +278,7 @@ public final class SessionTable {
 
     private void clear(Session session) {
         while (!session.results.isEmpty()) {
-            letGoOfOldest(session);
+            evictOldest(session);
         }
     }
 
@@ -292,7 +292,7 @@ public final class SessionTable {
     public void timeIs(long agreedMillis) {
         while (!byDeadline.isEmpty() && byDeadline.first().queuedAtMillis < agreedMillis) {
             Session session = byDeadline.pollFirst();
-            if (session.lastMomentMillis() < agreedMillis) {
+            if (session.expiresAfterMillis() < agreedMillis) {
                 clear(session);
                 forget(session);
             } else {
@@ -307,7 +307,7 @@ public final class SessionTable {
     }
 
     private void queue(Session session) {
-        session.queuedAtMillis = session.lastMomentMillis();
+        session.queuedAtMillis = session.expiresAfterMillis();
         byDeadline.add(session);
     }
 

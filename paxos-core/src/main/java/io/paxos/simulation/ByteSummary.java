@@ -21,7 +21,7 @@ record ByteSummary(String text, int checksum) implements Serializable {
         String start = ascii.chars().allMatch(c -> c >= ' ' && c <= '~')
                 ? '"' + ascii + '"'
                 : HexFormat.of().formatHex(bytes, 0, shown);
-        int checksum = Payload.checksumOf(bytes);
+        int checksum = OperationPayload.checksumOf(bytes);
         String end = shown == bytes.length
                 ? " (" + bytes.length + " bytes)"
                 : "... (" + bytes.length + " bytes, checksum " + HexFormat.of().toHexDigits(checksum) + ")";

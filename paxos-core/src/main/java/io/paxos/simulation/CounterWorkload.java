@@ -27,7 +27,7 @@ public final class CounterWorkload implements Workload<Long, Counter.Input, Long
 
     @Override
     public StateMachine newStateMachine() {
-        return new NumberMachine(Long::sum);
+        return new NumberStateMachine(Long::sum);
     }
 
     @Override

@@ -13,50 +13,50 @@ import org.jspecify.annotations.Nullable;
  * Injects disk faults. A damaged node restarts and repairs itself from its peers. If recovery refuses its directory,
  * the node is lost for the run.
  */
-final class DiskFaults implements Chance.Fault {
+final class DiskFaults implements FaultScheduler.Fault {
 
     private static final int CALLS_AHEAD_MAX = 4;
     private static final int FREE_BYTES_MAX = 8_192;
 
-    private final Cluster cluster;
-    private final Chance chance;
+    private final SimulatedCluster cluster;
+    private final FaultScheduler faultScheduler;
     private final Map<Integer, SortedMap<String, byte[]>> copies = new TreeMap<>();
 
-    DiskFaults(Cluster cluster, Chance chance) {
+    DiskFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) {
         this.cluster = cluster;
-        this.chance = chance;
+        this.faultScheduler = faultScheduler;
     }
 
     @Override
     public void begin() {
         RunConfig config = cluster.config();
         if (config.has(FaultClass.SLOW_DISK)) {
-            chance.often(800, this::slow);
+            faultScheduler.often(800, this::slow);
         }
         if (config.has(FaultClass.FORCE_FAILS)) {
-            chance.often(800, this::failForce);
+            faultScheduler.often(800, this::failForce);
         }
         if (config.has(FaultClass.WRITE_FAILS)) {
-            chance.often(800, this::failWrite);
+            faultScheduler.often(800, this::failWrite);
         }
         if (config.has(FaultClass.READ_FAILS)) {
-            chance.often(800, this::failRead);
+            faultScheduler.often(800, this::failRead);
         }
         if (config.has(FaultClass.DISK_FULL)) {
-            chance.often(1_000, this::fill);
+            faultScheduler.often(1_000, this::fill);
         }
         if (config.has(FaultClass.BIT_FLIPS)) {
-            chance.often(1_500, this::flipBit);
+            faultScheduler.often(1_500, this::flipBit);
         }
         if (config.has(FaultClass.LOST_SECTORS)) {
             cluster.nodes().forEach(node -> node.disk().keepOlderSectors());
-            chance.often(1_500, this::loseSector);
+            faultScheduler.often(1_500, this::loseSector);
         }
         if (config.has(FaultClass.WIPED_DIRECTORY)) {
-            chance.often(2_000, this::wipe);
+            faultScheduler.often(2_000, this::wipe);
         }
         if (config.has(FaultClass.ROLLED_BACK_DIRECTORY)) {
-            chance.often(700, this::copyOrRollBack);
+            faultScheduler.often(700, this::copyOrRollBack);
         }
     }
 
@@ -71,7 +71,7 @@ final class DiskFaults implements Chance.Fault {
     }
 
     private SimulatedNode any() {
-        return chance.oneOf(cluster.nodes());
+        return faultScheduler.oneOf(cluster.nodes());
     }
 
     private void record(SimulatedNode node, Harm harm, String detail) {
@@ -80,22 +80,22 @@ final class DiskFaults implements Chance.Fault {
 
     private void slow() {
         SimulatedNode node = any();
-        long millis = chance.spread(20, 3_000);
+        long millis = faultScheduler.spread(20, 3_000);
         node.slowDisk(true);
         record(node, Harm.SLOW, "for " + millis + " ms");
-        cluster.world().after(1_000 * millis, () -> node.slowDisk(false));
+        cluster.scheduler().after(1_000 * millis, () -> node.slowDisk(false));
     }
 
     private void failForce() {
         SimulatedNode node = any();
-        int calls = chance.random().nextInt(1, CALLS_AHEAD_MAX + 1);
+        int calls = faultScheduler.random().nextInt(1, CALLS_AHEAD_MAX + 1);
         node.disk().failForce(calls);
         record(node, Harm.FORCE_FAILS, "force " + calls + " from now");
     }
 
     private void failWrite() {
         SimulatedNode node = any();
-        int calls = chance.random().nextInt(1, CALLS_AHEAD_MAX + 1);
+        int calls = faultScheduler.random().nextInt(1, CALLS_AHEAD_MAX + 1);
         node.disk().failWrite(calls);
         record(node, Harm.WRITE_FAILS, "write " + calls + " from now");
     }
@@ -103,22 +103,22 @@ final class DiskFaults implements Chance.Fault {
     /** Also restarts the node half of the time, because a running node rarely reads. */
     private void failRead() {
         SimulatedNode node = any();
-        int calls = chance.random().nextInt(1, CALLS_AHEAD_MAX + 1);
+        int calls = faultScheduler.random().nextInt(1, CALLS_AHEAD_MAX + 1);
         node.disk().failRead(calls);
         record(node, Harm.READ_FAILS, "read " + calls + " from now");
-        if (chance.oneIn(2)) {
-            node.crash(chance.oneIn(2));
+        if (faultScheduler.oneIn(2)) {
+            node.crash(faultScheduler.oneIn(2));
             node.tryToStart();
         }
     }
 
     private void fill() {
         SimulatedNode node = any();
-        int free = chance.random().nextInt(FREE_BYTES_MAX);
+        int free = faultScheduler.random().nextInt(FREE_BYTES_MAX);
         node.disk().limitCapacity(node.disk().bytesUsed() + free);
         record(node, Harm.FULL, free + " bytes are left");
-        cluster.world()
-                .after(1_000 * chance.spread(50, 2_000), () -> node.disk().limitCapacity(Long.MAX_VALUE));
+        cluster.scheduler()
+                .after(1_000 * faultScheduler.spread(50, 2_000), () -> node.disk().limitCapacity(Long.MAX_VALUE));
     }
 
     // ---- loss of data --------------------------------------------------------------------------------------
@@ -137,14 +137,14 @@ final class DiskFaults implements Chance.Fault {
         if (!cluster.canLose(node)) {
             return;
         }
-        node.crash(chance.oneIn(2));
+        node.crash(faultScheduler.oneIn(2));
         String where = done.apply(node.disk());
         if (where != null) {
             node.damage();
             record(node, harm, where);
             node.tryToStart();
             if (!node.isUp()) {
-                node.loseForGood();
+                node.losePermanently();
             }
         }
     }
@@ -153,12 +153,12 @@ final class DiskFaults implements Chance.Fault {
         SimulatedNode node = any();
         if (cluster.canLose(node)) {
             node.crash(true);
-            boolean byMistake = chance.oneIn(4);
+            boolean byMistake = faultScheduler.oneIn(4);
             record(node, Harm.WIPED, byMistake ? "formatted as a new node by mistake" : "rejoins");
             node.wipe(byMistake);
             node.tryToStart();
             if (byMistake) {
-                cluster.world().after(1_000 * chance.spread(20, 2_000), node::rejoin);
+                cluster.scheduler().after(1_000 * faultScheduler.spread(20, 2_000), node::rejoin);
             }
         }
     }
@@ -170,7 +170,7 @@ final class DiskFaults implements Chance.Fault {
             copies.put(node.index(), node.disk().copy());
         } else if (cluster.canLose(node)) {
             node.crash(true);
-            node.loseForGood();
+            node.losePermanently();
             node.damage();
             record(node, Harm.ROLLED_BACK, "to an older copy");
             node.disk().rollBack(copy);

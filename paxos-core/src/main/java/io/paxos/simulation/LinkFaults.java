@@ -10,17 +10,17 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /** Cuts links in various topologies. Cuts can overlap, and a link works again when its last cut ends. */
-final class LinkFaults implements Chance.Fault {
+final class LinkFaults implements FaultScheduler.Fault {
 
-    private final Cluster cluster;
-    private final Chance chance;
+    private final SimulatedCluster cluster;
+    private final FaultScheduler faultScheduler;
     private final TreeMap<Long, List<Link>> current = new TreeMap<>();
     private final int nodes;
     private long lastId;
 
-    LinkFaults(Cluster cluster, Chance chance) {
+    LinkFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) {
         this.cluster = cluster;
-        this.chance = chance;
+        this.faultScheduler = faultScheduler;
         this.nodes = cluster.nodes().size();
     }
 
@@ -31,19 +31,19 @@ final class LinkFaults implements Chance.Fault {
         }
         RunConfig config = cluster.config();
         if (config.has(FaultClass.ONE_WAY_CUTS)) {
-            chance.often(300, this::oneWay);
+            faultScheduler.often(300, this::oneWay);
         }
         if (config.has(FaultClass.PARTITIONS)) {
-            chance.often(800, this::partition);
+            faultScheduler.often(800, this::partition);
         }
         if (config.has(FaultClass.TOPOLOGIES)) {
-            chance.often(1_500, this::topology);
+            faultScheduler.often(1_500, this::topology);
         }
         if (config.has(FaultClass.FLAPPING)) {
-            chance.often(100, this::flap);
+            faultScheduler.often(100, this::flap);
         }
         if (config.has(FaultClass.SWIZZLE)) {
-            chance.often(2_000, this::swizzle);
+            faultScheduler.often(2_000, this::swizzle);
         }
     }
 
@@ -75,7 +75,7 @@ final class LinkFaults implements Chance.Fault {
     private void cutFor(long millis, String shape, List<Link> links) {
         if (!links.isEmpty()) {
             long id = cut(shape, links);
-            cluster.world().after(1_000 * millis, () -> restore(id));
+            cluster.scheduler().after(1_000 * millis, () -> restore(id));
         }
     }
 
@@ -95,27 +95,27 @@ final class LinkFaults implements Chance.Fault {
     // ---- shapes ---------------------------------------------------------------------------------------------
 
     private void oneWay() {
-        int from = chance.random().nextInt(nodes);
-        int to = chance.random().nextInt(nodes);
-        boolean allOfIt = chance.oneIn(3);
+        int from = faultScheduler.random().nextInt(nodes);
+        int to = faultScheduler.random().nextInt(nodes);
+        boolean allOfIt = faultScheduler.oneIn(3);
         // Cut all outgoing links of a node, all its incoming links, or one direction of one link.
         String shape = !allOfIt ? "one way" : from < to ? "mute" : "deaf";
         cutFor(
-                chance.spread(20, 3_000),
+                faultScheduler.spread(20, 3_000),
                 shape,
                 linksWhere((a, b) -> !allOfIt ? a == from && b == to : from < to ? a == from : b == from));
     }
 
     private void partition() {
-        int groups = chance.random().nextInt(2, 4);
+        int groups = faultScheduler.random().nextInt(2, 4);
         int[] group = new int[nodes];
         for (int i = 0; i < nodes; i++) {
-            group[i] = chance.random().nextInt(groups);
+            group[i] = faultScheduler.random().nextInt(groups);
         }
         // A bridge node reaches all groups, which can create two majorities that share one node.
-        int bridge = chance.oneIn(4) ? chance.random().nextInt(nodes) : -1;
+        int bridge = faultScheduler.oneIn(4) ? faultScheduler.random().nextInt(nodes) : -1;
         cutFor(
-                chance.spread(50, 4_000),
+                faultScheduler.spread(50, 4_000),
                 bridge < 0 ? groups + " parts" : "bridge at n" + (bridge + 1),
                 linksWhere((a, b) -> group[a] != group[b] && a != bridge && b != bridge));
     }
@@ -126,15 +126,15 @@ final class LinkFaults implements Chance.Fault {
      * adjacent ones.
      */
     private void topology() {
-        int centre = chance.random().nextInt(nodes);
-        long millis = chance.spread(500, 4_000);
-        switch (chance.random().nextInt(3)) {
+        int centre = faultScheduler.random().nextInt(nodes);
+        long millis = faultScheduler.spread(500, 4_000);
+        switch (faultScheduler.random().nextInt(3)) {
             case 0 -> cutFor(millis, "star around n" + (centre + 1), star(centre));
             case 1 -> {
-                long before = chance.spread(100, 1_000);
+                long before = faultScheduler.spread(100, 1_000);
                 cutFor(before, "n" + (centre + 1) + " alone", linksWhere((a, b) -> a == centre || b == centre));
-                cluster.world().after(1_000 * before, () -> {
-                    if (!chance.hasEnded()) {
+                cluster.scheduler().after(1_000 * before, () -> {
+                    if (!faultScheduler.hasEnded()) {
                         cutFor(millis, "constrained around n" + (centre + 1), star(centre));
                     }
                 });
@@ -148,10 +148,10 @@ final class LinkFaults implements Chance.Fault {
     }
 
     private void flap() {
-        int a = chance.random().nextInt(nodes);
-        int b = chance.random().nextInt(nodes);
+        int a = faultScheduler.random().nextInt(nodes);
+        int b = faultScheduler.random().nextInt(nodes);
         cutFor(
-                chance.spread(2, 300),
+                faultScheduler.spread(2, 300),
                 "flap",
                 linksWhere((from, to) -> (from == a && to == b) || (from == b && to == a)));
     }
@@ -159,24 +159,24 @@ final class LinkFaults implements Chance.Fault {
     /** Isolates nodes one by one, and reconnects them in another order (FoundationDB's swizzle-clogging). */
     private void swizzle() {
         List<SimulatedNode> some =
-                chance.shuffled(cluster.nodes()).subList(0, chance.random().nextInt(1, nodes + 1));
+                faultScheduler.shuffled(cluster.nodes()).subList(0, faultScheduler.random().nextInt(1, nodes + 1));
         List<Long> ids = new ArrayList<>();
         long atMicros = 0;
         for (SimulatedNode node : some) {
-            atMicros += chance.microsUpTo(300);
-            cluster.world().after(atMicros, () -> {
-                if (!chance.hasEnded()) {
+            atMicros += faultScheduler.microsUpTo(300);
+            cluster.scheduler().after(atMicros, () -> {
+                if (!faultScheduler.hasEnded()) {
                     int alone = node.index();
                     ids.add(cut("swizzle " + node.id(), linksWhere((a, b) -> a == alone || b == alone)));
                 }
             });
         }
-        atMicros += chance.microsUpTo(1_000);
+        atMicros += faultScheduler.microsUpTo(1_000);
         for (int i = 0; i < some.size(); i++) {
-            atMicros += chance.microsUpTo(300);
-            cluster.world().after(atMicros, () -> {
-                if (!chance.hasEnded() && !ids.isEmpty()) {
-                    restore(ids.remove(chance.random().nextInt(ids.size())));
+            atMicros += faultScheduler.microsUpTo(300);
+            cluster.scheduler().after(atMicros, () -> {
+                if (!faultScheduler.hasEnded() && !ids.isEmpty()) {
+                    restore(ids.remove(faultScheduler.random().nextInt(ids.size())));
                 }
             });
         }

@@ -10,26 +10,26 @@ import java.util.TreeMap;
 /** Injects the fixed loss rate and the scheduled partitions of a {@link FaultPlan}. */
 final class PlannedFaults {
 
-    private final Cluster cluster;
+    private final SimulatedCluster cluster;
     private final FaultPlan plan;
     private final TreeMap<Long, List<Link>> current = new TreeMap<>();
     private boolean ended;
 
-    PlannedFaults(Cluster cluster, FaultPlan plan) {
+    PlannedFaults(SimulatedCluster cluster, FaultPlan plan) {
         this.cluster = cluster;
         this.plan = plan;
     }
 
     void begin() {
         if (plan.lossPerMille() > 0) {
-            cluster.weather().lossPerMille = plan.lossPerMille();
+            cluster.conditions().lossPerMille = plan.lossPerMille();
         }
         // Negative ids cannot collide with those of random partitions.
         long id = 0;
         for (Split split : plan.splits()) {
             long each = --id;
-            cluster.world().at(1_000 * split.fromMillis(), () -> cut(each, split));
-            cluster.world().at(1_000 * split.untilMillis(), () -> restore(each));
+            cluster.scheduler().at(1_000 * split.fromMillis(), () -> cut(each, split));
+            cluster.scheduler().at(1_000 * split.untilMillis(), () -> restore(each));
         }
     }
 

@@ -4,39 +4,39 @@ package io.paxos.simulation;
 import io.paxos.simulation.trace.TraceEvent;
 
 /** Injects kills, power losses, pauses and clock jumps. It also restarts stopped nodes, as an operator would. */
-final class ProcessFaults implements Chance.Fault {
+final class ProcessFaults implements FaultScheduler.Fault {
 
-    private static final long OPERATOR_LOOKS_EVERY_MILLIS = 40;
+    private static final long OPERATOR_CHECK_INTERVAL_MILLIS = 40;
     private static final int CALLS_OF_A_START_MAX = 16;
 
-    private final Cluster cluster;
-    private final Chance chance;
+    private final SimulatedCluster cluster;
+    private final FaultScheduler faultScheduler;
 
-    ProcessFaults(Cluster cluster, Chance chance) {
+    ProcessFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) {
         this.cluster = cluster;
-        this.chance = chance;
+        this.faultScheduler = faultScheduler;
     }
 
     @Override
     public void begin() {
         RunConfig config = cluster.config();
-        chance.often(OPERATOR_LOOKS_EVERY_MILLIS, this::startSome);
+        faultScheduler.often(OPERATOR_CHECK_INTERVAL_MILLIS, this::startSome);
         if (config.has(FaultClass.KILLS)) {
-            long mean = chance.spread(150, 2_000);
-            chance.often(mean, this::kill);
+            long mean = faultScheduler.spread(150, 2_000);
+            faultScheduler.often(mean, this::kill);
         }
         if (config.has(FaultClass.POWER_LOSS)) {
-            long mean = chance.spread(150, 2_000);
-            chance.often(mean, () -> any().crash(true));
+            long mean = faultScheduler.spread(150, 2_000);
+            faultScheduler.often(mean, () -> any().crash(true));
         }
         if (config.has(FaultClass.POWER_LOSS_OF_ALL)) {
-            chance.often(1_500, () -> cluster.nodes().forEach(node -> node.crash(true)));
+            faultScheduler.often(1_500, () -> cluster.nodes().forEach(node -> node.crash(true)));
         }
         if (config.has(FaultClass.PAUSES)) {
-            chance.often(400, () -> pause(any()));
+            faultScheduler.often(400, () -> pause(any()));
         }
         if (config.has(FaultClass.CLOCK_JUMPS)) {
-            chance.often(500, this::jump);
+            faultScheduler.often(500, this::jump);
         }
     }
 
@@ -44,12 +44,12 @@ final class ProcessFaults implements Chance.Fault {
     public void end() {}
 
     private SimulatedNode any() {
-        return chance.oneOf(cluster.nodes());
+        return faultScheduler.oneOf(cluster.nodes());
     }
 
     private void kill() {
         SimulatedNode node = any();
-        if (chance.oneIn(4)) {
+        if (faultScheduler.oneIn(4)) {
             node.close();
         } else {
             node.crash(false);
@@ -58,25 +58,25 @@ final class ProcessFaults implements Chance.Fault {
 
     private void pause(SimulatedNode node) {
         if (node.isUp()) {
-            node.pause(1_000 * chance.spread(1, 4_000));
+            node.pause(1_000 * faultScheduler.spread(1, 4_000));
         }
     }
 
     private void jump() {
         SimulatedNode node = any();
-        if (chance.oneIn(2)) {
+        if (faultScheduler.oneIn(2)) {
             pause(node);
         }
-        long millis = chance.spread(1, 20_000);
+        long millis = faultScheduler.spread(1, 20_000);
         node.clock().jump(cluster.nowMicros(), millis);
         cluster.recorder().record(new TraceEvent.ClockJumped(cluster.nowMicros(), node.id(), millis));
     }
 
     private void startSome() {
         for (SimulatedNode node : cluster.nodes()) {
-            if (!node.isUp() && chance.oneIn(5)) {
-                if (cluster.config().has(FaultClass.POWER_LOSS) && chance.oneIn(5)) {
-                    node.dieStarting(chance.random().nextInt(1, CALLS_OF_A_START_MAX + 1));
+            if (!node.isUp() && faultScheduler.oneIn(5)) {
+                if (cluster.config().has(FaultClass.POWER_LOSS) && faultScheduler.oneIn(5)) {
+                    node.dieStarting(faultScheduler.random().nextInt(1, CALLS_OF_A_START_MAX + 1));
                 } else {
                     node.start();
                 }

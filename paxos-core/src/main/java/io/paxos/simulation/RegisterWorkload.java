@@ -23,7 +23,7 @@ public final class RegisterWorkload implements Workload<Optional<Long>, Register
 
     @Override
     public StateMachine newStateMachine() {
-        return new NumberMachine((value, written) -> written == READ ? value : written);
+        return new NumberStateMachine((value, written) -> written == READ ? value : written);
     }
 
     @Override

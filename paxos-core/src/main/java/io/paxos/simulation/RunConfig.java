@@ -5,7 +5,7 @@ import io.paxos.driver.DriverOptions;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.LeaseTerms;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Set;
@@ -62,7 +62,7 @@ final class RunConfig {
             drawClock(i, random);
         }
         this.submittedCommandsMax = pick(random, 4, 64, 16_384);
-        Limits limits = driverOptions.limits();
+        ProtocolLimits limits = driverOptions.limits();
         this.submittedBytesMax = Math.max(limits.batchBytesMax(), pick(random, 1 << 10, 1 << 20));
         this.inboxBytesMax = Math.max(limits.pageBytesMax(), pick(random, 16 << 10, 64 << 20));
         this.turnMicros = pick(random, 10, 50, 500);
@@ -115,7 +115,7 @@ final class RunConfig {
         int openVotesMax = Math.max(inFlightSlotsMax, 2 * alpha) * pick(random, 1, 8);
         int batchBytesMax = pick(random, 1_024, 16 << 10);
         int pageBytesMax = batchBytesMax * pick(random, 1, 8);
-        Limits limits = new Limits(
+        ProtocolLimits limits = new ProtocolLimits(
                 inFlightSlotsMax,
                 batchBytesMax,
                 pick(random, 1, 4, 4_096),
@@ -265,7 +265,7 @@ final class RunConfig {
     }
 
     TraceEvent.Bounds bounds() {
-        Limits limits = driverOptions.limits();
+        ProtocolLimits limits = driverOptions.limits();
         SnapshotOptions snapshots = driverOptions.snapshots();
         return new TraceEvent.Bounds(
                 limits.inFlightSlotsMax(),

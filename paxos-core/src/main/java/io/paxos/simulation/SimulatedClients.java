@@ -28,8 +28,8 @@ final class SimulatedClients<I, O> {
     /** The timeout of operations after the faults, in election timeouts. It is twice the time allowed for progress. */
     private static final int FINAL_TIMEOUTS = 20;
 
-    private final Cluster cluster;
-    private final World world;
+    private final SimulatedCluster cluster;
+    private final VirtualTimeScheduler scheduler;
     private final Workload<?, I, O> workload;
     private final SplittableRandom random;
     private final History.Builder<I, O> history = History.builder(IN_FLIGHT_MAX);
@@ -46,12 +46,12 @@ final class SimulatedClients<I, O> {
     private boolean progressed;
     private boolean stopped;
 
-    SimulatedClients(Cluster cluster, Workload<?, I, O> workload) {
+    SimulatedClients(SimulatedCluster cluster, Workload<?, I, O> workload) {
         this.cluster = cluster;
-        this.world = cluster.world();
+        this.scheduler = cluster.scheduler();
         this.config = cluster.config();
         this.workload = workload;
-        this.random = world.newRandom();
+        this.random = scheduler.newRandom();
         this.left = config.operations();
         // Spreads the operations over the phase with faults, if each one is answered at once.
         this.pauseMicrosMax = Math.max(1, 2 * config.safetyMicros() * config.clients() / config.operations());
@@ -60,12 +60,12 @@ final class SimulatedClients<I, O> {
     void start() {
         for (int client = 1; client <= config.clients(); client++) {
             int each = client;
-            world.after(random.nextLong(1, pauseMicrosMax + 1), () -> next(each));
+            scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> next(each));
         }
     }
 
     /** Begins the phase without faults. Clients submit the remaining operations with only short pauses. */
-    void hurry() {
+    void endFaults() {
         faultsEnded = true;
         remote.values().forEach(SimulatedSession::endFaults);
         pauseMicrosMax = Math.min(pauseMicrosMax, 5_000);
@@ -87,12 +87,12 @@ final class SimulatedClients<I, O> {
             return;
         }
         if (left == 0) {
-            world.after(IDLE_MICROS, () -> next(client));
+            scheduler.after(IDLE_MICROS, () -> next(client));
             return;
         }
         SimulatedNode node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
-        if (!node.isUp() || (faultsEnded && node.isLostForGood())) {
-            world.after(random.nextLong(1, RETRY_MICROS_MAX), () -> next(client));
+        if (!node.isUp() || (faultsEnded && node.isLostPermanently())) {
+            scheduler.after(random.nextLong(1, RETRY_MICROS_MAX), () -> next(client));
             return;
         }
         left--;
@@ -103,28 +103,28 @@ final class SimulatedClients<I, O> {
     }
 
     private void scheduleNext(int client) {
-        world.after(random.nextLong(1, pauseMicrosMax + 1), () -> next(client));
+        scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> next(client));
     }
 
     private void submit(int client, SimulatedNode node) {
         long operation = ++lastOperation;
         boolean afterFaults = faultsEnded;
         I input = workload.nextInput(random, operation, lastAnswers.get(client));
-        int recorded = history.invoke(client, input, world.nowMicros());
-        long invokedMicros = world.nowMicros();
+        int recorded = history.invoke(client, input, scheduler.nowMicros());
+        long invokedMicros = scheduler.nowMicros();
         cluster.recorder().record(new TraceEvent.ClientInvoked(invokedMicros, operation, client, node.id(), input));
         openOperations++;
         tally.asked++;
         long timeoutMillis = afterFaults
                 ? FINAL_TIMEOUTS * config.electionTimeoutMaxMillis()
                 : random.nextLong(100, 8 * config.electionTimeoutMaxMillis());
-        byte[] payload = Payload.of(operation, workload.encode(input));
-        cluster.recorder().seal(Payload.checksumOf(payload));
+        byte[] payload = OperationPayload.of(operation, workload.encode(input));
+        cluster.recorder().seal(OperationPayload.checksumOf(payload));
         Consumer<CommandOutcome> completion = outcome -> {
             openOperations--;
             recordOutcome(client, node, operation, input, recorded, outcome);
             if (outcome instanceof CommandOutcome.Applied) {
-                tally.answered(world.nowMicros() - invokedMicros);
+                tally.answered(scheduler.nowMicros() - invokedMicros);
                 progressed |= afterFaults;
             }
             if (!config.opensLoop()) {
@@ -151,16 +151,16 @@ final class SimulatedClients<I, O> {
         Answer answer;
         Object shown;
         if (outcome instanceof CommandOutcome.Applied applied) {
-            cluster.recorder().seal(Payload.checksumOf(applied.result()));
+            cluster.recorder().seal(OperationPayload.checksumOf(applied.result()));
             O output = workload.decode(input, applied.result());
             lastAnswers.put(client, output);
             answer = Answer.DONE;
             answeredSlots.accept(applied.position().slot());
             if (output == null) {
-                history.acknowledge(recorded, world.nowMicros());
+                history.acknowledge(recorded, scheduler.nowMicros());
                 shown = "done";
             } else {
-                history.respond(recorded, output, world.nowMicros());
+                history.respond(recorded, output, scheduler.nowMicros());
                 shown = output;
             }
         } else if (outcome instanceof CommandOutcome.Unknown
@@ -181,7 +181,7 @@ final class SimulatedClients<I, O> {
             left++;
         }
         cluster.recorder()
-                .record(new TraceEvent.ClientAnswered(world.nowMicros(), operation, client, node.id(), answer, shown));
+                .record(new TraceEvent.ClientAnswered(scheduler.nowMicros(), operation, client, node.id(), answer, shown));
     }
 
     /** Returns whether all operations have been submitted, and have their outcomes. */
@@ -200,7 +200,7 @@ final class SimulatedClients<I, O> {
     }
 
     /** Sets the listener that receives the slot of each successful operation. */
-    void tell(LongConsumer slots) {
+    void setSlotListener(LongConsumer slots) {
         answeredSlots = slots;
     }
 

@@ -27,8 +27,8 @@ final class SimulatedConnection {
 
     private final SimulatedSession client;
     private final ClientSession session;
-    private final Cluster cluster;
-    private final World world;
+    private final SimulatedCluster cluster;
+    private final VirtualTimeScheduler scheduler;
     private final SimulatedNode node;
     private final SimulatedProcess process;
     private final SplittableRandom random;
@@ -46,14 +46,14 @@ final class SimulatedConnection {
     SimulatedConnection(
             SimulatedSession client,
             ClientSession session,
-            Cluster cluster,
+            SimulatedCluster cluster,
             SimulatedNode node,
             SimulatedProcess process,
             SplittableRandom random) {
         this.client = client;
         this.session = session;
         this.cluster = cluster;
-        this.world = cluster.world();
+        this.scheduler = cluster.scheduler();
         this.node = node;
         this.process = process;
         this.random = random;
@@ -85,11 +85,11 @@ final class SimulatedConnection {
     }
 
     void send(Command command) {
-        if (frame == null || frameMicros != world.nowMicros()) {
+        if (frame == null || frameMicros != scheduler.nowMicros()) {
             List<Command> commands = new ArrayList<>();
             toNode(() -> Objects.requireNonNull(attachment).submit(commands));
             frame = commands;
-            frameMicros = world.nowMicros();
+            frameMicros = scheduler.nowMicros();
         }
         frame.add(command);
     }
@@ -111,18 +111,18 @@ final class SimulatedConnection {
         reportedLeader = leader;
     }
 
-    private void toNode(World.Action request) {
+    private void toNode(VirtualTimeScheduler.Action request) {
         frame = null;
-        lastRequestMicros = Math.max(lastRequestMicros, world.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));
-        world.at(lastRequestMicros, request);
+        lastRequestMicros = Math.max(lastRequestMicros, scheduler.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));
+        scheduler.at(lastRequestMicros, request);
     }
 
     /** Delivers an answer, which receives the time of its arrival in milliseconds. */
     private void toClient(LongConsumer answer) {
-        lastAnswerMicros = Math.max(lastAnswerMicros, world.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));
-        world.at(lastAnswerMicros, () -> {
+        lastAnswerMicros = Math.max(lastAnswerMicros, scheduler.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));
+        scheduler.at(lastAnswerMicros, () -> {
             if (!closed && !process.isDead()) {
-                long nowMillis = world.nowMicros() / 1_000;
+                long nowMillis = scheduler.nowMicros() / 1_000;
                 answer.accept(nowMillis);
                 session.flush(nowMillis);
             }
@@ -186,12 +186,12 @@ final class SimulatedConnection {
             if (result.sequence() > 1 && (applied || result.status() == SessionResult.Status.RESULT_GONE)) {
                 cluster.recorder()
                         .record(new TraceEvent.SessionAnswered(
-                                world.nowMicros(),
+                                scheduler.nowMicros(),
                                 node.id(),
                                 id,
                                 result.sequence(),
                                 result.position(),
-                                applied ? Payload.checksumOf(result.result()) : null));
+                                applied ? OperationPayload.checksumOf(result.result()) : null));
             }
         }
 

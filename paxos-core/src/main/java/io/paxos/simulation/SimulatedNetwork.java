@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries frames between nodes. Each directed link has a delay, a bandwidth and a bounded queue, as set in
- * {@link Weather}. A frame that is already in flight arrives even if its link is cut.
+ * {@link EnvironmentConditions}. A frame that is already in flight arrives even if its link is cut.
  */
 final class SimulatedNetwork {
 
@@ -23,12 +23,12 @@ final class SimulatedNetwork {
     /** A frame that can be replayed. */
     private record Carried(long id, SimulatedNode from, SimulatedNode to, Frame frame, int bytes) {}
 
-    private final World world;
-    private final Recorder recorder;
+    private final VirtualTimeScheduler scheduler;
+    private final EventRecorder recorder;
     private final SplittableRandom random;
-    private final DamagedPieces pieces;
+    private final PieceCorruption pieces;
     private final List<SimulatedNode> nodes;
-    private final Weather weather;
+    private final EnvironmentConditions conditions;
     private final boolean encodes;
     private final int[][] cuts;
     private final long[][] busyUntilMicros;
@@ -38,13 +38,13 @@ final class SimulatedNetwork {
     private long frames;
 
     /** @param encodes whether frames pass through the codec */
-    SimulatedNetwork(World world, Recorder recorder, List<SimulatedNode> nodes, Weather weather, boolean encodes) {
-        this.world = world;
+    SimulatedNetwork(VirtualTimeScheduler scheduler, EventRecorder recorder, List<SimulatedNode> nodes, EnvironmentConditions conditions, boolean encodes) {
+        this.scheduler = scheduler;
         this.recorder = recorder;
-        this.random = world.newRandom();
-        this.pieces = new DamagedPieces(world.randomApart("pieces"));
+        this.random = scheduler.newRandom();
+        this.pieces = new PieceCorruption(scheduler.randomApart("pieces"));
         this.nodes = nodes;
-        this.weather = weather;
+        this.conditions = conditions;
         this.encodes = encodes;
         this.cuts = new int[nodes.size()][nodes.size()];
         this.busyUntilMicros = new long[nodes.size()][nodes.size()];
@@ -66,7 +66,7 @@ final class SimulatedNetwork {
 
     void send(SimulatedNode from, NodeId address, Frame frame) {
         SimulatedNode to = nodes.get(address.number() - 1);
-        Frame carried = weather.damagedPiecesPerMille > 0 ? pieces.of(frame, weather.damagedPiecesPerMille) : frame;
+        Frame carried = conditions.damagedPiecesPerMille > 0 ? pieces.of(frame, conditions.damagedPiecesPerMille) : frame;
         int bytes;
         if (encodes) {
             carried = throughBytes(carried);
@@ -81,15 +81,15 @@ final class SimulatedNetwork {
             drop(whole, Loss.CUT);
             return;
         }
-        if (weather.lossPerMille > 0 && random.nextInt(1000) < weather.lossPerMille) {
+        if (conditions.lossPerMille > 0 && random.nextInt(1000) < conditions.lossPerMille) {
             drop(whole, Loss.LOST);
             return;
         }
-        if (weather.replayPerMille > 0) {
+        if (conditions.replayPerMille > 0) {
             replaySome(whole);
         }
         carry(whole);
-        if (weather.duplicatePerMille > 0 && random.nextInt(1000) < weather.duplicatePerMille) {
+        if (conditions.duplicatePerMille > 0 && random.nextInt(1000) < conditions.duplicatePerMille) {
             carry(whole);
         }
     }
@@ -109,10 +109,10 @@ final class SimulatedNetwork {
 
     private void replaySome(Carried whole) {
         int place = random.nextInt(REMEMBERED_FRAMES);
-        if (random.nextInt(1000) < weather.replayPerMille) {
+        if (random.nextInt(1000) < conditions.replayPerMille) {
             Carried old = remembered[place];
             if (old != null) {
-                deliverAt(world.nowMicros() + 1, old);
+                deliverAt(scheduler.nowMicros() + 1, old);
             }
         }
         // Replace frames rarely, because messages of earlier ballots are the dangerous ones.
@@ -124,18 +124,18 @@ final class SimulatedNetwork {
     private void carry(Carried whole) {
         int from = whole.from.index();
         int to = whole.to.index();
-        long leavesMicros = world.nowMicros();
-        if (weather.bytesPerMilli > 0) {
+        long leavesMicros = scheduler.nowMicros();
+        if (conditions.bytesPerMilli > 0) {
             long waits = Math.max(0, busyUntilMicros[from][to] - leavesMicros);
-            if (waits * weather.bytesPerMilli / 1_000 > weather.linkQueueBytesMax) {
+            if (waits * conditions.bytesPerMilli / 1_000 > conditions.linkQueueBytesMax) {
                 drop(whole, Loss.LINK_FULL);
                 return;
             }
-            leavesMicros += waits + 1_000L * whole.bytes / weather.bytesPerMilli;
+            leavesMicros += waits + 1_000L * whole.bytes / conditions.bytesPerMilli;
             busyUntilMicros[from][to] = leavesMicros;
         }
-        long arrives = leavesMicros + weather.delayMicros(random);
-        if (!weather.reorders) {
+        long arrives = leavesMicros + conditions.delayMicros(random);
+        if (!conditions.reorders) {
             arrives = Math.max(arrives, lastArrivalMicros[from][to]);
             lastArrivalMicros[from][to] = arrives;
         }
@@ -143,7 +143,7 @@ final class SimulatedNetwork {
     }
 
     private void deliverAt(long atMicros, Carried whole) {
-        world.at(atMicros, () -> {
+        scheduler.at(atMicros, () -> {
             Loss loss = whole.to.receive(whole.frame, whole.bytes);
             if (loss == null) {
                 recorder.delivered(whole.id, whole.from.id(), whole.to.id(), whole.frame.message());

@@ -2,8 +2,8 @@
 package io.paxos.simulation;
 
 import io.paxos.driver.NodeOutcomes;
-import io.paxos.driver.Read;
-import io.paxos.driver.Submission;
+import io.paxos.driver.ReadTask;
+import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.message.Frame;
 import io.paxos.model.Incarnation;
@@ -30,14 +30,14 @@ final class SimulatedNode {
     private final NodeId id;
     private Incarnation incarnation;
     private final SimulatedDisk disk;
-    private final NodeClock clock;
-    private final Cluster cluster;
+    private final SimulatedClock clock;
+    private final SimulatedCluster cluster;
     private final SplittableRandom random;
     private final SplittableRandom crashRandom;
     private @Nullable SimulatedProcess process;
     private long pausedUntilMicros;
     private long starts;
-    private boolean lostForGood;
+    private boolean lostPermanently;
     private boolean diskIsSlow;
     private boolean damaged;
     private @Nullable CrashPoint crashPoint;
@@ -46,12 +46,12 @@ final class SimulatedNode {
     private boolean voteLost;
     private boolean formattedByMistake;
 
-    SimulatedNode(NodeId id, Cluster cluster, NodeClock clock, SplittableRandom random) {
+    SimulatedNode(NodeId id, SimulatedCluster cluster, SimulatedClock clock, SplittableRandom random) {
         this.id = id;
         this.cluster = cluster;
         this.clock = clock;
         this.random = random;
-        this.crashRandom = cluster.world().randomApart("crashes of " + id);
+        this.crashRandom = cluster.scheduler().randomApart("crashes of " + id);
         this.incarnation = new Incarnation(random.nextLong(1, Long.MAX_VALUE));
         this.disk = new SimulatedDisk("disk of " + id, random.split());
     }
@@ -76,7 +76,7 @@ final class SimulatedNode {
         return disk;
     }
 
-    NodeClock clock() {
+    SimulatedClock clock() {
         return clock;
     }
 
@@ -114,8 +114,8 @@ final class SimulatedNode {
         return process != null;
     }
 
-    boolean isLostForGood() {
-        return lostForGood;
+    boolean isLostPermanently() {
+        return lostPermanently;
     }
 
     @Nullable
@@ -151,7 +151,7 @@ final class SimulatedNode {
 
     /** Draws the duration of the next force. */
     long forceMicros() {
-        Weather weather = cluster.weather();
+        EnvironmentConditions weather = cluster.conditions();
         long micros = random.nextLong(weather.forceLeastMicros, weather.forceMostMicros + 1);
         return diskIsSlow ? micros + random.nextLong(cluster.config().slowForceMostMicros()) : micros;
     }
@@ -161,7 +161,7 @@ final class SimulatedNode {
     /** Formats the directory, as an operator does once. */
     void format() {
         try {
-            SegmentedJournal.format(disk, Cluster.NAME, id, incarnation);
+            SegmentedJournal.format(disk, SimulatedCluster.NAME, id, incarnation);
         } catch (IOException failed) {
             throw new IllegalStateException("a new disk cannot be formatted: " + failed, failed);
         }
@@ -171,8 +171,8 @@ final class SimulatedNode {
     void start() {
         starts++;
         long wanted = starts;
-        cluster.world().after(random.nextLong(START_LEAST_MICROS, START_MOST_MICROS), () -> {
-            if (process == null && !lostForGood && starts == wanted) {
+        cluster.scheduler().after(random.nextLong(START_LEAST_MICROS, START_MOST_MICROS), () -> {
+            if (process == null && !lostPermanently && starts == wanted) {
                 startNow();
             }
         });
@@ -199,9 +199,9 @@ final class SimulatedNode {
         incarnation = new Incarnation(random.nextLong(1, Long.MAX_VALUE));
         try {
             if (byMistake || isLearner()) {
-                SegmentedJournal.format(disk, Cluster.NAME, id, incarnation);
+                SegmentedJournal.format(disk, SimulatedCluster.NAME, id, incarnation);
             } else {
-                SegmentedJournal.formatVoteless(disk, Cluster.NAME, id, incarnation);
+                SegmentedJournal.formatVoteless(disk, SimulatedCluster.NAME, id, incarnation);
             }
         } catch (IOException failed) {
             throw new IllegalStateException("a new disk cannot be formatted: " + failed, failed);
@@ -210,13 +210,13 @@ final class SimulatedNode {
 
     /** Corrects a mistaken format, and restarts the node without a vote. */
     void rejoin() {
-        if (!formattedByMistake || lostForGood) {
+        if (!formattedByMistake || lostPermanently) {
             return;
         }
         crash(false);
         formattedByMistake = false;
         try {
-            SegmentedJournal.renounceVote(disk, Cluster.NAME, id);
+            SegmentedJournal.renounceVote(disk, SimulatedCluster.NAME, id);
         } catch (IOException refused) {
             // Either the disk failed, or old greetings made this node found a second cluster.
             wipe(false);
@@ -250,7 +250,7 @@ final class SimulatedNode {
     private void startNow() {
         pausedUntilMicros = 0;
         try {
-            SegmentedJournal journal = SegmentedJournal.open(disk, Cluster.NAME, id, cluster.journalOptions());
+            SegmentedJournal journal = SegmentedJournal.open(disk, SimulatedCluster.NAME, id, cluster.journalOptions());
             cluster.recorder().record(new TraceEvent.Started(cluster.nowMicros(), journal.recovered()));
             SimulatedProcess started = new SimulatedProcess(this, cluster, journal);
             process = started;
@@ -266,7 +266,7 @@ final class SimulatedNode {
     void dieStarting(int calls) {
         disk.loseCurrentIn(calls);
         try {
-            SegmentedJournal.open(disk, Cluster.NAME, id, cluster.journalOptions())
+            SegmentedJournal.open(disk, SimulatedCluster.NAME, id, cluster.journalOptions())
                     .close();
         } catch (IOException died) {
             // Expected. If recovery needs fewer calls, the power fails right after it.
@@ -320,13 +320,13 @@ final class SimulatedNode {
         pausedUntilMicros = 0;
         SimulatedProcess paused = process;
         if (paused != null) {
-            paused.goOn();
+            paused.resume();
         }
     }
 
     /** Removes the node from the run permanently. */
-    void loseForGood() {
-        lostForGood = true;
+    void losePermanently() {
+        lostPermanently = true;
         cluster.recorder().record(new TraceEvent.LostForGood(cluster.nowMicros(), id));
     }
 
@@ -340,7 +340,7 @@ final class SimulatedNode {
     }
 
     /** Starts a read. The node must be up. */
-    void read(Read.Kind kind, long slot, long timeoutMillis, SimulatedReads.Caller caller) {
+    void read(ReadTask.Kind kind, long slot, long timeoutMillis, SimulatedReads.Caller caller) {
         SimulatedProcess running = process;
         if (running != null) {
             running.read(kind, slot, timeoutMillis, caller);
@@ -348,7 +348,7 @@ final class SimulatedNode {
     }
 
     /** Submits a command. Returns false if the node is down. */
-    boolean submit(byte[] payload, long timeoutMillis, Submission.Completion completion) {
+    boolean submit(byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion) {
         SimulatedProcess running = process;
         if (running == null) {
             return false;

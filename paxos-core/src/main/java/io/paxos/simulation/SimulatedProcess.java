@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.driver.ApplyWork;
+import io.paxos.driver.ApplyTask;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverPorts;
@@ -9,11 +9,11 @@ import io.paxos.driver.DriverStatus;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
 import io.paxos.driver.NodeOutcomes;
-import io.paxos.driver.Read;
+import io.paxos.driver.ReadTask;
 import io.paxos.driver.ReadFailure;
 import io.paxos.driver.SnapshotPorts;
-import io.paxos.driver.Submission;
-import io.paxos.driver.SubmissionWindow;
+import io.paxos.driver.SubmittedCommand;
+import io.paxos.driver.SubmissionLimiter;
 import io.paxos.journal.Journal;
 import io.paxos.message.Frame;
 import io.paxos.model.Command;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One process of a node. It runs the production driver, with delays in place of the runtime's threads. Each iteration
- * processes all pending inputs. {@link SimulatedJournaling} and {@link SimulatedApplying} proceed independently.
+ * processes all pending inputs. {@link SimulatedJournalWriter} and {@link SimulatedApplyWorker} proceed independently.
  */
 final class SimulatedProcess implements DriverPorts {
 
@@ -55,11 +55,11 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     private final SimulatedNode node;
-    private final Cluster cluster;
-    private final World world;
-    private final SubmissionWindow window;
-    private final SimulatedJournaling journaling;
-    private final SimulatedApplying applying;
+    private final SimulatedCluster cluster;
+    private final VirtualTimeScheduler scheduler;
+    private final SubmissionLimiter window;
+    private final SimulatedJournalWriter journaling;
+    private final SimulatedApplyWorker applying;
     private final SimulatedSnapshots snapshots;
     private final SimulatedRelease release;
     private final Driver driver;
@@ -68,25 +68,25 @@ final class SimulatedProcess implements DriverPorts {
     private List<Input> spare = new ArrayList<>();
     private long inboxBytes;
     private long droppedFrames;
-    private long nextTurnMicros = NEVER;
+    private long nextIterationMicros = NEVER;
     private final LinkedHashSet<Ticket> open = new LinkedHashSet<>();
     private final Map<SessionId, UnmarkingReceiver> receivers = new LinkedHashMap<>();
     private final LinkedHashSet<SimulatedReads.Caller> readers = new LinkedHashSet<>();
     private boolean dead;
 
     /** @throws IOException if the snapshots of the directory cannot be read */
-    SimulatedProcess(SimulatedNode node, Cluster cluster, Journal journal) throws IOException {
+    SimulatedProcess(SimulatedNode node, SimulatedCluster cluster, Journal journal) throws IOException {
         this.node = node;
         this.cluster = cluster;
-        this.world = cluster.world();
+        this.scheduler = cluster.scheduler();
         SplittableRandom random = node.random();
         RunConfig config = cluster.config();
         DurableState remembered = journal.recovered();
-        this.window = new SubmissionWindow(config.submittedCommandsMax(), config.submittedBytesMax());
-        this.journaling = new SimulatedJournaling(this, node, cluster, journal);
+        this.window = new SubmissionLimiter(config.submittedCommandsMax(), config.submittedBytesMax());
+        this.journaling = new SimulatedJournalWriter(this, node, cluster, journal);
         this.snapshots = new SimulatedSnapshots(this, node, cluster, SnapshotStore.open(node.disk()));
-        this.release = SimulatedRelease.draw(world, node.id(), remembered.boot());
-        this.applying = new SimulatedApplying(this, node, cluster, snapshots, release, remembered);
+        this.release = SimulatedRelease.draw(scheduler, node.id(), remembered.boot());
+        this.applying = new SimulatedApplyWorker(this, node, cluster, snapshots, release, remembered);
         Replica replica = new Replica(
                 remembered,
                 cluster.plan(),
@@ -97,51 +97,51 @@ final class SimulatedProcess implements DriverPorts {
                 random.nextLong());
         this.driver = new Driver(
                 replica, remembered, applying.restored(), cluster.driverOptions(), window, this, random.nextLong());
-        driver.snapshots().partlyHere(applying.partly());
+        driver.snapshots().resumeFrom(applying.partly());
     }
 
     // ---- iterations ----------------------------------------------------------------------------------------
 
     void begin() {
-        turnBy(world.nowMicros());
+        scheduleIterationBy(scheduler.nowMicros());
     }
 
     /** Schedules an iteration after a pause that ended early. */
-    void goOn() {
-        turnBy(world.nowMicros());
+    void resume() {
+        scheduleIterationBy(scheduler.nowMicros());
     }
 
-    private void turnBy(long atMicros) {
-        if (atMicros < nextTurnMicros) {
-            nextTurnMicros = atMicros;
-            world.at(atMicros, this::turnIfDue);
+    private void scheduleIterationBy(long atMicros) {
+        if (atMicros < nextIterationMicros) {
+            nextIterationMicros = atMicros;
+            scheduler.at(atMicros, this::runIterationIfDue);
         }
     }
 
     /** Queues an input for the next iteration, which follows after a short delay. */
     void give(Input input) {
         inputs.add(input);
-        turnBy(world.nowMicros() + cluster.config().turnMicros());
+        scheduleIterationBy(scheduler.nowMicros() + cluster.config().turnMicros());
     }
 
-    private void turnIfDue() {
-        if (dead || world.nowMicros() != nextTurnMicros) {
+    private void runIterationIfDue() {
+        if (dead || scheduler.nowMicros() != nextIterationMicros) {
             return;
         }
-        nextTurnMicros = NEVER;
-        if (world.nowMicros() < node.pausedUntilMicros()) {
-            turnBy(node.pausedUntilMicros());
+        nextIterationMicros = NEVER;
+        if (scheduler.nowMicros() < node.pausedUntilMicros()) {
+            scheduleIterationBy(node.pausedUntilMicros());
             return;
         }
         try {
-            turn();
+            runIteration();
         } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
             fail("the core threw " + thrown, false);
         }
     }
 
-    private void turn() {
-        driver.beginTurn(node.clock().millisAt(world.nowMicros()));
+    private void runIteration() {
+        driver.beginIteration(node.clock().millisAt(scheduler.nowMicros()));
         List<Input> taken = inputs;
         inputs = spare;
         for (Input input : taken) {
@@ -152,7 +152,7 @@ final class SimulatedProcess implements DriverPorts {
         }
         taken.clear();
         spare = taken;
-        driver.endTurn();
+        driver.endIteration();
         if (dead) {
             return;
         }
@@ -162,7 +162,7 @@ final class SimulatedProcess implements DriverPorts {
         }
         journaling.begin();
         applying.begin();
-        turnBy(world.nowMicros() + cluster.config().tickMicros());
+        scheduleIterationBy(scheduler.nowMicros() + cluster.config().tickMicros());
     }
 
     @Nullable
@@ -183,7 +183,7 @@ final class SimulatedProcess implements DriverPorts {
     TraceEvent.Measured measure() {
         DriverStatus status = driver.status();
         return new TraceEvent.Measured(
-                world.nowMicros(),
+                scheduler.nowMicros(),
                 node.id(),
                 status.replica().inFlightSlots(),
                 status.replica().pendingBytes(),
@@ -208,33 +208,33 @@ final class SimulatedProcess implements DriverPorts {
     // ---- callers --------------------------------------------------------------------------------------------
 
     /** A pending command. The driver or the end of the process completes it once. */
-    private static final class Ticket implements Submission.Completion {
+    private static final class Ticket implements SubmittedCommand.Completion {
         private final SimulatedProcess process;
-        private final Submission.Completion caller;
-        private boolean told;
+        private final SubmittedCommand.Completion caller;
+        private boolean completed;
 
-        Ticket(SimulatedProcess process, Submission.Completion caller) {
+        Ticket(SimulatedProcess process, SubmittedCommand.Completion caller) {
             this.process = process;
             this.caller = caller;
         }
 
         @Override
         public void complete(CommandOutcome outcome) {
-            if (!told) {
-                told = true;
+            if (!completed) {
+                completed = true;
                 process.open.remove(this);
                 caller.complete(process.release.unmark(outcome));
             }
         }
     }
 
-    boolean submit(byte[] payload, long timeoutMillis, Submission.Completion completion) {
+    boolean submit(byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion) {
         if (!window.tryReserve(payload.length)) {
             return false;
         }
         Ticket ticket = new Ticket(this, completion);
         open.add(ticket);
-        give(target -> target.submit(new Submission(payload, timeoutMillis, ticket)));
+        give(target -> target.submit(new SubmittedCommand(payload, timeoutMillis, ticket)));
         return true;
     }
 
@@ -243,7 +243,7 @@ final class SimulatedProcess implements DriverPorts {
         if (!dead) {
             UnmarkingReceiver attached = new UnmarkingReceiver(release, receiver);
             receivers.put(session, attached);
-            work(new ApplyWork.Attach(session, 1, attached));
+            work(new ApplyTask.Attach(session, 1, attached));
         }
     }
 
@@ -251,7 +251,7 @@ final class SimulatedProcess implements DriverPorts {
         UnmarkingReceiver attached = receivers.get(session);
         if (!dead && attached != null && attached.client().equals(receiver)) {
             receivers.remove(session);
-            work(new ApplyWork.Detach(session, attached));
+            work(new ApplyTask.Detach(session, attached));
         }
     }
 
@@ -266,22 +266,22 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     /** Starts a read. It completes once, even if the process ends. */
-    void read(Read.Kind kind, long slot, long timeoutMillis, SimulatedReads.Caller caller) {
-        readers.removeIf(SimulatedReads.Caller::isTold);
+    void read(ReadTask.Kind kind, long slot, long timeoutMillis, SimulatedReads.Caller caller) {
+        readers.removeIf(SimulatedReads.Caller::isCompleted);
         readers.add(caller);
         caller.askedOf(applying::query);
-        Read read = new Read(kind, slot, timeoutMillis, caller);
+        ReadTask read = new ReadTask(kind, slot, timeoutMillis, caller);
         give(target -> target.read(read));
     }
 
-    private void tellReaders() {
+    private void notifyReaders() {
         ReadFailure failure = new ReadFailure(ReadFailure.Kind.FAILED, "the process has ended", null);
         List.copyOf(readers).forEach(caller -> caller.failed(failure));
         readers.clear();
     }
 
-    private void tellAll(CommandOutcome outcome) {
-        tellReaders();
+    private void notifyCallers(CommandOutcome outcome) {
+        notifyReaders();
         List.copyOf(open).forEach(ticket -> ticket.complete(outcome));
     }
 
@@ -292,13 +292,13 @@ final class SimulatedProcess implements DriverPorts {
         dead = true;
         snapshots.die();
         journaling.die();
-        tellAll(new CommandOutcome.Failed("the process was killed", null));
+        notifyCallers(new CommandOutcome.Failed("the process was killed", null));
     }
 
     void close() {
         dead = true;
         driver.close();
-        tellAll(NodeOutcomes.CLOSED);
+        notifyCallers(NodeOutcomes.CLOSED);
     }
 
     /** Stops the process after a fatal error. */
@@ -306,7 +306,7 @@ final class SimulatedProcess implements DriverPorts {
         if (!dead) {
             dead = true;
             node.stopped(this, reason, hasCause);
-            tellAll(new CommandOutcome.Failed(reason, null));
+            notifyCallers(new CommandOutcome.Failed(reason, null));
         }
     }
 
@@ -326,16 +326,16 @@ final class SimulatedProcess implements DriverPorts {
 
     @Override
     public void apply(List<Proposal> chosen) {
-        applying.add(new ApplyWork.Slots(chosen));
+        applying.add(new ApplyTask.Slots(chosen));
     }
 
     @Override
-    public void read(ApplyWork.Reads reads) {
+    public void read(ApplyTask.Reads reads) {
         applying.add(reads);
     }
 
     /** Queues work for the apply thread. */
-    void work(ApplyWork more) {
+    void work(ApplyTask more) {
         applying.add(more);
         applying.begin();
     }
@@ -347,7 +347,7 @@ final class SimulatedProcess implements DriverPorts {
 
     @Override
     public void readChosen(JournalRead read) {
-        world.after(node.random().nextLong(1, cluster.weather().forceMostMicros + 1), () -> journaling.read(read));
+        scheduler.after(node.random().nextLong(1, cluster.conditions().forceMostMicros + 1), () -> journaling.read(read));
     }
 
     @Override
@@ -355,7 +355,7 @@ final class SimulatedProcess implements DriverPorts {
         if (notice instanceof Notice.LeaderChanged changed) {
             cluster.recorder()
                     .record(new TraceEvent.LeaderChanged(
-                            world.nowMicros(), node.id(), changed.leader(), changed.leadsHere()));
+                            scheduler.nowMicros(), node.id(), changed.leader(), changed.leadsHere()));
         } else if (notice instanceof Notice.CommandsRefused refused) {
             SessionReceiver receiver = receivers.get(refused.session());
             if (receiver != null) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.driver.Read;
+import io.paxos.driver.ReadTask;
 import io.paxos.driver.ReadFailure;
 import io.paxos.simulation.check.History;
 import io.paxos.simulation.property.Judges;
@@ -25,10 +25,10 @@ final class SimulatedReads<I, O> {
     private static final int FIRST_READER = 1_000;
     private static final long THINK_MOST_MICROS = 120_000;
     private static final int TRIES = 64;
-    private static final List<Read.Kind> KINDS = List.of(Read.Kind.values());
+    private static final List<ReadTask.Kind> KINDS = List.of(ReadTask.Kind.values());
 
-    private final Cluster cluster;
-    private final World world;
+    private final SimulatedCluster cluster;
+    private final VirtualTimeScheduler scheduler;
     private final Workload<?, I, O> workload;
     private final SplittableRandom random;
     private final History.Builder<I, O> history;
@@ -45,12 +45,12 @@ final class SimulatedReads<I, O> {
     private record Question(long slot, int query) {}
 
     /** One read in progress. It completes once. */
-    static final class Caller implements Read.Reader {
+    static final class Caller implements ReadTask.Reader {
         private final byte[] query;
         private final Ending ending;
         private @Nullable UnaryOperator<byte[]> machine;
         private byte @Nullable [] saw;
-        private boolean told;
+        private boolean completed;
 
         /** Receives the outcome of a read. */
         interface Ending {
@@ -73,8 +73,8 @@ final class SimulatedReads<I, O> {
             machine = of;
         }
 
-        boolean isTold() {
-            return told;
+        boolean isCompleted() {
+            return completed;
         }
 
         @Override
@@ -89,17 +89,17 @@ final class SimulatedReads<I, O> {
 
         @Override
         public void answered(long slot, long ageMillis) {
-            tell(saw, slot);
+            complete(saw, slot);
         }
 
         @Override
         public void failed(ReadFailure failure) {
-            tell(null, 0);
+            complete(null, 0);
         }
 
-        private void tell(byte @Nullable [] result, long slot) {
-            if (!told) {
-                told = true;
+        private void complete(byte @Nullable [] result, long slot) {
+            if (!completed) {
+                completed = true;
                 ending.ended(result, slot);
             }
         }
@@ -107,9 +107,9 @@ final class SimulatedReads<I, O> {
 
     /** @param random a separate stream, so that readers do not affect other random choices */
     SimulatedReads(
-            Cluster cluster, Workload<?, I, O> workload, History.Builder<I, O> history, SplittableRandom random) {
+            SimulatedCluster cluster, Workload<?, I, O> workload, History.Builder<I, O> history, SplittableRandom random) {
         this.cluster = cluster;
-        this.world = cluster.world();
+        this.scheduler = cluster.scheduler();
         this.workload = workload;
         this.history = history;
         this.random = random;
@@ -141,7 +141,7 @@ final class SimulatedReads<I, O> {
     }
 
     private void think(int reader) {
-        world.after(random.nextLong(1, THINK_MOST_MICROS), () -> {
+        scheduler.after(random.nextLong(1, THINK_MOST_MICROS), () -> {
             if (!stopped) {
                 ask(reader);
             }
@@ -155,11 +155,11 @@ final class SimulatedReads<I, O> {
             think(reader);
             return;
         }
-        Read.Kind kind = KINDS.get(random.nextInt(KINDS.size()));
-        boolean fresh = kind == Read.Kind.LINEARIZABLE || kind == Read.Kind.LEASED;
-        long wanted = kind == Read.Kind.AT_LEAST ? seen[reader] : 0;
+        ReadTask.Kind kind = KINDS.get(random.nextInt(KINDS.size()));
+        boolean fresh = kind == ReadTask.Kind.LINEARIZABLE || kind == ReadTask.Kind.LEASED;
+        long wanted = kind == ReadTask.Kind.AT_LEAST ? seen[reader] : 0;
         long floor = fresh ? answeredSlot : wanted;
-        int recorded = fresh ? history.invoke(FIRST_READER + reader, input, world.nowMicros()) : -1;
+        int recorded = fresh ? history.invoke(FIRST_READER + reader, input, scheduler.nowMicros()) : -1;
         byte[] query = workload.encode(input);
         open++;
         Caller caller = new Caller(query, (result, slot) -> {
@@ -176,9 +176,9 @@ final class SimulatedReads<I, O> {
                     answeredSlot = Math.max(answeredSlot, slot);
                     O output = workload.decode(input, result);
                     if (output == null) {
-                        history.acknowledge(recorded, world.nowMicros());
+                        history.acknowledge(recorded, scheduler.nowMicros());
                     } else {
-                        history.respond(recorded, output, world.nowMicros());
+                        history.respond(recorded, output, scheduler.nowMicros());
                     }
                 }
             }
@@ -198,17 +198,17 @@ final class SimulatedReads<I, O> {
         return null;
     }
 
-    private void judge(Read.Kind kind, SimulatedNode node, long floor, byte[] query, byte[] result, long slot) {
+    private void judge(ReadTask.Kind kind, SimulatedNode node, long floor, byte[] query, byte[] result, long slot) {
         cluster.recorder().seal(slot);
-        cluster.recorder().seal(Payload.checksumOf(result));
+        cluster.recorder().seal(OperationPayload.checksumOf(result));
         if (slot < floor) {
             report(
                     "ReadsAreNotOld",
                     "a " + kind + " read at " + node.id() + " saw slot " + slot + ", but slot " + floor
                             + " was already acknowledged or was requested");
         }
-        Integer before = answers.putIfAbsent(new Question(slot, Payload.checksumOf(query)), Payload.checksumOf(result));
-        if (before != null && before != Payload.checksumOf(result)) {
+        Integer before = answers.putIfAbsent(new Question(slot, OperationPayload.checksumOf(query)), OperationPayload.checksumOf(result));
+        if (before != null && before != OperationPayload.checksumOf(result)) {
             report(
                     "ReadsSeeOneState",
                     "a " + kind + " read at " + node.id() + " differs from an equal query at slot " + slot);
@@ -216,6 +216,6 @@ final class SimulatedReads<I, O> {
     }
 
     private void report(String property, String explanation) {
-        cluster.recorder().judges().report(new Judges.Violation(property, explanation, world.nowMicros()));
+        cluster.recorder().judges().report(new Judges.Violation(property, explanation, scheduler.nowMicros()));
     }
 }

@@ -24,7 +24,7 @@ record SimulatedRelease(int number) {
     private static final int MIXED_RUNS_ONE_IN = 4;
     private static final int RELEASES = 3;
 
-    static SimulatedRelease draw(World world, NodeId node, long boot) {
+    static SimulatedRelease draw(VirtualTimeScheduler world, NodeId node, long boot) {
         if (world.randomApart("mixed releases").nextInt(MIXED_RUNS_ONE_IN) != 0) {
             return new SimulatedRelease(0);
         }

@@ -46,8 +46,8 @@ final class SimulatedSession implements ClientSession.Port {
     private static final int BYTES_MAX = 1 << 20;
     private static final NodeLimits NODE_LIMITS = new NodeLimits(WINDOW_MAX, BYTES_MAX, 1, BYTES_MAX, BYTES_MAX);
 
-    private final Cluster cluster;
-    private final World world;
+    private final SimulatedCluster cluster;
+    private final VirtualTimeScheduler scheduler;
     private final SplittableRandom random;
     private final ClientSession session;
     private final long sessionTimeoutMillis;
@@ -65,9 +65,9 @@ final class SimulatedSession implements ClientSession.Port {
     private boolean faultsEnded;
     private boolean stopped;
 
-    SimulatedSession(Cluster cluster, SplittableRandom random) {
+    SimulatedSession(SimulatedCluster cluster, SplittableRandom random) {
         this.cluster = cluster;
-        this.world = cluster.world();
+        this.scheduler = cluster.scheduler();
         this.random = random;
         this.outagePlanned = random.nextInt(3) == 0;
         this.sessionTimeoutMillis = random.nextLong(SessionOpening.TIMEOUT_MILLIS_MIN, outagePlanned ? 1_100 : 4_000);
@@ -80,7 +80,7 @@ final class SimulatedSession implements ClientSession.Port {
                 new RetryBudget(2 * WINDOW_MAX, 0.2, 100, nowMillis()),
                 new RetryBackoff(2, electionMillis / 2, random.nextLong()),
                 random::nextLong);
-        world.after(1, this::tick);
+        scheduler.after(1, this::tick);
     }
 
     void submit(byte[] payload, long timeoutMillis, Consumer<CommandOutcome> callback) {
@@ -104,7 +104,7 @@ final class SimulatedSession implements ClientSession.Port {
     }
 
     private long nowMillis() {
-        return world.nowMicros() / 1_000;
+        return scheduler.nowMicros() / 1_000;
     }
 
     private void tick() {
@@ -121,7 +121,7 @@ final class SimulatedSession implements ClientSession.Port {
         }
         session.flush(nowMillis());
         long meanMicros = 1_000 * cluster.config().electionTimeoutMaxMillis() / TICKS_PER_ELECTION_TIMEOUT;
-        world.after(meanMicros / 2 + random.nextLong(meanMicros), this::tick);
+        scheduler.after(meanMicros / 2 + random.nextLong(meanMicros), this::tick);
     }
 
     private void injectFaults() {
@@ -156,7 +156,7 @@ final class SimulatedSession implements ClientSession.Port {
 
     /** After the faults, the time that a client spends at an excluded node would count as a lack of progress. */
     private boolean isUseless(SimulatedNode node) {
-        return faultsEnded && node.isLostForGood();
+        return faultsEnded && node.isLostPermanently();
     }
 
     private SimulatedNode randomNode() {
@@ -178,7 +178,7 @@ final class SimulatedSession implements ClientSession.Port {
         return hasRejections
                 && !faultsEnded
                 && command.kind() == Command.Kind.COMMAND
-                && (Payload.operationOf(command.payload()) + node.id().number()) % REJECTIONS_ONE_IN == 0;
+                && (OperationPayload.operationOf(command.payload()) + node.id().number()) % REJECTIONS_ONE_IN == 0;
     }
 
     /** Records a command that may reach the log from here on. An outage begins at this moment, if at all. */
@@ -190,10 +190,10 @@ final class SimulatedSession implements ClientSession.Port {
             traced.put(command.session(), command.sequence());
             cluster.recorder()
                     .record(new TraceEvent.SessionCommanded(
-                            world.nowMicros(),
+                            scheduler.nowMicros(),
                             command.session(),
                             command.sequence(),
-                            Payload.operationOf(command.payload())));
+                            OperationPayload.operationOf(command.payload())));
             if (outagePlanned && random.nextInt(OUTAGES_ONE_IN) == 0) {
                 outagePlanned = false;
                 offlineUntilMillis = nowMillis() + random.nextLong(sessionTimeoutMillis, sessionTimeoutMillis * 3 / 2);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.driver.ApplyWork;
-import io.paxos.driver.Capture;
+import io.paxos.driver.ApplyTask;
+import io.paxos.driver.SnapshotContent;
 import io.paxos.driver.SnapshotFiles;
 import io.paxos.driver.SnapshotPorts;
-import io.paxos.driver.SnapshotRead;
+import io.paxos.driver.SnapshotReadRequest;
 import io.paxos.model.Founding;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
@@ -32,14 +32,14 @@ final class SimulatedSnapshots implements SnapshotPorts {
 
     private final SimulatedProcess process;
     private final SimulatedNode node;
-    private final Cluster cluster;
+    private final SimulatedCluster cluster;
     private final SnapshotFiles files;
     private final ArrayDeque<Task> tasks = new ArrayDeque<>();
     private long queuedBytes;
     private boolean busy;
     private boolean firstReceive = true;
 
-    SimulatedSnapshots(SimulatedProcess process, SimulatedNode node, Cluster cluster, SnapshotStore store) {
+    SimulatedSnapshots(SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, SnapshotStore store) {
         this.process = process;
         this.node = node;
         this.cluster = cluster;
@@ -58,7 +58,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
     private void next() {
         if (!busy && !tasks.isEmpty()) {
             busy = true;
-            cluster.world().after(node.forceMicros(), this::runNext);
+            cluster.scheduler().after(node.forceMicros(), this::runNext);
         }
     }
 
@@ -103,14 +103,14 @@ final class SimulatedSnapshots implements SnapshotPorts {
 
     @Override
     public void take(Founding founding) {
-        process.work(new ApplyWork.Take(founding));
+        process.work(new ApplyTask.Take(founding));
     }
 
     void unsupported() {
         process.give(driver -> driver.snapshots().notTaken(false));
     }
 
-    void write(Founding founding, Capture capture) {
+    void write(Founding founding, SnapshotContent capture) {
         later(CrashPoint.Step.WRITE, () -> {
             try {
                 SnapshotId id = files.write(founding, capture);
@@ -125,15 +125,15 @@ final class SimulatedSnapshots implements SnapshotPorts {
     // ---- serving --------------------------------------------------------------------------------------------
 
     @Override
-    public void read(SnapshotRead read) {
-        cluster.world().after(node.random().nextLong(1, cluster.weather().forceMostMicros + 1), () -> {
+    public void read(SnapshotReadRequest read) {
+        cluster.scheduler().after(node.random().nextLong(1, cluster.conditions().forceMostMicros + 1), () -> {
             if (!process.isDead()) {
                 answer(read);
             }
         });
     }
 
-    private void answer(SnapshotRead read) {
+    private void answer(SnapshotReadRequest read) {
         SnapshotFiles.Piece piece = SnapshotFiles.Piece.NONE;
         try {
             piece = files.read(read);
@@ -156,7 +156,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
         storing(CrashPoint.Step.RECEIVE, id, () -> {
             long offset = files.receive(id);
             if (firstReceive && offset > 0) {
-                cluster.tally().goneOnAfterRestart++;
+                cluster.tally().resumedAfterRestart++;
             }
             firstReceive = false;
             process.give(driver -> driver.snapshots().stored(id, offset));
@@ -183,7 +183,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
     public void install(SnapshotId id) {
         storing(CrashPoint.Step.FINISH, id, () -> {
             if (files.finish(id)) {
-                process.work(new ApplyWork.Install(id));
+                process.work(new ApplyTask.Install(id));
             }
         });
     }

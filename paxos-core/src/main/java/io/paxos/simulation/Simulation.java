@@ -95,10 +95,10 @@ public final class Simulation<S, I, O> {
         private static final long READS_SALT = 0x5eadL << 40;
 
         private final long seed;
-        private final World world;
+        private final VirtualTimeScheduler scheduler;
         private final RunConfig config;
-        private final Recorder recorder;
-        private final Cluster cluster;
+        private final EventRecorder recorder;
+        private final SimulatedCluster cluster;
         private final SimulatedClients<I, O> clients;
         private final SimulatedReads<I, O> reads;
         private long faultsEndedMicros;
@@ -107,14 +107,14 @@ public final class Simulation<S, I, O> {
 
         Run(long seed) {
             this.seed = seed;
-            this.world = new World(seed);
-            this.config = new RunConfig(options, world.newRandom(), world.randomApart("config"));
-            this.recorder = new Recorder(world, new Trace(options.traceEventsMax()), new Judges(properties.get()));
-            this.cluster = new Cluster(world, recorder, config, workload::newStateMachine);
+            this.scheduler = new VirtualTimeScheduler(seed);
+            this.config = new RunConfig(options, scheduler.newRandom(), scheduler.randomApart("config"));
+            this.recorder = new EventRecorder(scheduler, new Trace(options.traceEventsMax()), new Judges(properties.get()));
+            this.cluster = new SimulatedCluster(scheduler, recorder, config, workload::newStateMachine);
             this.clients = new SimulatedClients<>(cluster, workload);
             this.reads = new SimulatedReads<>(
                     cluster, workload, clients.historySoFar(), new SplittableRandom(seed ^ READS_SALT));
-            clients.tell(reads::acknowledged);
+            clients.setSlotListener(reads::acknowledged);
         }
 
         SimulationResult result() {
@@ -154,7 +154,7 @@ public final class Simulation<S, I, O> {
         }
 
         private void safetyPhase() {
-            Faults faults = new Faults(cluster);
+            FaultInjector faults = new FaultInjector(cluster);
             PlannedFaults planned = new PlannedFaults(cluster, options.faults());
             faults.begin();
             planned.begin();
@@ -164,9 +164,9 @@ public final class Simulation<S, I, O> {
         }
 
         private void livenessPhase() {
-            faultsEndedMicros = world.nowMicros();
+            faultsEndedMicros = scheduler.nowMicros();
             recorder.record(new TraceEvent.FaultsEnded(faultsEndedMicros));
-            clients.hurry();
+            clients.endFaults();
             reads.stop();
             runUntilSettled();
             if (!clients.isDone()) {
@@ -174,15 +174,15 @@ public final class Simulation<S, I, O> {
                 clients.stop();
                 runUntilSettled();
             }
-            recorder.record(new TraceEvent.RunEnded(world.nowMicros(), live()));
+            recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), live()));
         }
 
         private void runUntilSettled() {
             long deadline = deadline();
-            while (world.nowMicros() < deadline && !recorder.hasViolation() && !isSettled()) {
-                runUntil(world.nowMicros() + SLICE_MICROS);
+            while (scheduler.nowMicros() < deadline && !recorder.hasViolation() && !isSettled()) {
+                runUntil(scheduler.nowMicros() + SLICE_MICROS);
                 if (recoveryMillis < 0 && clients.hasProgressed()) {
-                    recoveryMillis = (world.nowMicros() - faultsEndedMicros) / 1_000;
+                    recoveryMillis = (scheduler.nowMicros() - faultsEndedMicros) / 1_000;
                 }
             }
         }
@@ -191,7 +191,7 @@ public final class Simulation<S, I, O> {
         private long deadline() {
             boolean voteLost = cluster.nodes().stream().anyMatch(SimulatedNode::hasLostItsVote);
             long timeouts = voteLost ? 3 * SETTLE_TIMEOUTS : SETTLE_TIMEOUTS;
-            return world.nowMicros() + timeouts * 1_000 * config.electionTimeoutMaxMillis();
+            return scheduler.nowMicros() + timeouts * 1_000 * config.electionTimeoutMaxMillis();
         }
 
         /**
@@ -204,10 +204,10 @@ public final class Simulation<S, I, O> {
             cluster.nodes().forEach(node -> node.crash(true));
             cluster.nodes().forEach(SimulatedNode::start);
             long deadline = deadline();
-            while (world.nowMicros() < deadline && !recorder.hasViolation() && !isEqual(applied)) {
-                runUntil(world.nowMicros() + SLICE_MICROS);
+            while (scheduler.nowMicros() < deadline && !recorder.hasViolation() && !isEqual(applied)) {
+                runUntil(scheduler.nowMicros() + SLICE_MICROS);
             }
-            recorder.record(new TraceEvent.RunEnded(world.nowMicros(), live()));
+            recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), live()));
         }
 
         private long mostApplied() {
@@ -220,9 +220,9 @@ public final class Simulation<S, I, O> {
         }
 
         private void runUntil(long untilMicros) {
-            while (!recorder.hasViolation() && world.nowMicros() < untilMicros) {
-                long slice = Math.min(untilMicros, world.nowMicros() + SLICE_MICROS);
-                while (world.runNext(slice)) {
+            while (!recorder.hasViolation() && scheduler.nowMicros() < untilMicros) {
+                long slice = Math.min(untilMicros, scheduler.nowMicros() + SLICE_MICROS);
+                while (scheduler.runNext(slice)) {
                     if (recorder.hasViolation()) {
                         return;
                     }
@@ -239,7 +239,7 @@ public final class Simulation<S, I, O> {
         private List<NodeId> live() {
             List<NodeId> live = new ArrayList<>();
             for (SimulatedNode node : cluster.nodes()) {
-                if (!node.isLostForGood()) {
+                if (!node.isLostPermanently()) {
                     live.add(node.id());
                 }
             }
@@ -270,7 +270,7 @@ public final class Simulation<S, I, O> {
                     .check(clients.history());
             if (verdict instanceof Verdict.NotLinearizable<I, O> wrong) {
                 recorder.judges()
-                        .report(new Judges.Violation("Linearizability", wrong.explanation(), world.nowMicros()));
+                        .report(new Judges.Violation("Linearizability", wrong.explanation(), scheduler.nowMicros()));
             } else if (verdict instanceof Verdict.Undecided<I, O> open) {
                 undecided = "key " + open.key() + ": the check of the history " + open.reason();
             }
@@ -279,7 +279,7 @@ public final class Simulation<S, I, O> {
         private SimulationMetrics metrics() {
             SimulatedClients.Tally tally = clients.tally();
             return new SimulationMetrics(
-                    world.nowMicros() / 1_000,
+                    scheduler.nowMicros() / 1_000,
                     tally.asked,
                     tally.answers(),
                     tally.refused,
@@ -290,7 +290,7 @@ public final class Simulation<S, I, O> {
                     recorder.trace().count(TraceEvent.Kind.LEADER_CHANGED),
                     recoveryMillis,
                     cluster.tally().installed,
-                    cluster.tally().goneOnAfterRestart,
+                    cluster.tally().resumedAfterRestart,
                     cluster.tally().tooLate);
         }
     }

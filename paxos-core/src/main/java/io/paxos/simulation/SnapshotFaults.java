@@ -5,47 +5,47 @@ import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Harm;
 
 /** Corrupts stored and transferred snapshots. It has its own random stream, so it does not affect other faults. */
-final class SnapshotFaults implements Chance.Fault {
+final class SnapshotFaults implements FaultScheduler.Fault {
 
-    private final Cluster cluster;
-    private final Chance chance;
+    private final SimulatedCluster cluster;
+    private final FaultScheduler faultScheduler;
 
-    SnapshotFaults(Cluster cluster) {
+    SnapshotFaults(SimulatedCluster cluster) {
         this.cluster = cluster;
-        this.chance = new Chance(cluster.world(), cluster.world().randomApart("faults of snapshots"));
+        this.faultScheduler = new FaultScheduler(cluster.scheduler(), cluster.scheduler().randomApart("faults of snapshots"));
     }
 
     @Override
     public void begin() {
         if (cluster.config().has(FaultClass.DAMAGED_SNAPSHOTS)) {
-            chance.often(700, this::damage);
+            faultScheduler.often(700, this::damage);
         }
         if (cluster.config().has(FaultClass.DAMAGED_PIECES)) {
             changePieces();
-            chance.often(1_000, this::changePieces);
+            faultScheduler.often(1_000, this::changePieces);
         }
     }
 
     @Override
     public void end() {
-        chance.end();
+        faultScheduler.end();
     }
 
     private void changePieces() {
-        cluster.weather().damagedPiecesPerMille = (int) chance.spread(1, 100);
+        cluster.conditions().damagedPiecesPerMille = (int) faultScheduler.spread(1, 100);
     }
 
     /** Corrupts a node's snapshots. Usually the node restarts and notices; otherwise a peer that fetches one does. */
     private void damage() {
-        SimulatedNode node = chance.oneOf(cluster.nodes());
+        SimulatedNode node = faultScheduler.oneOf(cluster.nodes());
         if (!cluster.canLose(node) || !othersKnow(node, node.disk().newestSnapshotSlot())) {
             return;
         }
-        boolean goesOn = chance.oneIn(4);
+        boolean goesOn = faultScheduler.oneIn(4);
         if (!goesOn) {
-            node.crash(chance.oneIn(2));
+            node.crash(faultScheduler.oneIn(2));
         }
-        String what = node.disk().damageSnapshots(chance.random());
+        String what = node.disk().damageSnapshots(faultScheduler.random());
         if (what != null) {
             node.damage();
             cluster.recorder()
@@ -62,7 +62,7 @@ final class SnapshotFaults implements Chance.Fault {
     private boolean othersKnow(SimulatedNode node, long slot) {
         for (SimulatedNode other : cluster.nodes()) {
             boolean sound =
-                    !other.isLearner() && !other.isLostForGood() && !other.isDamaged() && !other.hasLostItsVote();
+                    !other.isLearner() && !other.isLostPermanently() && !other.isDamaged() && !other.hasLostItsVote();
             if (other != node && sound && other.knownChosenDurably() < slot) {
                 return false;
             }

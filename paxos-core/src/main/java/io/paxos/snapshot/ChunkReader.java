@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import io.paxos.journal.Crc;
+import io.paxos.journal.Crc32c;
 import io.paxos.model.SnapshotId;
 import java.nio.ByteBuffer;
 
@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 final class ChunkReader {
 
     private final SnapshotFile file;
-    private final ByteBuffer buffer = ByteBuffer.allocate(Layout.BUFFER_BYTES);
+    private final ByteBuffer buffer = ByteBuffer.allocate(SnapshotLayout.BUFFER_BYTES);
     private int checksum;
     private long position;
     private byte kind;
@@ -24,11 +24,11 @@ final class ChunkReader {
 
     /** Reads the header, which must be complete. Call this first. */
     SnapshotMeta readHeader() throws SnapshotException {
-        ByteBuffer header = ByteBuffer.allocate(Layout.HEADER_BYTES);
+        ByteBuffer header = ByteBuffer.allocate(SnapshotLayout.HEADER_BYTES);
         file.read(header, 0);
         SnapshotMeta meta = SnapshotHeader.decode(header, file.path());
         checksum = SnapshotHeader.checksum(header);
-        position = Layout.HEADER_BYTES;
+        position = SnapshotLayout.HEADER_BYTES;
         return meta;
     }
 
@@ -39,22 +39,22 @@ final class ChunkReader {
      * @return false if no further complete chunk is available
      */
     boolean next(long limit) throws SnapshotException {
-        if (isAtEnd() || limit - position < Layout.HEAD_BYTES) {
+        if (isAtEnd() || limit - position < SnapshotLayout.HEAD_BYTES) {
             return false;
         }
-        buffer.clear().position(Layout.BUFFER_HEAD).limit(Layout.BUFFER_PAYLOAD);
+        buffer.clear().position(SnapshotLayout.BUFFER_HEAD).limit(SnapshotLayout.BUFFER_PAYLOAD);
         file.read(buffer, position);
-        int claimed = buffer.getInt(Layout.BUFFER_HEAD + 4);
-        byte next = requireHead(buffer.getInt(Layout.BUFFER_HEAD), claimed);
-        int bytes = Layout.HEAD_BYTES + claimed + Layout.CRC_BYTES;
+        int claimed = buffer.getInt(SnapshotLayout.BUFFER_HEAD + 4);
+        byte next = requireHead(buffer.getInt(SnapshotLayout.BUFFER_HEAD), claimed);
+        int bytes = SnapshotLayout.HEAD_BYTES + claimed + SnapshotLayout.CRC_BYTES;
         if (limit - position < bytes) {
             return false;
         }
-        buffer.limit(Layout.BUFFER_HEAD + bytes);
-        file.read(buffer, position + Layout.HEAD_BYTES);
+        buffer.limit(SnapshotLayout.BUFFER_HEAD + bytes);
+        file.read(buffer, position + SnapshotLayout.HEAD_BYTES);
         buffer.putInt(0, checksum);
-        int crcAt = Layout.BUFFER_PAYLOAD + claimed;
-        int expected = Crc.of(buffer, 0, crcAt);
+        int crcAt = SnapshotLayout.BUFFER_PAYLOAD + claimed;
+        int expected = Crc32c.of(buffer, 0, crcAt);
         if (buffer.getInt(crcAt) != expected) {
             throw damaged("the chunk does not match its checksum, or does not follow the previous chunk");
         }
@@ -66,10 +66,10 @@ final class ChunkReader {
     /** Checks kind and length before the length is used for a read. */
     private byte requireHead(int head, int claimed) throws SnapshotException {
         byte next = (byte) (head >>> 24);
-        boolean isKnown = next >= Layout.KIND_SESSIONS && next <= Layout.KIND_END && (head & 0xffffff) == 0;
-        boolean isFitting = next == Layout.KIND_END
-                ? claimed == Layout.END_PAYLOAD_BYTES
-                : claimed >= 1 && claimed <= Layout.PAYLOAD_BYTES_MAX;
+        boolean isKnown = next >= SnapshotLayout.KIND_SESSIONS && next <= SnapshotLayout.KIND_END && (head & 0xffffff) == 0;
+        boolean isFitting = next == SnapshotLayout.KIND_END
+                ? claimed == SnapshotLayout.END_PAYLOAD_BYTES
+                : claimed >= 1 && claimed <= SnapshotLayout.PAYLOAD_BYTES_MAX;
         if (!isKnown || !isFitting || next < kind) {
             throw damaged("the chunk has an invalid kind or length");
         }
@@ -77,8 +77,8 @@ final class ChunkReader {
     }
 
     private void take(byte next, int claimed, int bytes) throws SnapshotException {
-        if (next == Layout.KIND_END) {
-            buffer.position(Layout.BUFFER_PAYLOAD);
+        if (next == SnapshotLayout.KIND_END) {
+            buffer.position(SnapshotLayout.BUFFER_PAYLOAD);
             boolean agrees = buffer.getLong() == chunks
                     && buffer.getLong() == sessionsBytes
                     && buffer.getLong() == stateBytes
@@ -89,8 +89,8 @@ final class ChunkReader {
         } else {
             chunks++;
         }
-        sessionsBytes += next == Layout.KIND_SESSIONS ? claimed : 0;
-        stateBytes += next == Layout.KIND_STATE ? claimed : 0;
+        sessionsBytes += next == SnapshotLayout.KIND_SESSIONS ? claimed : 0;
+        stateBytes += next == SnapshotLayout.KIND_STATE ? claimed : 0;
         if (sessionsBytes > SnapshotStore.SESSIONS_BYTES_MAX) {
             throw damaged("there are more than " + SnapshotStore.SESSIONS_BYTES_MAX + " bytes of sessions");
         }
@@ -117,12 +117,12 @@ final class ChunkReader {
     }
 
     boolean isAtEnd() {
-        return kind == Layout.KIND_END;
+        return kind == SnapshotLayout.KIND_END;
     }
 
     /** Returns the offset of the current payload in {@link #array}. The next read overwrites the payload. */
     int payloadOffset() {
-        return Layout.BUFFER_PAYLOAD;
+        return SnapshotLayout.BUFFER_PAYLOAD;
     }
 
     int payloadLength() {
@@ -135,7 +135,7 @@ final class ChunkReader {
 
     /** Returns the current chunk with its head and checksum. */
     ByteBuffer chunk() {
-        return ByteBuffer.wrap(buffer.array(), Layout.BUFFER_HEAD, Layout.HEAD_BYTES + length + Layout.CRC_BYTES);
+        return ByteBuffer.wrap(buffer.array(), SnapshotLayout.BUFFER_HEAD, SnapshotLayout.HEAD_BYTES + length + SnapshotLayout.CRC_BYTES);
     }
 
     /** Returns the id of the snapshot. Valid after the end chunk has been read. */

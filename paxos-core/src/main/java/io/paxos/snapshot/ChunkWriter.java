@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import io.paxos.journal.Crc;
+import io.paxos.journal.Crc32c;
 import io.paxos.model.SnapshotId;
 import java.nio.ByteBuffer;
 
-/** Writes a snapshot file sequentially through a buffer of one chunk. {@link Layout} describes the checksums. */
+/** Writes a snapshot file sequentially through a buffer of one chunk. {@link SnapshotLayout} describes the checksums. */
 final class ChunkWriter {
 
     private final SnapshotFile file;
     private final long slot;
-    private final ByteBuffer buffer = ByteBuffer.allocate(Layout.BUFFER_BYTES);
-    private byte kind = Layout.KIND_SESSIONS;
+    private final ByteBuffer buffer = ByteBuffer.allocate(SnapshotLayout.BUFFER_BYTES);
+    private byte kind = SnapshotLayout.KIND_SESSIONS;
     private int checksum;
     private long position;
     private long chunks;
@@ -25,8 +25,8 @@ final class ChunkWriter {
         ByteBuffer header = SnapshotHeader.encode(meta);
         checksum = SnapshotHeader.checksum(header);
         file.write(header, 0);
-        position = Layout.HEADER_BYTES;
-        buffer.position(Layout.BUFFER_PAYLOAD);
+        position = SnapshotLayout.HEADER_BYTES;
+        buffer.position(SnapshotLayout.BUFFER_PAYLOAD);
     }
 
     /** Writes the whole session table. Call this before any state is written. */
@@ -34,7 +34,7 @@ final class ChunkWriter {
         put(bytes, 0, bytes.length);
         sessionsBytes = bytes.length;
         flush();
-        kind = Layout.KIND_STATE;
+        kind = SnapshotLayout.KIND_STATE;
     }
 
     /** Appends bytes of the state. */
@@ -47,7 +47,7 @@ final class ChunkWriter {
         int at = from;
         int end = from + length;
         while (at < end) {
-            int room = Layout.BUFFER_PAYLOAD + Layout.PAYLOAD_BYTES_MAX - buffer.position();
+            int room = SnapshotLayout.BUFFER_PAYLOAD + SnapshotLayout.PAYLOAD_BYTES_MAX - buffer.position();
             int some = Math.min(room, end - at);
             buffer.put(bytes, at, some);
             at += some;
@@ -59,29 +59,29 @@ final class ChunkWriter {
 
     /** Writes any buffered payload as a chunk. */
     private void flush() throws SnapshotException {
-        if (buffer.position() > Layout.BUFFER_PAYLOAD) {
+        if (buffer.position() > SnapshotLayout.BUFFER_PAYLOAD) {
             writeChunk();
             chunks++;
         }
     }
 
     private void writeChunk() throws SnapshotException {
-        int length = buffer.position() - Layout.BUFFER_PAYLOAD;
-        buffer.putInt(0, checksum).putInt(Layout.BUFFER_HEAD, kind << 24).putInt(Layout.BUFFER_HEAD + 4, length);
-        checksum = Crc.of(buffer, 0, buffer.position());
+        int length = buffer.position() - SnapshotLayout.BUFFER_PAYLOAD;
+        buffer.putInt(0, checksum).putInt(SnapshotLayout.BUFFER_HEAD, kind << 24).putInt(SnapshotLayout.BUFFER_HEAD + 4, length);
+        checksum = Crc32c.of(buffer, 0, buffer.position());
         buffer.putInt(checksum);
-        buffer.flip().position(Layout.BUFFER_HEAD);
+        buffer.flip().position(SnapshotLayout.BUFFER_HEAD);
         int bytes = buffer.remaining();
         file.write(buffer, position);
         position += bytes;
-        buffer.clear().position(Layout.BUFFER_PAYLOAD);
+        buffer.clear().position(SnapshotLayout.BUFFER_PAYLOAD);
     }
 
     /** Writes the end chunk, and returns the id of the snapshot. */
     SnapshotId end() throws SnapshotException {
         flush();
-        kind = Layout.KIND_END;
-        long length = position + Layout.END_BYTES;
+        kind = SnapshotLayout.KIND_END;
+        long length = position + SnapshotLayout.END_BYTES;
         buffer.putLong(chunks).putLong(sessionsBytes).putLong(stateBytes).putLong(length);
         writeChunk();
         return new SnapshotId(slot, position, checksum);

@@ -32,7 +32,7 @@ public final class IncomingSnapshot implements Closeable {
     private IncomingSnapshot(SnapshotStore store, SnapshotId id, SnapshotFile file) {
         this.store = store;
         this.id = id;
-        this.part = SnapshotNames.part(id);
+        this.part = SnapshotFileNames.part(id);
         this.file = file;
         this.chunks = new ChunkReader(file);
     }
@@ -40,7 +40,7 @@ public final class IncomingSnapshot implements Closeable {
     static IncomingSnapshot begin(SnapshotStore store, Storage storage, SnapshotId id, long forceEveryBytes)
             throws SnapshotException {
         return new IncomingSnapshot(
-                store, id, SnapshotFile.create(storage, SnapshotNames.part(id), forceEveryBytes, Pace.NONE));
+                store, id, SnapshotFile.create(storage, SnapshotFileNames.part(id), forceEveryBytes, WriteThrottle.NONE));
     }
 
     /**
@@ -52,9 +52,9 @@ public final class IncomingSnapshot implements Closeable {
             SnapshotStore store, Storage storage, SnapshotId id, long forceEveryBytes) {
         SnapshotFile file = null;
         try {
-            file = SnapshotFile.openToWrite(storage, SnapshotNames.part(id), forceEveryBytes);
+            file = SnapshotFile.openToWrite(storage, SnapshotFileNames.part(id), forceEveryBytes);
             IncomingSnapshot incoming = new IncomingSnapshot(store, id, file);
-            incoming.takeOver(file.size());
+            incoming.rewriteExistingChunks(file.size());
             return incoming;
         } catch (SnapshotException unusable) {
             if (file != null) {
@@ -68,11 +68,11 @@ public final class IncomingSnapshot implements Closeable {
      * Verifies and rewrites each existing chunk. After a failed force, pages can be readable and marked clean without
      * being on the disk. Only a new write makes the next force cover them.
      */
-    private void takeOver(long size) throws SnapshotException {
+    private void rewriteExistingChunks(long size) throws SnapshotException {
         if (size > id.bytes()) {
             throw mismatch("it has " + size + " bytes already, more than " + id.bytes());
         }
-        if (size < Layout.HEADER_BYTES) {
+        if (size < SnapshotLayout.HEADER_BYTES) {
             return;
         }
         try {
@@ -145,7 +145,7 @@ public final class IncomingSnapshot implements Closeable {
     }
 
     private void check() throws SnapshotException {
-        if (meta == null && offset >= Layout.HEADER_BYTES) {
+        if (meta == null && offset >= SnapshotLayout.HEADER_BYTES) {
             meta = requireOurs(chunks.readHeader());
         }
         if (meta != null) {
@@ -200,7 +200,7 @@ public final class IncomingSnapshot implements Closeable {
         }
         isOpen = false;
         file.close();
-        store.publish(id, part, Pace.NONE);
+        store.publish(id, part, WriteThrottle.NONE);
         return id;
     }
 

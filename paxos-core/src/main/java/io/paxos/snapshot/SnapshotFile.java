@@ -20,10 +20,10 @@ final class SnapshotFile implements Closeable {
     private final StorageFile file;
     private final String path;
     private final long forceEveryBytes;
-    private final Pace pace;
+    private final WriteThrottle pace;
     private long unforcedBytes;
 
-    private SnapshotFile(Storage storage, StorageFile file, String path, long forceEveryBytes, Pace pace) {
+    private SnapshotFile(Storage storage, StorageFile file, String path, long forceEveryBytes, WriteThrottle pace) {
         this.storage = storage;
         this.file = file;
         this.path = path;
@@ -31,7 +31,7 @@ final class SnapshotFile implements Closeable {
         this.pace = pace;
     }
 
-    static SnapshotFile create(Storage storage, String name, long forceEveryBytes, Pace pace) throws SnapshotException {
+    static SnapshotFile create(Storage storage, String name, long forceEveryBytes, WriteThrottle pace) throws SnapshotException {
         String path = storage + "/" + name;
         try {
             return new SnapshotFile(storage, storage.create(name), path, forceEveryBytes, pace);
@@ -43,7 +43,7 @@ final class SnapshotFile implements Closeable {
     static SnapshotFile openToWrite(Storage storage, String name, long forceEveryBytes) throws SnapshotException {
         String path = storage + "/" + name;
         try {
-            return new SnapshotFile(storage, storage.openToWrite(name), path, forceEveryBytes, Pace.NONE);
+            return new SnapshotFile(storage, storage.openToWrite(name), path, forceEveryBytes, WriteThrottle.NONE);
         } catch (IOException failed) {
             throw SnapshotException.failed(path, "cannot be opened to write", failed);
         }
@@ -52,7 +52,7 @@ final class SnapshotFile implements Closeable {
     static SnapshotFile open(Storage storage, String name) throws SnapshotException {
         String path = storage + "/" + name;
         try {
-            return new SnapshotFile(storage, storage.open(name), path, Long.MAX_VALUE, Pace.NONE);
+            return new SnapshotFile(storage, storage.open(name), path, Long.MAX_VALUE, WriteThrottle.NONE);
         } catch (IOException failed) {
             throw SnapshotException.failed(path, "cannot be opened", failed);
         }

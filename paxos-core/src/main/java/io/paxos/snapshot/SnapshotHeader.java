@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import io.paxos.journal.Crc;
+import io.paxos.journal.Crc32c;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Membership;
@@ -22,14 +22,14 @@ import java.nio.ByteBuffer;
 final class SnapshotHeader {
 
     private static final long MAGIC = 0x5041584f53534e50L; // "PAXOSSNP"
-    private static final int CRC_OFFSET = Layout.HEADER_BYTES - Layout.CRC_BYTES;
+    private static final int CRC_OFFSET = SnapshotLayout.HEADER_BYTES - SnapshotLayout.CRC_BYTES;
 
     private SnapshotHeader() {}
 
     static ByteBuffer encode(SnapshotMeta meta) {
-        ByteBuffer out = ByteBuffer.allocate(Layout.HEADER_BYTES);
+        ByteBuffer out = ByteBuffer.allocate(SnapshotLayout.HEADER_BYTES);
         out.putLong(MAGIC)
-                .putShort((short) Layout.FORMAT_VERSION)
+                .putShort((short) SnapshotLayout.FORMAT_VERSION)
                 .putShort((short) 0)
                 .putInt(0);
         out.putLong(meta.founding().high()).putLong(meta.founding().low());
@@ -37,7 +37,7 @@ final class SnapshotHeader {
         out.putInt(MembershipCodec.encodedLength(meta.membership()));
         MembershipCodec.encode(meta.membership(), out);
         out.putInt(0);
-        out.putInt(CRC_OFFSET, Crc.of(out, 0, CRC_OFFSET));
+        out.putInt(CRC_OFFSET, Crc32c.of(out, 0, CRC_OFFSET));
         return out.rewind();
     }
 
@@ -56,13 +56,13 @@ final class SnapshotHeader {
         if (in.getLong(0) != MAGIC) {
             throw SnapshotException.damaged(file, 0, "the file is not a snapshot");
         }
-        if (Crc.of(in, 0, CRC_OFFSET) != checksum(in)) {
+        if (Crc32c.of(in, 0, CRC_OFFSET) != checksum(in)) {
             throw SnapshotException.damaged(file, 0, "the header does not match its checksum");
         }
         in.position(Long.BYTES);
         int version = Short.toUnsignedInt(in.getShort());
         int flags = Short.toUnsignedInt(in.getShort());
-        if (version != Layout.FORMAT_VERSION || flags != 0) {
+        if (version != SnapshotLayout.FORMAT_VERSION || flags != 0) {
             throw unsupported(file, "format version " + version + " with flags " + flags);
         }
         in.getInt();
@@ -90,6 +90,6 @@ final class SnapshotHeader {
         return new SnapshotException(
                 SnapshotException.Kind.UNSUPPORTED,
                 file,
-                what + " is not supported; this release reads format version " + Layout.FORMAT_VERSION);
+                what + " is not supported; this release reads format version " + SnapshotLayout.FORMAT_VERSION);
     }
 }

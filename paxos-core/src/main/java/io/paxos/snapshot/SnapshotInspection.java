@@ -50,14 +50,14 @@ public record SnapshotInspection(String file, long slot, long bytes, State state
     public static List<SnapshotInspection> of(Storage storage) throws IOException {
         List<SnapshotInspection> found = new ArrayList<>();
         for (String name : storage.list()) {
-            long slot = SnapshotNames.slotOf(name);
-            SnapshotId part = SnapshotNames.partOf(name);
+            long slot = SnapshotFileNames.slotOf(name);
+            SnapshotId part = SnapshotFileNames.partOf(name);
             if (slot > 0) {
                 found.add(read(storage, name, slot));
             } else if (part != null) {
                 found.add(new SnapshotInspection(name, part.slot(), size(storage, name), State.PART, "of " + part));
-            } else if (SnapshotNames.isAside(name) || SnapshotNames.isDamaged(name)) {
-                State state = SnapshotNames.isAside(name) ? State.UNFINISHED : State.SET_ASIDE;
+            } else if (SnapshotFileNames.isTemporary(name) || SnapshotFileNames.isDamaged(name)) {
+                State state = SnapshotFileNames.isTemporary(name) ? State.UNFINISHED : State.SET_ASIDE;
                 found.add(new SnapshotInspection(name, 0, size(storage, name), state, ""));
             }
         }
@@ -68,7 +68,7 @@ public record SnapshotInspection(String file, long slot, long bytes, State state
         long bytes = 0;
         try (SnapshotFile file = SnapshotFile.open(storage, name)) {
             bytes = file.size();
-            SnapshotReader.verify(file, slot, Pace.NONE);
+            SnapshotReader.verify(file, slot, WriteThrottle.NONE);
             return new SnapshotInspection(name, slot, bytes, State.WHOLE, "");
         } catch (SnapshotException unusable) {
             State state = unusable.kind() == SnapshotException.Kind.DAMAGED ? State.DAMAGED : State.UNUSABLE;

@@ -35,7 +35,7 @@ public final class SnapshotReader implements Closeable {
         meta = readHeader(file, chunks, id.slot());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         nextChunk();
-        while (chunks.kind() == Layout.KIND_SESSIONS) {
+        while (chunks.kind() == SnapshotLayout.KIND_SESSIONS) {
             bytes.write(chunks.array(), chunks.payloadOffset(), chunks.payloadLength());
             nextChunk();
         }
@@ -48,9 +48,9 @@ public final class SnapshotReader implements Closeable {
      * @throws SnapshotException of kind {@code DAMAGED} or {@code UNSUPPORTED} if it is no usable snapshot of the slot,
      *     or {@code FAILED} if a read fails
      */
-    static SnapshotId verify(SnapshotFile file, long slot, Pace pace) throws SnapshotException {
+    static SnapshotId verify(SnapshotFile file, long slot, WriteThrottle pace) throws SnapshotException {
         long size = file.size();
-        if (size < Layout.FILE_BYTES_MIN) {
+        if (size < SnapshotLayout.FILE_BYTES_MIN) {
             throw SnapshotException.damaged(file.path(), size, "it is cut short, at " + size + " bytes");
         }
         ChunkReader chunks = new ChunkReader(file);

@@ -41,7 +41,7 @@ public final class SnapshotStore {
 
     private final Storage storage;
     private final long forceEveryBytes;
-    private final KeptSnapshots kept = new KeptSnapshots();
+    private final RetainedSnapshots kept = new RetainedSnapshots();
     private @Nullable SnapshotWriter writer;
     private @Nullable IncomingSnapshot incoming;
 
@@ -65,16 +65,16 @@ public final class SnapshotStore {
         SnapshotStore store = new SnapshotStore(storage, forceEveryBytes);
         boolean isEmpty = true;
         for (String name : store.list()) {
-            long slot = SnapshotNames.slotOf(name);
-            if (SnapshotNames.isAside(name)) {
+            long slot = SnapshotFileNames.slotOf(name);
+            if (SnapshotFileNames.isTemporary(name)) {
                 store.deleteLeftover(name);
             } else if (slot > 0) {
                 isEmpty = false;
-                store.glance(name, slot);
+                store.readIdUnchecked(name, slot);
             }
         }
         SnapshotId partial = store.partial();
-        store.deletePartsBut(partial);
+        store.deletePartsExcept(partial);
         if (!isEmpty) {
             // The last process may have crashed right after a rename. The name must be durable before a trim.
             store.forceDirectory();
@@ -83,11 +83,11 @@ public final class SnapshotStore {
     }
 
     /** Takes the id from the end of the file, without the cost of verifying it. */
-    private void glance(String name, long slot) {
+    private void readIdUnchecked(String name, long slot) {
         try (SnapshotFile file = SnapshotFile.open(storage, name)) {
             long bytes = file.size();
-            if (bytes >= Layout.FILE_BYTES_MIN) {
-                ByteBuffer end = ByteBuffer.allocate(Long.BYTES + Layout.CRC_BYTES);
+            if (bytes >= SnapshotLayout.FILE_BYTES_MIN) {
+                ByteBuffer end = ByteBuffer.allocate(Long.BYTES + SnapshotLayout.CRC_BYTES);
                 file.read(end, bytes - end.capacity());
                 if (end.getLong(0) == bytes) {
                     kept.add(new SnapshotId(slot, bytes, end.getInt(Long.BYTES)));
@@ -97,7 +97,7 @@ public final class SnapshotStore {
         } catch (SnapshotException | IllegalArgumentException unreadable) {
             LOG.warn("cannot identify snapshot file {}/{}: {}", storage, name, IoFailures.describe(unreadable));
         }
-        kept.doubt(slot);
+        kept.markUncertain(slot);
     }
 
     // ---- listing ----
@@ -124,9 +124,9 @@ public final class SnapshotStore {
     public NewestSnapshot newest() {
         List<DamagedSnapshot> damaged = new ArrayList<>();
         for (long slot : kept.candidates()) {
-            String name = SnapshotNames.snap(slot);
+            String name = SnapshotFileNames.snap(slot);
             try {
-                SnapshotId id = verify(name, slot, Pace.NONE);
+                SnapshotId id = verify(name, slot, WriteThrottle.NONE);
                 kept.confirm(id);
                 deleteUnneeded();
                 return new NewestSnapshot(id, damaged);
@@ -135,7 +135,7 @@ public final class SnapshotStore {
                 String now = isDamaged ? setAside(slot) : name;
                 damaged.add(new DamagedSnapshot(now, unusable.offset(), reasonOf(unusable)));
                 if (now.equals(name)) {
-                    kept.doubt(slot);
+                    kept.markUncertain(slot);
                 } else {
                     kept.remove(slot);
                 }
@@ -151,7 +151,7 @@ public final class SnapshotStore {
         return String.valueOf(unusable.getMessage());
     }
 
-    private SnapshotId verify(String name, long slot, Pace pace) throws SnapshotException {
+    private SnapshotId verify(String name, long slot, WriteThrottle pace) throws SnapshotException {
         try (SnapshotFile file = SnapshotFile.open(storage, name)) {
             return SnapshotReader.verify(file, slot, pace);
         }
@@ -159,11 +159,11 @@ public final class SnapshotStore {
 
     /** Renames a damaged snapshot. Returns its new name, or the old one if the rename fails. */
     private String setAside(long slot) {
-        String name = SnapshotNames.snap(slot);
-        String aside = SnapshotNames.damaged(slot);
+        String name = SnapshotFileNames.snap(slot);
+        String aside = SnapshotFileNames.damaged(slot);
         try {
             for (String each : storage.list()) {
-                if (SnapshotNames.isDamaged(each) && !each.equals(aside)) {
+                if (SnapshotFileNames.isDamaged(each) && !each.equals(aside)) {
                     storage.delete(each);
                 }
             }
@@ -178,7 +178,7 @@ public final class SnapshotStore {
     private void reportSetAside(List<DamagedSnapshot> damaged) {
         try {
             for (String name : list()) {
-                if (SnapshotNames.isDamaged(name)) {
+                if (SnapshotFileNames.isDamaged(name)) {
                     String reason = "snapshot file " + storage + "/" + name
                             + ": an earlier start found it damaged and renamed it";
                     damaged.add(new DamagedSnapshot(name, -1, reason));
@@ -193,7 +193,7 @@ public final class SnapshotStore {
 
     /** Begins to write a snapshot without a throttle. */
     public SnapshotWriter create(SnapshotMeta meta, byte[] sessions) throws SnapshotException {
-        return create(meta, sessions, Pace.NONE);
+        return create(meta, sessions, WriteThrottle.NONE);
     }
 
     /**
@@ -204,7 +204,7 @@ public final class SnapshotStore {
      * @throws SnapshotException of kind {@code STALE} if a snapshot of this slot or a later one exists
      * @throws IllegalStateException if another snapshot is being written
      */
-    public SnapshotWriter create(SnapshotMeta meta, byte[] sessions, Pace pace) throws SnapshotException {
+    public SnapshotWriter create(SnapshotMeta meta, byte[] sessions, WriteThrottle pace) throws SnapshotException {
         if (sessions.length > SESSIONS_BYTES_MAX) {
             throw new IllegalArgumentException("snapshot sessions: " + sessions.length
                     + " bytes are outside the allowed range 0.." + SESSIONS_BYTES_MAX);
@@ -212,7 +212,7 @@ public final class SnapshotStore {
         if (writer != null && writer.isOpen()) {
             throw new IllegalStateException("snapshot store " + storage + ": a snapshot is being written");
         }
-        String aside = SnapshotNames.aside(meta.slot());
+        String aside = SnapshotFileNames.temporary(meta.slot());
         requireNewer(meta.slot(), aside);
         if (list().contains(aside)) {
             deleteLeftover(aside); // left by a failed attempt
@@ -241,9 +241,9 @@ public final class SnapshotStore {
         if (incoming != null && incoming.isOpen()) {
             throw new IllegalStateException("snapshot store " + storage + ": a snapshot is being received");
         }
-        String part = SnapshotNames.part(id);
+        String part = SnapshotFileNames.part(id);
         requireNewer(id.slot(), part);
-        deletePartsBut(id);
+        deletePartsExcept(id);
         IncomingSnapshot received = null;
         if (list().contains(part)) {
             received = IncomingSnapshot.resume(this, storage, id, forceEveryBytes);
@@ -262,7 +262,7 @@ public final class SnapshotStore {
     public @Nullable SnapshotId partial() throws SnapshotException {
         SnapshotId best = null;
         for (String name : list()) {
-            SnapshotId id = SnapshotNames.partOf(name);
+            SnapshotId id = SnapshotFileNames.partOf(name);
             if (id != null && id.slot() > kept.newestSlot() && (best == null || id.slot() > best.slot())) {
                 best = id;
             }
@@ -270,9 +270,9 @@ public final class SnapshotStore {
         return best;
     }
 
-    private void deletePartsBut(@Nullable SnapshotId wanted) throws SnapshotException {
+    private void deletePartsExcept(@Nullable SnapshotId wanted) throws SnapshotException {
         for (String name : list()) {
-            if (SnapshotNames.isPart(name) && (wanted == null || !name.equals(SnapshotNames.part(wanted)))) {
+            if (SnapshotFileNames.isPart(name) && (wanted == null || !name.equals(SnapshotFileNames.part(wanted)))) {
                 deleteLeftover(name);
             }
         }
@@ -287,8 +287,8 @@ public final class SnapshotStore {
     }
 
     /** Publishes a complete, forced file as a snapshot. Deletes the file if that fails. */
-    synchronized void publish(SnapshotId id, String from, Pace pace) throws SnapshotException {
-        String name = SnapshotNames.snap(id.slot());
+    synchronized void publish(SnapshotId id, String from, WriteThrottle pace) throws SnapshotException {
+        String name = SnapshotFileNames.snap(id.slot());
         String now = from;
         boolean isPublished = false;
         try {
@@ -324,7 +324,7 @@ public final class SnapshotStore {
 
     private void deleteUnneeded() {
         for (SnapshotId each : kept.removeUnneeded()) {
-            deleteLeftover(SnapshotNames.snap(each.slot()));
+            deleteLeftover(SnapshotFileNames.snap(each.slot()));
         }
     }
 
@@ -390,7 +390,7 @@ public final class SnapshotStore {
     }
 
     private SnapshotFile openKept(SnapshotId id) throws SnapshotException {
-        String name = SnapshotNames.snap(id.slot());
+        String name = SnapshotFileNames.snap(id.slot());
         if (kept.contains(id)) {
             try {
                 return SnapshotFile.open(storage, name);

@@ -23,19 +23,19 @@ public final class SnapshotWriter implements Closeable {
 
     private final SnapshotStore store;
     private final SnapshotFile file;
-    private final String aside;
-    private final Pace pace;
+    private final String temporaryName;
+    private final WriteThrottle pace;
     private final ChunkWriter chunks;
     private final DataOutputStream state = new DataOutputStream(new StateStream());
     private volatile boolean isOpen = true;
     private @Nullable IOException failure;
 
     /** Writes the header and the session table. If this fails, the caller deletes the file. */
-    SnapshotWriter(SnapshotStore store, SnapshotFile file, String aside, SnapshotMeta meta, byte[] sessions, Pace pace)
+    SnapshotWriter(SnapshotStore store, SnapshotFile file, String temporaryName, SnapshotMeta meta, byte[] sessions, WriteThrottle pace)
             throws SnapshotException {
         this.store = store;
         this.file = file;
-        this.aside = aside;
+        this.temporaryName = temporaryName;
         this.pace = pace;
         chunks = new ChunkWriter(file, meta);
         chunks.sessions(sessions);
@@ -65,7 +65,7 @@ public final class SnapshotWriter implements Closeable {
         }
         isOpen = false;
         file.close();
-        store.publish(id, aside, pace);
+        store.publish(id, temporaryName, pace);
         return id;
     }
 
@@ -74,7 +74,7 @@ public final class SnapshotWriter implements Closeable {
         if (isOpen) {
             isOpen = false;
             file.close();
-            store.deleteLeftover(aside);
+            store.deleteLeftover(temporaryName);
         }
     }
 

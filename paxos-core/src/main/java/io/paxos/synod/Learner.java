@@ -29,7 +29,7 @@ public record Learner(
         VoterSet votes,
         @Nullable Value chosen) {
 
-    static Learner ignorant(Membership group) {
+    static Learner initial(Membership group) {
         return new Learner(group, Ballot.NONE, VoterSet.EMPTY, null);
     }
 

@@ -41,7 +41,7 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
             throw new IllegalArgumentException("memory: the vote's ballot " + vote.ballot()
                     + " is outside the allowed range up to the promise " + remembered.promised());
         }
-        return new Member(self, new Acceptor(remembered), Proposer.idle(group), Learner.ignorant(group));
+        return new Member(self, new Acceptor(remembered), Proposer.idle(group), Learner.initial(group));
     }
 
     /**

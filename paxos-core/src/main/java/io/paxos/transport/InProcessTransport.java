@@ -35,7 +35,7 @@ public final class InProcessTransport implements Transport {
     private final InProcessNetwork network;
     private final NodeId node;
     private final long linkBytesMax;
-    private final BootRegister boots;
+    private final BootRegistry boots;
     private final AtomicReference<@Nullable Member> member = new AtomicReference<>();
     private final LongAdder dropped = new LongAdder();
     private final LongAdder received = new LongAdder();
@@ -48,7 +48,7 @@ public final class InProcessTransport implements Transport {
 
     private volatile boolean closed;
 
-    private record Member(BootRegister.TransportStart start, Receiver receiver) {
+    private record Member(BootRegistry.TransportStart start, Receiver receiver) {
         Introduction self() {
             return start.self();
         }
@@ -64,7 +64,7 @@ public final class InProcessTransport implements Transport {
         this.network = network;
         this.node = node;
         this.linkBytesMax = linkBytesMax;
-        this.boots = new BootRegister(node);
+        this.boots = new BootRegistry(node);
     }
 
     @Override
@@ -73,7 +73,7 @@ public final class InProcessTransport implements Transport {
             throw new IllegalArgumentException(
                     "self: " + self.self() + " starts a transport that was made for " + node);
         }
-        Member started = new Member(new BootRegister.TransportStart(self, network.nextRun()), receiver);
+        Member started = new Member(new BootRegistry.TransportStart(self, network.nextRun()), receiver);
         if (closed || !member.compareAndSet(null, started)) {
             throw new IllegalStateException("the in-process transport of " + node + " was started or closed before");
         }

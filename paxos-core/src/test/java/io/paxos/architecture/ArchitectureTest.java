@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks the main code against {@link Rooms} and {@link Words}. docs/architecture.md describes the layers. */
+/** Checks the main code against {@link LayerTable} and {@link BannedApis}. docs/architecture.md describes the layers. */
 class ArchitectureTest {
     private static JavaClasses library;
 
-    private final HouseRules rules = new HouseRules("io.paxos");
+    private final LayerRules rules = new LayerRules("io.paxos");
 
     @BeforeAll
     static void importClasses() {

@@ -2,8 +2,8 @@
 package io.paxos.cost;
 
 import io.paxos.callback.CallbackDispatcher;
-import io.paxos.driver.DiskPatience;
-import io.paxos.driver.DiskReport;
+import io.paxos.driver.DiskTimeouts;
+import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverStatus;
@@ -16,10 +16,10 @@ import io.paxos.model.FoundingPlan;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
-import io.paxos.runtime.NodeParts;
+import io.paxos.runtime.NodeComponents;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.RuntimeListener;
 import io.paxos.session.client.CommandOutcome;
@@ -42,7 +42,7 @@ final class NodesUnderLoad implements Closeable {
 
     private static final ClusterId CLUSTER = new ClusterId("cost");
     private static final Timing TIMING = new Timing(400, 1_500, 2_000, 60_000);
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
 
     private final List<NodeRuntime> nodes = new ArrayList<>();
     private final List<CountedStorage> storages = new ArrayList<>();
@@ -55,7 +55,7 @@ final class NodesUnderLoad implements Closeable {
         for (NodeId voter : voters) {
             CountedStorage storage = new CountedStorage(new FileStorage(directory.resolve(voter.toString())));
             SegmentedJournal.format(storage, CLUSTER, voter, new Incarnation(7_000 + voter.number()));
-            NodeRuntime node = new NodeRuntime(new NodeParts(
+            NodeRuntime node = new NodeRuntime(new NodeComponents(
                     CLUSTER,
                     plan,
                     // As in TurnedMember: what is written and forced is what commands ask for.
@@ -63,7 +63,7 @@ final class NodesUnderLoad implements Closeable {
                     SnapshotStore.open(storage),
                     network.transport(voter),
                     entry -> new byte[Long.BYTES],
-                    DriverOptions.of(TIMING, Limits.DEFAULT, 1 << 28, 1 << 28, DiskPatience.of(TIMING, 60_000)),
+                    DriverOptions.of(TIMING, ProtocolLimits.DEFAULT, 1 << 28, 1 << 28, DiskTimeouts.of(TIMING, 60_000)),
                     100_000,
                     1 << 30,
                     100,
@@ -76,7 +76,7 @@ final class NodesUnderLoad implements Closeable {
             storages.add(storage);
         }
         for (NodeRuntime node : nodes) {
-            if (!node.awaitReady(PATIENCE_SECONDS * 1_000)) {
+            if (!node.awaitReady(TIMEOUT_SECONDS * 1_000)) {
                 throw new IllegalStateException("a node is not ready: " + node.status());
             }
         }
@@ -118,8 +118,8 @@ final class NodesUnderLoad implements Closeable {
                 throw new IllegalStateException(String.valueOf(refused));
             }
         }
-        if (!answered.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException(answered.getCount() + " commands were not applied in " + PATIENCE_SECONDS
+        if (!answered.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            throw new IllegalStateException(answered.getCount() + " commands were not applied in " + TIMEOUT_SECONDS
                     + " s: " + nodes.get(leader).status());
         }
     }
@@ -138,7 +138,7 @@ final class NodesUnderLoad implements Closeable {
         public void ready() {}
 
         @Override
-        public void diskChanged(DiskReport disk) {}
+        public void diskChanged(DiskStatus disk) {}
 
         @Override
         public void diverged(Divergence divergence) {}

@@ -2,18 +2,18 @@
 package io.paxos.cost;
 
 import io.paxos.driver.AppliedReport;
-import io.paxos.driver.ApplySequence;
-import io.paxos.driver.ApplyWork;
+import io.paxos.driver.LogApplier;
+import io.paxos.driver.ApplyTask;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverPorts;
 import io.paxos.driver.JournalRead;
-import io.paxos.driver.Restored;
+import io.paxos.driver.RestorePoint;
 import io.paxos.driver.SnapshotPorts;
-import io.paxos.driver.SnapshotRead;
-import io.paxos.driver.Submission;
-import io.paxos.driver.SubmissionWindow;
+import io.paxos.driver.SnapshotReadRequest;
+import io.paxos.driver.SubmittedCommand;
+import io.paxos.driver.SubmissionLimiter;
 import io.paxos.journal.FileStorage;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
@@ -30,7 +30,7 @@ import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
@@ -75,8 +75,8 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     private final Map<Part, Long> allocated = new EnumMap<>(Part.class);
     private final NodeId node;
     private final SegmentedJournal journal;
-    private final ApplySequence apply;
-    private final SubmissionWindow window = new SubmissionWindow(100_000, 1 << 30);
+    private final LogApplier apply;
+    private final SubmissionLimiter window = new SubmissionLimiter(100_000, 1 << 30);
     private final Driver driver;
     private final List<Frame> received = new ArrayList<>();
     private final List<Frame> frames = new ArrayList<>();
@@ -84,7 +84,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     private final List<Write> writes = new ArrayList<>();
     private final List<DurableRecord> records = new ArrayList<>();
     private final List<Proposal> chosen = new ArrayList<>();
-    private final List<Submission> submissions = new ArrayList<>();
+    private final List<SubmittedCommand> submissions = new ArrayList<>();
     private final ByteBuffer frame = ByteBuffer.allocateDirect(FRAME_BYTES_MAX);
     private long forcedWrite;
     private AppliedReport applied;
@@ -98,11 +98,11 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         // Nothing is obtained ahead: what is forced and written is what commands ask for, from the first one on.
         journal = SegmentedJournal.open(storage, CLUSTER, node, new JournalOptions(512 << 20));
         var remembered = journal.recovered();
-        DriverOptions options = DriverOptions.of(Timing.DEFAULT, Limits.DEFAULT, 1 << 28, 1 << 28, 30_000);
+        DriverOptions options = DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 28, 1 << 28, 30_000);
         Replica replica = new Replica(
                 remembered, plan, new FoundingId(7, number), options.timing(), options.limits(), 31L * number);
-        driver = new Driver(replica, remembered, Restored.NOTHING, options, window, this, 31L * number);
-        apply = new ApplySequence(
+        driver = new Driver(replica, remembered, RestorePoint.NOTHING, options, window, this, 31L * number);
+        apply = new LogApplier(
                 entry -> new byte[Long.BYTES], SessionId.ofNode(remembered.self()), remembered.boot());
         for (Part part : Part.values()) {
             allocated.put(part, 0L);
@@ -131,11 +131,11 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     }
 
     /** The caller has room for it in mind: there is some for 100,000. */
-    void submit(byte[] payload, Submission.Completion completion) {
+    void submit(byte[] payload, SubmittedCommand.Completion completion) {
         if (!window.tryReserve(payload.length)) {
             throw new IllegalStateException("no room for a submission");
         }
-        submissions.add(new Submission(payload, 60_000, completion));
+        submissions.add(new SubmittedCommand(payload, 60_000, completion));
     }
 
     // ---- a turn of each part --------------------------------------------------------------------------------
@@ -143,7 +143,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     void turn(long nowMillis) throws IOException {
         decode();
         long before = ThreadCosts.allocatedHere();
-        driver.beginTurn(nowMillis);
+        driver.beginIteration(nowMillis);
         for (int i = 0; i < received.size(); i++) {
             driver.receive(received.get(i));
         }
@@ -160,7 +160,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         submissions.clear();
         forcedWrite = 0;
         applied = null;
-        driver.endTurn();
+        driver.endIteration();
         count(Part.TURN, before);
         encode();
         append();
@@ -248,7 +248,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     }
 
     @Override
-    public void read(ApplyWork.Reads reads) {
+    public void read(ApplyTask.Reads reads) {
         throw new IllegalStateException("nobody reads");
     }
 
@@ -274,7 +274,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     public void take(Founding founding) {}
 
     @Override
-    public void read(SnapshotRead read) {}
+    public void read(SnapshotReadRequest read) {}
 
     @Override
     public void receive(SnapshotId id) {}

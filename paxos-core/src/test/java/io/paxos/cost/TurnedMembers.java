@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.cost;
 
-import io.paxos.driver.Submission;
+import io.paxos.driver.SubmittedCommand;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
@@ -66,7 +66,7 @@ final class TurnedMembers implements Closeable {
     /** Submits so many commands at the leader at once, and turns all members until all are answered and none has anything to do. */
     void round(byte[][] payloads) {
         done = 0;
-        Submission.Completion completion = this::completed;
+        SubmittedCommand.Completion completion = this::completed;
         for (byte[] payload : payloads) {
             leader.submit(payload, completion);
         }

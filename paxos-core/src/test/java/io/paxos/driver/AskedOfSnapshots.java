@@ -11,7 +11,7 @@ import java.util.List;
 final class AskedOfSnapshots implements SnapshotPorts {
 
     final List<String> asked = new ArrayList<>();
-    final List<SnapshotRead> reads = new ArrayList<>();
+    final List<SnapshotReadRequest> reads = new ArrayList<>();
 
     List<String> take() {
         List<String> all = List.copyOf(asked);
@@ -25,7 +25,7 @@ final class AskedOfSnapshots implements SnapshotPorts {
     }
 
     @Override
-    public void read(SnapshotRead read) {
+    public void read(SnapshotReadRequest read) {
         asked.add("read " + read.wanted() + " from " + read.offset() + ", " + read.length());
         reads.add(read);
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** When a disk is sick and when it is well again. Catches: no hysteresis, and one that never ends. */
 class DiskHealthTest {
 
-    private final DiskHealth disk = new DiskHealth(new DiskPatience(500, 2_000, 30_000));
+    private final DiskHealth disk = new DiskHealth(new DiskTimeouts(500, 2_000, 30_000));
 
     @Test
     void aWriteOlderThanTheBoundMakesItSlowAndOneThatIsAsOldDoesNot() {
@@ -53,9 +53,9 @@ class DiskHealthTest {
 
     @Test
     void itSaysWhatIsWrong() {
-        assertEquals(DiskReport.WELL, disk.report());
+        assertEquals(DiskStatus.HEALTHY, disk.report());
         disk.observe(812, 1_000);
-        assertEquals(new DiskReport(false, true, List.of("disk slow: oldest write 812 ms")), disk.report());
+        assertEquals(new DiskStatus(false, true, List.of("disk slow: oldest write 812 ms")), disk.report());
         disk.observe(0, 1_300);
         assertEquals(
                 List.of("disk slow: oldest write was 812 ms, well again for 300 of 2000 ms"),
@@ -69,23 +69,23 @@ class DiskHealthTest {
         assertFalse(disk.report().mayVote());
         disk.space(true, "");
         disk.observe(0, 3_000);
-        assertEquals(DiskReport.WELL, disk.report());
+        assertEquals(DiskStatus.HEALTHY, disk.report());
     }
 
     @Test
     void patienceSuitsTheTimingUnlessItIsTold() {
-        assertEquals(new DiskPatience(500, 1_800, 30_000), DiskPatience.of(Timing.DEFAULT, 30_000));
+        assertEquals(new DiskTimeouts(500, 1_800, 30_000), DiskTimeouts.of(Timing.DEFAULT, 30_000));
         assertEquals(
-                new DiskPatience(3_000, 12_000, 30_000), DiskPatience.of(new Timing(500, 2_000, 3_000, 100), 30_000));
-        assertEquals(new DiskPatience(100, 1_800, 100), DiskPatience.of(Timing.DEFAULT, 100));
-        assertEquals(new DiskPatience(500, 1_000, 30_000), DiskPatience.of(new Timing(20, 100, 150, 100), 30_000));
+                new DiskTimeouts(3_000, 12_000, 30_000), DiskTimeouts.of(new Timing(500, 2_000, 3_000, 100), 30_000));
+        assertEquals(new DiskTimeouts(100, 1_800, 100), DiskTimeouts.of(Timing.DEFAULT, 100));
+        assertEquals(new DiskTimeouts(500, 1_000, 30_000), DiskTimeouts.of(new Timing(20, 100, 150, 100), 30_000));
         assertEquals(
                 "resignAfterMillis: 31 is outside the allowed range 1..30",
-                assertThrows(IllegalArgumentException.class, () -> new DiskPatience(31, 1, 30))
+                assertThrows(IllegalArgumentException.class, () -> new DiskTimeouts(31, 1, 30))
                         .getMessage());
         assertEquals(
                 "wellAfterMillis: 0 is outside the allowed range 1..86400000",
-                assertThrows(IllegalArgumentException.class, () -> new DiskPatience(1, 0, 30))
+                assertThrows(IllegalArgumentException.class, () -> new DiskTimeouts(1, 0, 30))
                         .getMessage());
     }
 }

@@ -19,7 +19,7 @@ import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.transport.CopyRefusal;
@@ -354,7 +354,7 @@ class DriverTest {
     @Test
     void whatTheStateMachineHasNoRoomForIsReadFromTheJournalLater() {
         TurnedCluster narrow =
-                new TurnedCluster(1, DriverOptions.of(TurnedCluster.TIMING, Limits.DEFAULT, 300, 1 << 20, 30_000));
+                new TurnedCluster(1, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 300, 1 << 20, 30_000));
         TurnedNode node = narrow.settle();
         int readsBefore = node.reads.size();
         node.applyStuck = true;
@@ -444,7 +444,7 @@ class DriverTest {
     @Test
     void valuesAreDroppedWhileTooMuchWaitsForTheDisk() {
         TurnedCluster slow =
-                new TurnedCluster(3, DriverOptions.of(TurnedCluster.TIMING, Limits.DEFAULT, 1 << 20, 2_000, 30_000));
+                new TurnedCluster(3, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 2_000, 30_000));
         slow.settle();
         TurnedNode voter = slow.followers().get(0);
         voter.diskStuck = true;
@@ -466,10 +466,10 @@ class DriverTest {
                 3,
                 DriverOptions.of(
                         TurnedCluster.TIMING,
-                        Limits.DEFAULT,
+                        ProtocolLimits.DEFAULT,
                         1 << 20,
                         2_000,
-                        new DiskPatience(20_000, 20_000, 30_000)));
+                        new DiskTimeouts(20_000, 20_000, 30_000)));
         TurnedNode leader = slow.settle();
         leader.diskStuck = true;
         for (int i = 0; i < 100; i++) {
@@ -586,7 +586,7 @@ class DriverTest {
      */
     @Test
     void aForwardIsNoLongerThanTheQueueOfTheLeader() {
-        Limits narrowQueue = new Limits(1, 1_024, 4_096, 1_024, 8_192, 64, 2_048);
+        ProtocolLimits narrowQueue = new ProtocolLimits(1, 1_024, 4_096, 1_024, 8_192, 64, 2_048);
         TurnedCluster narrow =
                 new TurnedCluster(3, DriverOptions.of(TurnedCluster.TIMING, narrowQueue, 1 << 20, 1 << 20, 30_000));
         narrow.settle();

@@ -18,39 +18,39 @@ class HeartbeatGapsTest {
 
     @Test
     void oneThatComesMoreThanAnIntervalLateIsCounted() {
-        gaps.heard(LEADER, 1_000);
-        gaps.heard(LEADER, 1_100);
+        gaps.onHeartbeat(LEADER, 1_000);
+        gaps.onHeartbeat(LEADER, 1_100);
         assertEquals(0, gaps.late());
-        gaps.heard(LEADER, 1_201);
+        gaps.onHeartbeat(LEADER, 1_201);
         assertEquals(1, gaps.late());
         assertEquals(101, gaps.longestMillis(1_201));
     }
 
     @Test
     void theGapThatIsStillOpenCounts() {
-        gaps.heard(LEADER, 1_000);
-        gaps.heard(LEADER, 1_060);
+        gaps.onHeartbeat(LEADER, 1_000);
+        gaps.onHeartbeat(LEADER, 1_060);
         assertEquals(60, gaps.longestMillis(1_060));
         assertEquals(140, gaps.longestMillis(1_200));
     }
 
     @Test
     void aGapIsForgottenAfterTenSeconds() {
-        gaps.heard(LEADER, 1_000);
-        gaps.heard(LEADER, 1_400);
+        gaps.onHeartbeat(LEADER, 1_000);
+        gaps.onHeartbeat(LEADER, 1_400);
         for (long at = 1_450; at <= 10_950; at += 50) {
-            gaps.heard(LEADER, at);
+            gaps.onHeartbeat(LEADER, at);
         }
         assertEquals(400, gaps.longestMillis(10_999));
-        gaps.heard(LEADER, 11_000);
+        gaps.onHeartbeat(LEADER, 11_000);
         assertEquals(50, gaps.longestMillis(11_000));
         assertEquals(1, gaps.late());
     }
 
     @Test
     void aLongSilenceForgetsEverythingBefore() {
-        gaps.heard(LEADER, 1_000);
-        gaps.heard(LEADER, 1_090);
+        gaps.onHeartbeat(LEADER, 1_000);
+        gaps.onHeartbeat(LEADER, 1_090);
         gaps.leader(Ballot.NONE, 1_100);
         assertEquals(90, gaps.longestMillis(5_000));
         assertEquals(0, gaps.longestMillis(60_000));
@@ -58,9 +58,9 @@ class HeartbeatGapsTest {
 
     @Test
     void theFirstOfAnotherLeaderEndsNoGap() {
-        gaps.heard(LEADER, 1_000);
+        gaps.onHeartbeat(LEADER, 1_000);
         gaps.leader(Ballot.NONE, 1_450); // it was given up: a gap all the same
-        gaps.heard(LATER, 3_000);
+        gaps.onHeartbeat(LATER, 3_000);
         gaps.leader(LATER, 3_000);
         assertEquals(450, gaps.longestMillis(3_000));
         assertEquals(1, gaps.late());
@@ -68,9 +68,9 @@ class HeartbeatGapsTest {
 
     @Test
     void aFormerLeaderIsNotListenedTo() {
-        gaps.heard(LATER, 1_000);
-        gaps.heard(LEADER, 1_050);
-        gaps.heard(LATER, 1_090);
+        gaps.onHeartbeat(LATER, 1_000);
+        gaps.onHeartbeat(LEADER, 1_050);
+        gaps.onHeartbeat(LATER, 1_090);
         assertEquals(90, gaps.longestMillis(1_090));
     }
 }

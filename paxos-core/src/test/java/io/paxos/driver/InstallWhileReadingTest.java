@@ -43,16 +43,16 @@ class InstallWhileReadingTest {
         cluster.settle().submit("x", 5_000);
         cluster.run(1_000);
         TurnedNode again = cluster.restart(1, 2);
-        again.driver.beginTurn(cluster.nowMillis);
-        again.driver.endTurn();
+        again.driver.beginIteration(cluster.nowMillis);
+        again.driver.endIteration();
         JournalRead read = again.reads.get(0);
         List<Proposal> page = again.log.readChosen(read.slots(), read.bytesMax());
 
-        again.driver.beginTurn(cluster.nowMillis + 10);
-        Restored restored = new Restored(50, 7, 100);
+        again.driver.beginIteration(cluster.nowMillis + 10);
+        RestorePoint restored = new RestorePoint(50, 7, 100);
         again.driver
                 .snapshots()
-                .installed(new InstallReport(
+                .installed(new InstallResult(
                         new SnapshotId(50, 100, 1),
                         false,
                         restored,
@@ -62,7 +62,7 @@ class InstallWhileReadingTest {
                         false,
                         NodeProcesses.UNKNOWN));
         again.driver.chosenRead(read, page);
-        again.driver.endTurn();
+        again.driver.endIteration();
 
         assertEquals(1, page.get(0).slot());
         assertEquals(50, again.driver.status().applied());

@@ -4,7 +4,7 @@ package io.paxos.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.session.client.CommandOutcome;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -49,7 +49,7 @@ class RandomFaultsTest {
         SplittableRandom random = new SplittableRandom(seed);
         long applyBacklogBytesMax = 100L + random.nextInt(2_000);
         TurnedCluster cluster = new TurnedCluster(
-                size, DriverOptions.of(TurnedCluster.TIMING, Limits.DEFAULT, applyBacklogBytesMax, 1 << 20, 30_000));
+                size, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, applyBacklogBytesMax, 1 << 20, 30_000));
         cluster.settle();
         Map<Integer, Long> boots = new TreeMap<>();
         List<Told> told = new ArrayList<>();

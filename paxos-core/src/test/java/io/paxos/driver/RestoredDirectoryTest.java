@@ -53,11 +53,11 @@ class RestoredDirectoryTest {
         assertTrue(node.stops.get(0).matches(".*used boot 2 .*copy of its directory.*rejoin.*"), node.stops::toString);
     }
 
-    private static InstallReport snapshot(long ownDue, long processId) {
-        return new InstallReport(
+    private static InstallResult snapshot(long ownDue, long processId) {
+        return new InstallResult(
                 new SnapshotId(50, 100, 7),
                 false,
-                new Restored(50, 0, 100),
+                new RestorePoint(50, 0, 100),
                 ownDue,
                 List.of(),
                 Long.MAX_VALUE,

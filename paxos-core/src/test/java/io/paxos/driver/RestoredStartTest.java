@@ -13,7 +13,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Replica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class RestoredStartTest {
 
     private static final DriverOptions OPTIONS =
-            DriverOptions.of(TurnedCluster.TIMING, Limits.DEFAULT, 1 << 20, 1 << 20, 30_000);
+            DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000);
 
     /**
      * The floor that the first turn writes was timed from the origin of the clock: a host that was up for a minute, and a
@@ -34,16 +34,16 @@ class RestoredStartTest {
         cluster.settle();
         TurnedNode node = cluster.followers().get(0);
         DurableState remembered = node.log.recover(node.self, 2);
-        Restored restored = new Restored(remembered.knownChosen() + 10, 5_000, 100);
+        RestorePoint restored = new RestorePoint(remembered.knownChosen() + 10, 5_000, 100);
         Driver again = new Driver(
-                replica(remembered), remembered, restored, OPTIONS, new SubmissionWindow(10, 1_000), node, 1);
+                replica(remembered), remembered, restored, OPTIONS, new SubmissionLimiter(10, 1_000), node, 1);
         node.diskStuck = true;
         node.stops.clear();
 
-        again.beginTurn(1_000_000_000);
-        again.endTurn();
-        again.beginTurn(1_000_000_010);
-        again.endTurn();
+        again.beginIteration(1_000_000_000);
+        again.endIteration();
+        again.beginIteration(1_000_000_010);
+        again.endIteration();
 
         assertEquals(List.of(), node.stops);
         assertEquals(restored.slot(), again.status().floor());
@@ -59,7 +59,7 @@ class RestoredStartTest {
         long end = before.log.recover(before.self, 2).knownChosen();
         before.log.append(List.of(new DurableRecord.Trimmed(end)));
 
-        TurnedNode again = cluster.restart(1, 2, before.log, new Restored(end, 1_000_000, 100));
+        TurnedNode again = cluster.restart(1, 2, before.log, new RestorePoint(end, 1_000_000, 100));
         cluster.run(2_000);
 
         List<Proposal> led = again.log.readChosen(new SlotRange(end + 1, end + 1), 1);

@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.message.Message;
 import io.paxos.model.Ballot;
 import io.paxos.protocol.Notice;
-import io.paxos.protocol.Notice.HandOverEnded;
-import io.paxos.protocol.Notice.HandOverEnded.Result;
+import io.paxos.protocol.Notice.TransferFinished;
+import io.paxos.protocol.Notice.TransferFinished.Result;
 import io.paxos.protocol.ReplicaStatus.Role;
 import io.paxos.session.client.CommandOutcome;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ class SickDiskTest {
         return node.driver.status().replica().role();
     }
 
-    private static DiskReport disk(TurnedNode node) {
+    private static DiskStatus disk(TurnedNode node) {
         return node.driver.status().disk();
     }
 
@@ -74,7 +74,7 @@ class SickDiskTest {
         assertNotSame(sick, cluster.leader());
 
         cluster.run(WELL_AFTER_MILLIS + 20);
-        assertEquals(DiskReport.WELL, disk(sick));
+        assertEquals(DiskStatus.HEALTHY, disk(sick));
         assertEquals(List.of(), sick.stops);
     }
 
@@ -87,7 +87,7 @@ class SickDiskTest {
             cluster.run(RESIGN_AFTER_MILLIS - 20);
             leader.diskStuck = false;
             cluster.run(100);
-            assertEquals(DiskReport.WELL, disk(leader));
+            assertEquals(DiskStatus.HEALTHY, disk(leader));
         }
         assertSame(leader, cluster.leader());
     }
@@ -121,7 +121,7 @@ class SickDiskTest {
         cluster.nowMillis += 60_000;
         leader.diskStuck = false;
         cluster.run(1_000);
-        assertEquals(DiskReport.WELL, disk(leader));
+        assertEquals(DiskStatus.HEALTHY, disk(leader));
         assertSame(leader, cluster.leader());
         assertEquals(List.of(), leader.stops);
     }
@@ -198,7 +198,7 @@ class SickDiskTest {
                 outcomes.add(node.submit(node.self.node() + ":" + i, 60_000));
             }
             if (i == 50) {
-                leader.driver.handOver(wanted.self.node());
+                leader.driver.transferLeadership(wanted.self.node());
             }
             cluster.tick();
             leaderlessTicks += cluster.nodes.stream().anyMatch(node -> role(node) == Role.LEADING) ? 0 : 1;
@@ -208,17 +208,17 @@ class SickDiskTest {
         cluster.runUntil("all are applied", () -> outcomes.stream().noneMatch(List::isEmpty));
         outcomes.forEach(each -> assertInstanceOf(CommandOutcome.Applied.class, each.get(0)));
         assertEquals(300, leader.entries.size());
-        assertTrue(leader.notices.contains(new HandOverEnded(wanted.self.node(), Result.TAKEN)));
+        assertTrue(leader.notices.contains(new TransferFinished(wanted.self.node(), Result.TAKEN)));
     }
 
     @Test
     void whoDoesNotLeadSaysSo() {
         settled();
         TurnedNode follower = cluster.followers().get(0);
-        follower.driver.handOver(null);
+        follower.driver.transferLeadership(null);
         Notice last = follower.notices.get(follower.notices.size() - 1);
         assertEquals(
-                Result.NOT_LEADING, assertInstanceOf(HandOverEnded.class, last).result());
+                Result.NOT_LEADING, assertInstanceOf(TransferFinished.class, last).result());
     }
 
     @Test
@@ -226,7 +226,7 @@ class SickDiskTest {
         TurnedNode leader = settled();
         int[] offers = {0};
         cluster.lost = sent -> sent.frame().message() instanceof Message.LeadershipOffer && offers[0]++ == 0;
-        leader.driver.handOver(null);
+        leader.driver.transferLeadership(null);
         cluster.run(200);
         assertTrue(someOtherLeads(leader));
         assertEquals(2, offers[0]);

@@ -240,7 +240,7 @@ class SnapshotFetchTest {
     /** C was at nine of ten pieces when the power went. Only A has that snapshot, and B has a newer one. */
     @Test
     void whatAnEarlierProcessReceivedInPartIsAskedForFirstAndNotFetchedAgain() {
-        fetch.partlyHere(TEN);
+        fetch.resumeFrom(TEN);
         fetch.needed(B, 25, 3, 0);
         Asked first = takeAsked().get(0);
         assertEquals(B, first.whom());
@@ -263,7 +263,7 @@ class SnapshotFetchTest {
 
     @Test
     void aPartThatNobodyHasTheRestOfIsGivenUp() {
-        fetch.partlyHere(TEN);
+        fetch.resumeFrom(TEN);
         fetch.needed(B, 25, 3, 0);
         for (int each = 0; each < 3; each++) {
             Asked asked = takeAsked().get(0);
@@ -278,12 +278,12 @@ class SnapshotFetchTest {
 
     @Test
     void aPartBelowWhatIsNeededIsOfNoUse() {
-        fetch.partlyHere(new SnapshotId(24, 10_000, 77));
+        fetch.resumeFrom(new SnapshotId(24, 10_000, 77));
         fetch.needed(B, 25, 3, 0);
         assertTrue(takeAsked().get(0).request().wanted().isNone());
 
         SnapshotFetch rising = fetch(0);
-        rising.partlyHere(TEN);
+        rising.resumeFrom(TEN);
         rising.needed(B, 25, 3, 0);
         Asked asked = takeAsked().get(0);
         rising.needed(C, 31, 3, 1);

@@ -43,7 +43,7 @@ class SnapshotFilesTest {
 
     private final MemoryStorage storage = new MemoryStorage();
     private final Machine machine = new Machine();
-    private final ApplySequence sequence = new ApplySequence(machine, SessionId.ofNode(SELF), 1);
+    private final LogApplier sequence = new LogApplier(machine, SessionId.ofNode(SELF), 1);
 
     /** Its state is a hundred bytes of which it reads as many as it is told to. */
     private static final class Machine implements Application {
@@ -82,7 +82,7 @@ class SnapshotFilesTest {
 
     /** Snapshots of these slots, of a machine that is thrown away. */
     private SnapshotFiles with(Founding founding, long... slots) throws IOException {
-        ApplySequence writing = new ApplySequence(new Machine(), SessionId.ofNode(SELF), 1);
+        LogApplier writing = new LogApplier(new Machine(), SessionId.ofNode(SELF), 1);
         SnapshotFiles files = files();
         for (long slot : slots) {
             writing.apply(slots(writing.applied() + 1, slot));
@@ -105,7 +105,7 @@ class SnapshotFilesTest {
     void aSnapshotThatIsNotNewerIsLeftAloneAndEndsNothing() throws IOException {
         SnapshotFiles files = with(FOUNDING, 10);
         sequence.apply(slots(1, 12));
-        InstallReport replaced = files.restore(files.newest(), null, sequence);
+        InstallResult replaced = files.restore(files.newest(), null, sequence);
         assertTrue(replaced.older());
         assertEquals(0, machine.restores);
         assertEquals(12, sequence.applied());
@@ -116,7 +116,7 @@ class SnapshotFilesTest {
     void aNewerOneTakesThePlaceOfTheStateAndTheHashGoesOnFromThere() throws IOException {
         SnapshotFiles files = with(FOUNDING, 10);
         sequence.apply(slots(1, 9));
-        InstallReport replaced = files.restore(files.newest(), FOUNDING.id(), sequence);
+        InstallResult replaced = files.restore(files.newest(), FOUNDING.id(), sequence);
         assertFalse(replaced.older());
         assertEquals(chain, sequence.capture().chain());
         assertEquals(10, sequence.applied());
@@ -125,7 +125,7 @@ class SnapshotFilesTest {
     /** Hazard R7: a transfer that takes longer than the next two snapshots would begin anew for ever. */
     @Test
     void theOneThatIsHeldIsReadToItsEndWhileNewerOnesAreWritten() throws IOException {
-        ApplySequence writing = new ApplySequence(new Machine(), SessionId.ofNode(SELF), 1);
+        LogApplier writing = new LogApplier(new Machine(), SessionId.ofNode(SELF), 1);
         SnapshotFiles files = files();
         List<SnapshotId> written = new ArrayList<>();
         for (long slot = 10; slot <= 50; slot += 10) {
@@ -136,7 +136,7 @@ class SnapshotFilesTest {
             }
         }
         SnapshotId held = written.get(0);
-        SnapshotRead last = new SnapshotRead(1, held, held.bytes() - 8, 8);
+        SnapshotReadRequest last = new SnapshotReadRequest(1, held, held.bytes() - 8, 8);
         assertEquals(8, files.read(last).bytes().length());
         assertEquals(written.subList(3, 5), files.store().kept().subList(1, 3));
 
@@ -177,9 +177,9 @@ class SnapshotFilesTest {
     @Test
     void aStartTakesNoSnapshotOfAnotherFounding() throws IOException {
         SnapshotFiles files = with(OTHER_FOUNDING, 10);
-        StartingState found = StartingState.find(files.store(), remembered(0));
+        StartupState found = StartupState.find(files.store(), remembered(0));
         assertEquals(10, found.snapshot().slot());
-        assertThrows(IOException.class, () -> found.into(sequence, files, remembered(0)));
+        assertThrows(IOException.class, () -> found.restore(sequence, files, remembered(0)));
         assertEquals(0, machine.restores);
     }
 
@@ -189,28 +189,28 @@ class SnapshotFilesTest {
         String newest = storage.list().get(1);
         storage.flip(newest, storage.bytes(newest).length / 2);
         SnapshotFiles files = files();
-        StartingState older = StartingState.find(files.store(), remembered(10));
+        StartupState older = StartupState.find(files.store(), remembered(10));
         assertEquals(10, older.snapshot().slot());
         assertEquals(1, older.damaged().size());
         assertFalse(older.isLost());
-        assertEquals(10, older.into(sequence, files, remembered(10)).slot());
+        assertEquals(10, older.restore(sequence, files, remembered(10)).slot());
 
         storage.remove(storage.list().get(0));
-        StartingState none = StartingState.find(files().store(), remembered(10));
+        StartupState none = StartupState.find(files().store(), remembered(10));
         assertTrue(none.isLost(), "the log begins behind slot 10");
         assertTrue(none.snapshot().isNone());
         assertEquals(1, none.damaged().size(), "what was set aside is told as long as there is nothing good");
-        assertFalse(StartingState.find(files().store(), remembered(0)).isLost(), "the whole log is there");
+        assertFalse(StartupState.find(files().store(), remembered(0)).isLost(), "the whole log is there");
     }
 
     /** Below the floor even a whole snapshot is of no use: what is between it and the log is in neither. */
     @Test
     void aSnapshotThatDoesNotReachTheLogIsNotTaken() throws IOException {
         SnapshotFiles files = with(FOUNDING, 10);
-        StartingState found = StartingState.find(files.store(), remembered(11));
+        StartupState found = StartupState.find(files.store(), remembered(11));
         assertTrue(found.isLost());
         assertTrue(found.snapshot().isNone());
-        assertEquals(Restored.NOTHING, found.into(sequence, files, remembered(11)));
+        assertEquals(RestorePoint.NOTHING, found.restore(sequence, files, remembered(11)));
     }
 
     @Test
@@ -222,12 +222,12 @@ class SnapshotFilesTest {
         SnapshotFiles receiving = new SnapshotFiles(SnapshotStore.open(here));
         assertEquals(
                 SnapshotId.NONE,
-                StartingState.find(receiving.store(), remembered(0)).partly());
+                StartupState.find(receiving.store(), remembered(0)).partly());
         receiving.receive(id);
         receiving.store(id, 0, piece);
         assertEquals(
                 id,
-                StartingState.find(SnapshotStore.open(here.afterKill()), remembered(0))
+                StartupState.find(SnapshotStore.open(here.afterKill()), remembered(0))
                         .partly());
     }
 }

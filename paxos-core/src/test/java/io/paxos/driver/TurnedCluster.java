@@ -4,7 +4,7 @@ package io.paxos.driver;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class TurnedCluster {
     Predicate<TurnedNode.Sent> lost = sent -> false;
 
     TurnedCluster(int size) {
-        this(size, DriverOptions.of(TIMING, Limits.DEFAULT, 1 << 20, 1 << 20, 30_000));
+        this(size, DriverOptions.of(TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000));
     }
 
     TurnedCluster(int size, DriverOptions options) {
@@ -44,17 +44,17 @@ final class TurnedCluster {
                 IntStream.rangeClosed(1, size).mapToObj(NodeId::new).toList();
         plan = new FoundingPlan(voters, new QuorumSystem.Majority(), 1_024);
         for (int number = 1; number <= size; number++) {
-            nodes.add(node(number, 1, new RecordLog(), Restored.NOTHING));
+            nodes.add(node(number, 1, new RecordLog(), RestorePoint.NOTHING));
         }
     }
 
-    private TurnedNode node(int number, long boot, RecordLog log, Restored restored) {
+    private TurnedNode node(int number, long boot, RecordLog log, RestorePoint restored) {
         long seed = 31L * number + boot;
         while (!seeds.add(seed)) { // a process on a copied directory repeats a boot, but not its random numbers
             seed += 1_000_000;
         }
         return new TurnedNode(
-                number, boot, log, restored, plan, options, new SubmissionWindow(100, 100_000), release, seed);
+                number, boot, log, restored, plan, options, new SubmissionLimiter(100, 100_000), release, seed);
     }
 
     TurnedNode node(int number) {
@@ -68,11 +68,11 @@ final class TurnedCluster {
 
     /** The same, from another log. */
     TurnedNode restart(int number, long boot, RecordLog log) {
-        return restart(number, boot, log, Restored.NOTHING);
+        return restart(number, boot, log, RestorePoint.NOTHING);
     }
 
     /** The same, with a state machine that came from a snapshot; apply is stuck, since it has no such state here. */
-    TurnedNode restart(int number, long boot, RecordLog log, Restored restored) {
+    TurnedNode restart(int number, long boot, RecordLog log, RestorePoint restored) {
         TurnedNode again = node(number, boot, log, restored);
         again.applyStuck = restored.slot() > 0;
         nodes.set(number - 1, again);

@@ -33,8 +33,8 @@ final class TurnedNode implements DriverPorts {
     final MemberId self;
     final RecordLog log;
     final Driver driver;
-    final SubmissionWindow window;
-    final ApplySequence apply;
+    final SubmissionLimiter window;
+    final LogApplier apply;
 
     final List<Sent> sent = new ArrayList<>();
     final List<Notice> notices = new ArrayList<>();
@@ -47,7 +47,7 @@ final class TurnedNode implements DriverPorts {
     private final ArrayDeque<Write> unforced = new ArrayDeque<>();
     private final ArrayDeque<JournalRead> unread = new ArrayDeque<>();
     /** Slots, and reads between them. */
-    private final ArrayDeque<ApplyWork> unapplied = new ArrayDeque<>();
+    private final ArrayDeque<ApplyTask> unapplied = new ArrayDeque<>();
 
     private long nowMillis;
 
@@ -66,10 +66,10 @@ final class TurnedNode implements DriverPorts {
             int number,
             long boot,
             RecordLog log,
-            Restored restored,
+            RestorePoint restored,
             FoundingPlan plan,
             DriverOptions options,
-            SubmissionWindow window,
+            SubmissionLimiter window,
             int release,
             long seed) {
         this.self = new MemberId(new NodeId(number), new Incarnation(1_000 + number));
@@ -90,7 +90,7 @@ final class TurnedNode implements DriverPorts {
                 return release;
             }
         };
-        this.apply = new ApplySequence(application, SessionId.ofNode(self), boot);
+        this.apply = new LogApplier(application, SessionId.ofNode(self), boot);
     }
 
     private byte[] call(Entry entry) {
@@ -111,9 +111,9 @@ final class TurnedNode implements DriverPorts {
 
     void turn(long nowMillis) {
         this.nowMillis = nowMillis;
-        driver.beginTurn(nowMillis);
+        driver.beginIteration(nowMillis);
         takeIn();
-        driver.endTurn();
+        driver.endIteration();
     }
 
     private void takeIn() {
@@ -135,14 +135,14 @@ final class TurnedNode implements DriverPorts {
     /** All slots up to the next read, or that read. */
     private void applyNext() {
         List<Proposal> slots = new ArrayList<>();
-        while (unapplied.peekFirst() instanceof ApplyWork.Slots next) {
+        while (unapplied.peekFirst() instanceof ApplyTask.Slots next) {
             unapplied.removeFirst();
             slots.addAll(next.chosen());
         }
         if (!slots.isEmpty()) {
             driver.applied(apply.apply(slots));
-        } else if (unapplied.removeFirst() instanceof ApplyWork.Reads reads) {
-            driver.readsDone(reads.run(apply.applied(), () -> nowMillis));
+        } else if (unapplied.removeFirst() instanceof ApplyTask.Reads reads) {
+            driver.readsDone(reads.readAll(apply.applied(), () -> nowMillis));
         }
     }
 
@@ -164,8 +164,8 @@ final class TurnedNode implements DriverPorts {
 
     int unappliedSlots() {
         int slots = 0;
-        for (ApplyWork work : unapplied) {
-            slots += work instanceof ApplyWork.Slots some ? some.chosen().size() : 0;
+        for (ApplyTask work : unapplied) {
+            slots += work instanceof ApplyTask.Slots some ? some.chosen().size() : 0;
         }
         return slots;
     }
@@ -183,7 +183,7 @@ final class TurnedNode implements DriverPorts {
         byte[] payload = command.getBytes(StandardCharsets.UTF_8);
         List<CommandOutcome> outcomes = new ArrayList<>();
         if (window.tryReserve(payload.length)) {
-            driver.submit(new Submission(payload, timeoutMillis, outcomes::add));
+            driver.submit(new SubmittedCommand(payload, timeoutMillis, outcomes::add));
         } else {
             outcomes.add(NodeOutcomes.OVERLOADED);
         }
@@ -209,11 +209,11 @@ final class TurnedNode implements DriverPorts {
 
     @Override
     public void apply(List<Proposal> chosen) {
-        unapplied.add(new ApplyWork.Slots(chosen));
+        unapplied.add(new ApplyTask.Slots(chosen));
     }
 
     @Override
-    public void read(ApplyWork.Reads reads) {
+    public void read(ApplyTask.Reads reads) {
         unapplied.add(reads);
     }
 

@@ -170,7 +170,7 @@ final class ChannelFaultsTest {
         StorageFile full = new FileStorage(Files.createDirectory(directory.resolve("d"))).create("f");
         try (StorageFile takesNothing = new Trickle(full, 0)) {
             ByteBuffer bytes = ByteBuffer.allocate(10);
-            IOException failed = assertThrows(IOException.class, () -> FileBytes.writeFully(takesNothing, bytes, 0));
+            IOException failed = assertThrows(IOException.class, () -> StorageIo.writeFully(takesNothing, bytes, 0));
             assertEquals("a write of 10 bytes at offset 0 wrote nothing", failed.getMessage());
         }
     }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Blocks past the page cache, where the file system is one of those that can, and the ordinary way where it is none. */
 final class DirectFileTest {
 
-    private static final int BLOCK_BYTES = FileBytes.BLOCK_BYTES;
+    private static final int BLOCK_BYTES = StorageIo.BLOCK_BYTES;
 
     // As Linux has them; the last one is not the same on all processors.
     private static final int O_WRONLY = 1;
@@ -61,7 +61,7 @@ final class DirectFileTest {
     private static ByteBuffer random(int blocks, int seed) {
         byte[] bytes = new byte[blocks * BLOCK_BYTES];
         new Random(seed).nextBytes(bytes);
-        return FileBytes.blocks(bytes.length).put(bytes).flip();
+        return StorageIo.blocks(bytes.length).put(bytes).flip();
     }
 
     private static byte[] bytes(ByteBuffer buffer) {
@@ -80,7 +80,7 @@ final class DirectFileTest {
             ByteBuffer one = random(1, 2);
             assertEquals(BLOCK_BYTES, file.write(one, BLOCK_BYTES));
             ByteBuffer read = ByteBuffer.allocate(BLOCK_BYTES);
-            FileBytes.readFully(file, "f", read, BLOCK_BYTES);
+            StorageIo.readFully(file, "f", read, BLOCK_BYTES);
             assertArrayEquals(bytes(one), read.array());
             assertEquals(3L * BLOCK_BYTES, file.size());
         }
@@ -179,7 +179,7 @@ final class DirectFileTest {
     @Test
     void whatIsNoBlockIsRefused() throws IOException {
         try (DirectFile file = open(Files.createFile(directory.resolve("f")))) {
-            ByteBuffer short1 = FileBytes.blocks(BLOCK_BYTES).limit(100);
+            ByteBuffer short1 = StorageIo.blocks(BLOCK_BYTES).limit(100);
             assertThrows(IOException.class, () -> file.write(short1, 0));
             assertThrows(IOException.class, () -> file.write(random(1, 1), 100));
         }
@@ -202,7 +202,7 @@ final class DirectFileTest {
         try (StorageFile file = new FileStorage(home).createInBlocks("f")) {
             assertNull(DirectFile.openIfPossible(home.resolve("f")));
             assertEquals(1, file.blockBytes());
-            FileBytes.writeFully(file, ByteBuffer.wrap(new byte[] {1, 2, 3}), 0);
+            StorageIo.writeFully(file, ByteBuffer.wrap(new byte[] {1, 2, 3}), 0);
             file.force();
             assertEquals(3, file.size());
         } finally {

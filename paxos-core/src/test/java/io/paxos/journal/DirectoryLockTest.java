@@ -171,7 +171,7 @@ final class DirectoryLockTest {
             journal.checkOwnership();
             try (FileChannel file = FileChannel.open(identity, StandardOpenOption.WRITE)) {
                 file.write(Identity.fresh(Samples.CLUSTER, Samples.A)
-                        .withBoot(2, Forced.NOTHING)
+                        .withBoot(2, DurableWatermark.NOTHING)
                         .encode());
             }
             assertLost("its identity file was deleted or replaced", journal::checkOwnership);

@@ -292,7 +292,7 @@ final class JournalBenchmark {
                 return new BareFile(
                         channel,
                         written.bytesMax,
-                        FileBytes.blocks((int) FileBytes.wholeBlocks(BATCH_BYTES, FileBytes.BLOCK_BYTES)),
+                        StorageIo.blocks((int) StorageIo.wholeBlocks(BATCH_BYTES, StorageIo.BLOCK_BYTES)),
                         false);
             }
         }

@@ -500,7 +500,7 @@ final class JournalDamageTest {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         SegmentHeader header = SegmentHeader.decode(ByteBuffer.wrap(bytes), FIRST);
         buffer.putInt(
-                start + RecordHeader.BYTES - 4, Crc.of(header.salt(), buffer, start, start + RecordHeader.BYTES - 4));
+                start + RecordHeader.BYTES - 4, Crc32c.of(header.salt(), buffer, start, start + RecordHeader.BYTES - 4));
         MemoryStorage later = storage.afterKill();
         later.replace(FIRST, bytes);
         JournalException refused = assertThrows(JournalException.class, () -> open(later));
@@ -546,7 +546,7 @@ final class JournalDamageTest {
         SegmentHeader header = SegmentHeader.decode(ByteBuffer.wrap(bytes), FIRST);
         int crc = start + RecordHeader.BYTES - 4;
         buffer.putLong(crc - 20, Slots.MAX + 1);
-        buffer.putInt(crc, Crc.of(header.salt(), buffer, start, crc));
+        buffer.putInt(crc, Crc32c.of(header.salt(), buffer, start, crc));
         bytes[start - 1] ^= 1; // what is before it is damaged, so that it alone would say up to where
         MemoryStorage copy = storage.afterKill();
         copy.replace(FIRST, bytes);

@@ -181,10 +181,10 @@ final class JournalDirectoryTest {
                         1,
                         1,
                         1,
-                        Forced.NOTHING,
+                        DurableWatermark.NOTHING,
                         Checkpoint.EMPTY),
                 new SegmentHeader(
-                        ours.founding(), ours.cluster(), Samples.B, 1, 1, 1, Forced.NOTHING, Checkpoint.EMPTY),
+                        ours.founding(), ours.cluster(), Samples.B, 1, 1, 1, DurableWatermark.NOTHING, Checkpoint.EMPTY),
                 new SegmentHeader(
                         ours.founding(),
                         new ClusterId("other"),
@@ -192,7 +192,7 @@ final class JournalDirectoryTest {
                         1,
                         1,
                         1,
-                        Forced.NOTHING,
+                        DurableWatermark.NOTHING,
                         Checkpoint.EMPTY),
                 new SegmentHeader(
                         new FoundingId(6, 6),
@@ -201,7 +201,7 @@ final class JournalDirectoryTest {
                         1,
                         1,
                         1,
-                        Forced.NOTHING,
+                        DurableWatermark.NOTHING,
                         Checkpoint.EMPTY));
         for (SegmentHeader other : others) {
             ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
@@ -219,7 +219,7 @@ final class JournalDirectoryTest {
         byte[] bytes = storage.bytes("identity");
         bytes[9] = 2;
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        buffer.putInt(bytes.length - 4, Crc.of(buffer, 0, bytes.length - 4));
+        buffer.putInt(bytes.length - 4, Crc32c.of(buffer, 0, bytes.length - 4));
         storage.replace("identity", bytes);
         assertRefused(JournalException.Kind.UNSUPPORTED, () -> open(storage));
     }

@@ -64,7 +64,7 @@ final class JournalFuzzTest {
         if (bytes.length >= 20) {
             // With length and checksum right, so that only the fields lie.
             ByteBuffer sealed = ByteBuffer.wrap(bytes.clone()).putInt(12, bytes.length);
-            sealed.putInt(bytes.length - 4, Crc.of(sealed, 0, bytes.length - 4));
+            sealed.putInt(bytes.length - 4, Crc32c.of(sealed, 0, bytes.length - 4));
             decodeIdentity(sealed.array());
         }
     }
@@ -98,7 +98,7 @@ final class JournalFuzzTest {
     void aSegmentHeaderIsReadAsItWasWrittenOrRefused(byte[] start) throws IOException {
         byte[] page = Arrays.copyOf(start, SegmentHeader.BYTES);
         ByteBuffer sealed = ByteBuffer.wrap(page);
-        sealed.putInt(page.length - 4, Crc.of(sealed, 0, page.length - 4));
+        sealed.putInt(page.length - 4, Crc32c.of(sealed, 0, page.length - 4));
         try {
             SegmentHeader header = SegmentHeader.decode(sealed.clear(), SEGMENT);
             ByteBuffer again = ByteBuffer.allocate(SegmentHeader.BYTES);
@@ -152,10 +152,10 @@ final class JournalFuzzTest {
             int rest = segment.length - at - RecordHeader.BYTES;
             if (length >= 0 && length <= rest && payloads) {
                 int from = at + RecordHeader.BYTES;
-                buffer.putInt(at + RecordHeader.BYTES - 12, Crc.of(buffer, from, from + length));
+                buffer.putInt(at + RecordHeader.BYTES - 12, Crc32c.of(buffer, from, from + length));
             }
             if (headers) {
-                buffer.putInt(at + RecordHeader.BYTES - 4, Crc.of(salt, buffer, at, at + RecordHeader.BYTES - 4));
+                buffer.putInt(at + RecordHeader.BYTES - 4, Crc32c.of(salt, buffer, at, at + RecordHeader.BYTES - 4));
             }
             at += RecordHeader.BYTES + (length >= 0 && length <= rest ? length : 0);
         }

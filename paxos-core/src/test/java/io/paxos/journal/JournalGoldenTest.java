@@ -42,14 +42,14 @@ final class JournalGoldenTest {
     }
 
     private static Identity activated() {
-        return fresh().withFounding(FOUNDING).withActivation(2).withBoot(3, new Forced(9, EIGHT, 3));
+        return fresh().withFounding(FOUNDING).withActivation(2).withBoot(3, new DurableWatermark(9, EIGHT, 3));
     }
 
     private static Identity flexible() {
         Membership membership =
                 new Membership(1, List.of(A, B, C), List.of(new NodeId(9)), new QuorumSystem.FlexibleSizes(3, 1), 128);
         return fresh().withFounding(new Founding(new FoundingId(-1, 1), membership))
-                .withBoot(1, Forced.NOTHING);
+                .withBoot(1, DurableWatermark.NOTHING);
     }
 
     @Test

@@ -36,7 +36,7 @@ final class JournalShortageTest {
     private long slot;
 
     private void start(Resource resource, int segmentBytes) throws IOException {
-        memory = new MemoryStorage(FileBytes.BLOCK_BYTES);
+        memory = new MemoryStorage(StorageIo.BLOCK_BYTES);
         storage = new ScarceStorage(memory, resource);
         SegmentedJournal.format(storage, Samples.CLUSTER, Samples.A.node(), Samples.A.incarnation());
         journal = open(storage, segmentBytes);

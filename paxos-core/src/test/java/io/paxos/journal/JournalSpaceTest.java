@@ -34,7 +34,7 @@ final class JournalSpaceTest {
 
     private static final Ballot ONE = ballot(1, Samples.A);
     private static final int SEGMENT_BYTES = 16 << 10;
-    private static final int FULL_BYTES = SEGMENT_BYTES + NextSegment.RESERVE_BYTES;
+    private static final int FULL_BYTES = SEGMENT_BYTES + SegmentAllocator.RESERVE_BYTES;
     private static final JournalOptions AHEAD = new JournalOptions(SEGMENT_BYTES, true);
 
     @Parameter

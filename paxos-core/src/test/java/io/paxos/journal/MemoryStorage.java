@@ -66,7 +66,7 @@ public final class MemoryStorage implements Storage {
      * the file, which is forced like a change of the directory.
      */
     public static MemoryStorage thatWritesThrough() {
-        return new MemoryStorage(FileBytes.BLOCK_BYTES, true);
+        return new MemoryStorage(StorageIo.BLOCK_BYTES, true);
     }
 
     /** Writes and reads move no more bytes than this at once from now on. */

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.journal.RecoveryTable.Decision;
-import io.paxos.journal.Situation.DirectoryLook;
-import io.paxos.journal.Situation.Place;
-import io.paxos.journal.Situation.Proof;
-import io.paxos.journal.Situation.RecordLook;
-import io.paxos.journal.Situation.SegmentLook;
+import io.paxos.journal.RecoveryCase.DirectoryState;
+import io.paxos.journal.RecoveryCase.Place;
+import io.paxos.journal.RecoveryCase.Proof;
+import io.paxos.journal.RecoveryCase.RecordState;
+import io.paxos.journal.RecoveryCase.SegmentState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Test;
 /** The recovery table leaves nothing out, says nothing twice, and is the one in the documentation. */
 final class RecoveryTableTest {
 
-    private static List<Situation> everySituation() {
-        List<Situation> all = new ArrayList<>();
-        for (DirectoryLook directory : DirectoryLook.values()) {
-            for (SegmentLook segment : SegmentLook.values()) {
+    private static List<RecoveryCase> everySituation() {
+        List<RecoveryCase> all = new ArrayList<>();
+        for (DirectoryState directory : DirectoryState.values()) {
+            for (SegmentState segment : SegmentState.values()) {
                 for (Place place : Place.values()) {
-                    for (RecordLook record : RecordLook.values()) {
+                    for (RecordState record : RecordState.values()) {
                         for (Proof proof : Proof.values()) {
-                            all.add(new Situation(directory, segment, place, record, proof));
+                            all.add(new RecoveryCase(directory, segment, place, record, proof));
                         }
                     }
                 }
@@ -39,10 +39,10 @@ final class RecoveryTableTest {
 
     @Test
     void everySituationMatchesExactlyOneRowAndEveryRowSome() {
-        List<Situation> all = everySituation();
+        List<RecoveryCase> all = everySituation();
         assertEquals(8 * 6 * 2 * 11 * 2, all.size());
         EnumSet<RecoveryTable> used = EnumSet.noneOf(RecoveryTable.class);
-        for (Situation situation : all) {
+        for (RecoveryCase situation : all) {
             List<RecoveryTable> rows = new ArrayList<>();
             for (RecoveryTable row : RecoveryTable.values()) {
                 if (row.matches(situation)) {
@@ -59,10 +59,10 @@ final class RecoveryTableTest {
     /** Hazard S9, over the whole table: what is proven forced is never cut off. */
     @Test
     void nothingThatIsProvenForcedIsCutOff() {
-        for (Situation situation : everySituation()) {
+        for (RecoveryCase situation : everySituation()) {
             boolean forced = situation.proof() == Proof.FORCED || situation.place() == Place.FOLLOWED;
             Decision decision = RecoveryTable.rowFor(situation).decision();
-            if (forced && situation.directory() == DirectoryLook.ACTIVATED) {
+            if (forced && situation.directory() == DirectoryState.ACTIVATED) {
                 assertTrue(decision != Decision.STOP && decision != Decision.BEGIN, situation + ": " + decision);
             }
         }

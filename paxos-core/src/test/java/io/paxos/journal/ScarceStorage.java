@@ -102,6 +102,6 @@ public final class ScarceStorage extends ForwardingStorage {
     }
 
     private static long blocks(long bytes) {
-        return FileBytes.wholeBlocks(bytes, FileBytes.BLOCK_BYTES);
+        return StorageIo.wholeBlocks(bytes, StorageIo.BLOCK_BYTES);
     }
 }

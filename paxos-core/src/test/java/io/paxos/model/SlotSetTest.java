@@ -14,7 +14,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
-/** Its ranges; that it is a set is held against a plain one by {@code HolesTest}. */
+/** Its ranges; that it is a set is held against a plain one by {@code LostValuesTest}. */
 class SlotSetTest {
 
     @Provide

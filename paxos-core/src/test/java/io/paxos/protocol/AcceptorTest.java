@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 class AcceptorTest {
 
     /** Pages of two slots or 1,024 bytes; two open votes. */
-    private static final Limits SMALL = new Limits(2, 1_024, 16, 1_024, 1_024, 2, 2);
+    private static final ProtocolLimits SMALL = new ProtocolLimits(2, 1_024, 16, 1_024, 1_024, 2, 2);
 
     private static final long ATTEMPT = 41;
     private static final Ballot PROMISED = ballot(5, B);
@@ -54,21 +54,21 @@ class AcceptorTest {
         final Learner learner;
         final FollowedLeader followed = new FollowedLeader(Timing.DEFAULT);
 
-        Bench(Given.Memory memory, Limits limits) {
+        Bench(Given.Memory memory, ProtocolLimits limits) {
             DurableState state = memory.state();
             OpenVotes votes = new OpenVotes(state.votes());
-            learner = new Learner(state, votes, limits.openVotesMax(), new Fitness());
-            acceptor = new Acceptor(state, limits, votes, learner, followed, new Fitness(), new Holes());
+            learner = new Learner(state, votes, limits.openVotesMax(), new MemberHealth());
+            acceptor = new Acceptor(state, limits, votes, learner, followed, new MemberHealth(), new LostValues());
         }
 
         Effects prepare(MemberId from, Prepare prepare) {
-            Outbox out = new Outbox(0);
+            EffectsBuilder out = new EffectsBuilder(0);
             acceptor.onPrepare(from, prepare, out);
             return out.toEffects();
         }
 
         Effects accept(MemberId from, Proposal proposal) {
-            Outbox out = new Outbox(0);
+            EffectsBuilder out = new EffectsBuilder(0);
             acceptor.onAccept(from, new Accept(proposal), out);
             return out.toEffects();
         }
@@ -79,7 +79,7 @@ class AcceptorTest {
     }
 
     private static Bench bench(Given.Memory memory) {
-        return new Bench(memory, Limits.DEFAULT);
+        return new Bench(memory, ProtocolLimits.DEFAULT);
     }
 
     private static Promise empty(Ballot ballot, long attempt, long from) {
@@ -148,10 +148,10 @@ class AcceptorTest {
     @Test
     void aRefusalNamesALiveLeaderAndNoOther() {
         Bench bench = bench(promisedFive());
-        bench.followed.heard(ballot(5, B), false, 0);
+        bench.followed.onHeartbeat(ballot(5, B), false, 0);
         wanted().afterWrites(C, new Rejected(ballot(2, C), 7, 1, PROMISED, Ballot.NONE, 0))
                 .of(bench.prepare(C, new Prepare(ballot(2, C), 7, 1)));
-        bench.followed.heard(ballot(5, B), true, 0);
+        bench.followed.onHeartbeat(ballot(5, B), true, 0);
         wanted().afterWrites(C, new Rejected(ballot(2, C), 7, 1, PROMISED, ballot(5, B), 0))
                 .of(bench.prepare(C, new Prepare(ballot(2, C), 7, 1)));
         wanted().afterWrites(C, new Rejected(ballot(2, C), 0, 1, PROMISED, ballot(5, B), 0))
@@ -219,7 +219,7 @@ class AcceptorTest {
         Proposal one = new Proposal(1, ballot(1, A), big);
         Proposal two = new Proposal(2, ballot(1, A), Value.of(new byte[24]));
         Proposal three = new Proposal(3, ballot(1, A), bigger);
-        Bench bench = new Bench(promisedFive().votes(one, two, three), new Limits(2, 1_024, 16, 1_024, 1_024, 9, 9));
+        Bench bench = new Bench(promisedFive().votes(one, two, three), new ProtocolLimits(2, 1_024, 16, 1_024, 1_024, 9, 9));
         wanted().afterWrites(
                         B, new Promise(PROMISED, ATTEMPT, slots(1, 2), 0, 0, List.of(one, two), List.of(), List.of()))
                 .of(bench.prepare(B, new Prepare(PROMISED, ATTEMPT, 1)));
@@ -299,8 +299,8 @@ class AcceptorTest {
         Bench bench = bench(promisedFive().unknown(slots(1, 5)));
         Proposal one = proposal(1, ballot(1, C), "one");
         Proposal three = proposal(3, ballot(1, C), "three");
-        bench.learner.learn(one, new Outbox(0));
-        bench.learner.learn(three, new Outbox(0));
+        bench.learner.learn(one, new EffectsBuilder(0));
+        bench.learner.learn(three, new EffectsBuilder(0));
         wanted().afterWrites(
                         B,
                         new Promise(
@@ -433,7 +433,7 @@ class AcceptorTest {
     /** Its prefix stands still while it fetches a snapshot, and it goes on voting: large values would fill its heap. */
     @Test
     void aTableFullOfBytesTakesNoVoteInAnotherSlot() {
-        Limits limits = new Limits(1_000, 1_024, 16, 1_024, 1_024, 2, 1_000);
+        ProtocolLimits limits = new ProtocolLimits(1_000, 1_024, 16, 1_024, 1_024, 2, 1_000);
         Bench bench = new Bench(promisedFive(), limits);
         String value = "v".repeat(1_000);
         long votes = 0;
@@ -445,8 +445,8 @@ class AcceptorTest {
                 1, bench.accept(B, proposal(2, ballot(6, B), value)).writes().size(), "instead of the one there");
         assertEquals(
                 1, bench.accept(B, proposal(1, ballot(6, B), value)).writes().size(), "behind the prefix");
-        bench.learner.learn(proposal(1, ballot(6, B), value), new Outbox(0));
-        bench.learner.learn(proposal(2, ballot(6, B), value), new Outbox(0));
+        bench.learner.learn(proposal(1, ballot(6, B), value), new EffectsBuilder(0));
+        bench.learner.learn(proposal(2, ballot(6, B), value), new EffectsBuilder(0));
         assertEquals(
                 1,
                 bench.accept(B, proposal(2 + votes, ballot(6, B), value))

@@ -38,7 +38,7 @@ final class ChaosCluster {
 
     private static final Timing TIMING = new Timing(20, 100, 200, 40);
     private static final long ANY_LIFE = -1;
-    private static final Limits LIMITS = new Limits(8, 1_024, 8, 64 << 10, 4_096, 4, 64);
+    private static final ProtocolLimits LIMITS = new ProtocolLimits(8, 1_024, 8, 64 << 10, 4_096, 4, 64);
 
     final SplittableRandom random;
     final List<Node> nodes = new ArrayList<>();
@@ -122,7 +122,7 @@ final class ChaosCluster {
 
         void fitness(boolean fitToLead, boolean canVote) {
             mayVote = canVote;
-            take(new Event.FitnessChanged(fitToLead, canVote, fitToLead));
+            take(new Event.HealthChanged(fitToLead, canVote, fitToLead));
         }
 
         void restart() {
@@ -290,7 +290,7 @@ final class ChaosCluster {
             victim.fitness(random.nextBoolean(), random.nextInt(3) > 0);
         } else if (dice < 66 && victim.up) {
             Node other = nodes.get(random.nextInt(nodes.size()));
-            victim.take(new Event.HandOverAsked(random.nextBoolean() ? null : other.id.node()));
+            victim.take(new Event.TransferRequested(random.nextBoolean() ? null : other.id.node()));
         } else if (dice < 70 && !seenOffers.isEmpty()) {
             Due old = seenOffers.get(random.nextInt(seenOffers.size()));
             due.add(new Due(nowMillis, order++, old.node(), old.life(), old.event(), 0));

@@ -79,7 +79,7 @@ class ElectionTest {
         long least = Long.MAX_VALUE;
         long most = 0;
         for (long seed = 0; seed < 300; seed++) {
-            Stepper a = new Stepper(memory(A, members(3)).state(), Given.plan(members(3)), Limits.DEFAULT, seed);
+            Stepper a = new Stepper(memory(A, members(3)).state(), Given.plan(members(3)), ProtocolLimits.DEFAULT, seed);
             long waited = patience(a);
             least = Math.min(least, waited);
             most = Math.max(most, waited);
@@ -288,7 +288,7 @@ class ElectionTest {
     /** Fault case 26. */
     @Test
     void afterAMillionFailuresTheWaitIsStillWithinItsBounds() {
-        Backoff backoff = new Backoff(new SplittableRandom(Stepper.SEED));
+        ElectionBackoff backoff = new ElectionBackoff(new SplittableRandom(Stepper.SEED));
         for (int i = 0; i < 1_000_000; i++) {
             backoff.failed();
             long wait = backoff.drawMillis(300, 150);
@@ -303,7 +303,7 @@ class ElectionTest {
 
     @Test
     void theLongestTimeoutsThatCanBeConfiguredDoNotOverflow() {
-        Backoff backoff = new Backoff(new SplittableRandom(Stepper.SEED));
+        ElectionBackoff backoff = new ElectionBackoff(new SplittableRandom(Stepper.SEED));
         for (int i = 0; i < 100; i++) {
             backoff.failed();
             assertTrue(backoff.drawMillis(3_600_000, 3_600_000) >= 3_600_000);

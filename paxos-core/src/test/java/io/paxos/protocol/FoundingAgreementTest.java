@@ -51,7 +51,7 @@ class FoundingAgreementTest {
     private static final MemberId NEW_C = new MemberId(C.node(), new Incarnation(0x33));
 
     private static Stepper start(Given.Memory memory) {
-        return new Stepper(memory.state(), PLAN, Limits.DEFAULT, Stepper.SEED);
+        return new Stepper(memory.state(), PLAN, ProtocolLimits.DEFAULT, Stepper.SEED);
     }
 
     private static FoundingGreeting greeting(FoundingId adopted) {
@@ -134,7 +134,7 @@ class FoundingAgreementTest {
     void aSingleNodeFoundsItselfTheSameWay() {
         Membership one = members(1);
         Founding founding = new Founding(FOUNDING, one);
-        Stepper a = new Stepper(fresh(A).state(), Given.plan(one), Limits.DEFAULT, Stepper.SEED);
+        Stepper a = new Stepper(fresh(A).state(), Given.plan(one), ProtocolLimits.DEFAULT, Stepper.SEED);
         wanted().write(new DurableRecord.FoundingAdopted(founding))
                 .afterWrites(A, new FoundingAdopted(FOUNDING))
                 .of(a.at(0));
@@ -310,7 +310,7 @@ class FoundingAgreementTest {
     void aNodeWithAnotherPlanIsRefusedWithTheMembership() {
         Membership founded = Given.members(1);
         FoundingPlan extended = Given.plan(Given.members(3));
-        Stepper added = new Stepper(Given.fresh(Given.B).state(), extended, Limits.DEFAULT, Stepper.SEED);
+        Stepper added = new Stepper(Given.fresh(Given.B).state(), extended, ProtocolLimits.DEFAULT, Stepper.SEED);
         Effects answers = Stepper.of(Given.memory(Given.A, founded))
                 .hear(Given.B, new FoundingGreeting(FoundingId.NONE, extended.checksum()));
         List<Notice> notices = answers.sendAfterWrites().stream()

@@ -41,8 +41,8 @@ class HeartbeatsTest {
     }
 
     private static Effects beat(Heartbeats heartbeats, long nowMillis) {
-        Outbox out = new Outbox(nowMillis);
-        heartbeats.beatIfDue(8, 7, out);
+        EffectsBuilder out = new EffectsBuilder(nowMillis);
+        heartbeats.sendIfDue(8, 7, out);
         return out.toEffects();
     }
 

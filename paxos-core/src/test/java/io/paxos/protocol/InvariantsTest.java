@@ -30,47 +30,47 @@ import org.junit.jupiter.api.Test;
  */
 class InvariantsTest {
 
-    private static final Limits ONE_OPEN = new Limits(1, 1_024, 4, 1_024, 1_024, 4, 4);
+    private static final ProtocolLimits ONE_OPEN = new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4);
 
-    /** The roles of one member, put together as in {@link ActiveMember}, but checked only when a test says so. */
+    /** The roles of one member, put together as in {@link VotingReplica}, but checked only when a test says so. */
     private static final class Roles {
         final OpenVotes votes;
         final Learner learner;
         final Acceptor acceptor;
-        final PendingCommands pending = new PendingCommands(Limits.DEFAULT);
+        final PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         final Proposer proposer;
 
         Roles(Given.Memory memory) {
             DurableState state = memory.state();
             SplittableRandom random = new SplittableRandom(1);
             Memberships memberships = new Memberships(A, members(3));
-            Fitness fitness = new Fitness();
+            MemberHealth fitness = new MemberHealth();
             FollowedLeader followed = new FollowedLeader(Timing.DEFAULT);
             votes = new OpenVotes(state.votes());
             learner = new Learner(state, votes, 16, fitness);
-            acceptor = new Acceptor(state, Limits.DEFAULT, votes, learner, followed, fitness, new Holes());
-            CatchUp catchUp = new CatchUp(Timing.DEFAULT, Limits.DEFAULT, A, learner, random);
+            acceptor = new Acceptor(state, ProtocolLimits.DEFAULT, votes, learner, followed, fitness, new LostValues());
+            CatchUp catchUp = new CatchUp(Timing.DEFAULT, ProtocolLimits.DEFAULT, A, learner, random);
             proposer = new Proposer(
                     Timing.DEFAULT,
-                    Limits.DEFAULT,
+                    ProtocolLimits.DEFAULT,
                     memberships,
                     acceptor,
                     learner,
                     followed,
                     catchUp,
                     pending,
-                    new Pushes(Timing.DEFAULT, Limits.DEFAULT, memberships),
-                    new Expiry(),
+                    new LearnerReplication(Timing.DEFAULT, ProtocolLimits.DEFAULT, memberships),
+                    new SessionExpiry(),
                     fitness,
                     random);
         }
 
-        Invariants invariants(Limits limits) {
+        Invariants invariants(ProtocolLimits limits) {
             return new Invariants(limits, acceptor, learner, votes, proposer, pending);
         }
 
         void lead() {
-            Outbox out = new Outbox(0);
+            EffectsBuilder out = new EffectsBuilder(0);
             proposer.begin(out);
             for (Envelope each : out.toEffects().sendAfterWrites()) {
                 if (each.message() instanceof Promise own) {
@@ -117,7 +117,7 @@ class InvariantsTest {
     @Test
     void thePromiseMustNotGoBack() {
         Roles roles = roles();
-        Invariants invariants = roles.invariants(Limits.DEFAULT);
+        Invariants invariants = roles.invariants(ProtocolLimits.DEFAULT);
         forge(roles.acceptor, "promised", ballot(2, A));
         violates("the promise went back", invariants);
     }
@@ -125,8 +125,8 @@ class InvariantsTest {
     @Test
     void thePromiseOfTheLastStepIsRemembered() {
         Roles roles = roles();
-        Invariants invariants = roles.invariants(Limits.DEFAULT);
-        roles.acceptor.onPrepare(C, new Prepare(ballot(7, C), 1, 1), new Outbox(0));
+        Invariants invariants = roles.invariants(ProtocolLimits.DEFAULT);
+        roles.acceptor.onPrepare(C, new Prepare(ballot(7, C), 1, 1), new EffectsBuilder(0));
         assertDoesNotThrow(invariants::check);
         forge(roles.acceptor, "promised", ballot(6, C));
         violates("the promise went back", invariants);
@@ -135,8 +135,8 @@ class InvariantsTest {
     @Test
     void theKnownChosenPrefixMustNotGoBack() {
         Roles roles = roles();
-        Invariants invariants = roles.invariants(Limits.DEFAULT);
-        roles.learner.learn(proposal(4, ballot(1, B), "four"), new Outbox(0));
+        Invariants invariants = roles.invariants(ProtocolLimits.DEFAULT);
+        roles.learner.learn(proposal(4, ballot(1, B), "four"), new EffectsBuilder(0));
         assertDoesNotThrow(invariants::check);
         forge(roles.learner, "knownChosen", 3L);
         violates("the known-chosen prefix went back", invariants);
@@ -145,18 +145,18 @@ class InvariantsTest {
     @Test
     void noVoteIsKeptAtOrBelowThePrefix() {
         Roles above = new Roles(memory(A, members(3)).known(3, 0).votes(proposal(4, ballot(1, B), "four")));
-        assertDoesNotThrow(above.invariants(Limits.DEFAULT)::check);
+        assertDoesNotThrow(above.invariants(ProtocolLimits.DEFAULT)::check);
         Roles at = new Roles(memory(A, members(3)).known(3, 0).votes(proposal(3, ballot(1, B), "three")));
-        violates("an open vote is at or below the prefix", at.invariants(Limits.DEFAULT));
+        violates("an open vote is at or below the prefix", at.invariants(ProtocolLimits.DEFAULT));
     }
 
     @Test
     void nobodyStandsBelowItsOwnPromise() {
         Roles roles = roles();
-        roles.proposer.begin(new Outbox(0));
-        Invariants invariants = roles.invariants(Limits.DEFAULT);
+        roles.proposer.begin(new EffectsBuilder(0));
+        Invariants invariants = roles.invariants(ProtocolLimits.DEFAULT);
         assertDoesNotThrow(invariants::check);
-        roles.acceptor.onPrepare(C, new Prepare(ballot(7, C), 1, 1), new Outbox(0));
+        roles.acceptor.onPrepare(C, new Prepare(ballot(7, C), 1, 1), new EffectsBuilder(0));
         violates("leads below its own promise", invariants);
         roles.proposer.preempted();
         assertDoesNotThrow(invariants::check);
@@ -167,10 +167,10 @@ class InvariantsTest {
         Roles roles = roles();
         roles.lead();
         roles.pending.offer(List.of(command(1, "x")));
-        roles.proposer.propose(new Outbox(0));
+        roles.proposer.propose(new EffectsBuilder(0));
         assertEquals(2, roles.proposer.openSlots());
         violates("too many open slots", roles.invariants(ONE_OPEN));
-        assertDoesNotThrow(roles.invariants(Limits.DEFAULT)::check);
+        assertDoesNotThrow(roles.invariants(ProtocolLimits.DEFAULT)::check);
     }
 
     @Test
@@ -179,20 +179,20 @@ class InvariantsTest {
         roles.lead();
         roles.pending.offer(List.of(command(1, "x".repeat(1_024))));
         violates("too many pending bytes", roles.invariants(ONE_OPEN));
-        assertDoesNotThrow(roles.invariants(Limits.DEFAULT)::check);
+        assertDoesNotThrow(roles.invariants(ProtocolLimits.DEFAULT)::check);
     }
 
     @Test
     void commandsWaitOnlyAtWhoeverStands() {
         Roles roles = roles();
         roles.pending.offer(List.of(command(1, "x")));
-        violates("an idle proposer has queued commands", roles.invariants(Limits.DEFAULT));
+        violates("an idle proposer has queued commands", roles.invariants(ProtocolLimits.DEFAULT));
     }
 
     @Test
     void theMessageNamesWhatWasFound() {
         Roles roles = roles();
-        Invariants invariants = roles.invariants(Limits.DEFAULT);
+        Invariants invariants = roles.invariants(ProtocolLimits.DEFAULT);
         forge(roles.acceptor, "promised", Ballot.NONE);
         InvariantViolation violation = assertThrows(InvariantViolation.class, invariants::check);
         assertEquals("the promise went back: none", violation.getMessage());

@@ -45,24 +45,24 @@ class LearnerTest {
         Bench(Given.Memory memory, int openSlotsMax) {
             DurableState state = memory.state();
             votes = new OpenVotes(state.votes());
-            learner = new Learner(state, votes, openSlotsMax, new Fitness());
+            learner = new Learner(state, votes, openSlotsMax, new MemberHealth());
         }
 
         /** What the notice made of it; the slot to be fetched is compared first. */
         Effects notice(long toFetch, Ballot ballot, SlotRange slots) {
-            Outbox out = new Outbox(0);
+            EffectsBuilder out = new EffectsBuilder(0);
             assertEquals(toFetch, learner.onChosenNotice(new ChosenNotice(ballot, slots, slots.last()), out), "fetch");
             return out.toEffects();
         }
 
         Effects learn(Proposal proposal) {
-            Outbox out = new Outbox(0);
+            EffectsBuilder out = new EffectsBuilder(0);
             learner.learn(proposal, out);
             return out.toEffects();
         }
 
         Effects mark(long nowMillis, DurableRecord... others) {
-            Outbox out = new Outbox(nowMillis);
+            EffectsBuilder out = new EffectsBuilder(nowMillis);
             List.of(others).forEach(out::write);
             learner.mark(out, IDLE_MILLIS);
             return out.toEffects();
@@ -153,10 +153,10 @@ class LearnerTest {
         Proposal five = proposal(5, NEW, "five");
         Proposal seven = proposal(7, NEW, "seven");
         Bench bench = bench(empty().known(4, 0).chosen(five, seven));
-        Outbox out = new Outbox(0);
+        EffectsBuilder out = new EffectsBuilder(0);
         bench.learner.advance(out);
         wanted().chosen(five).of(out.toEffects());
-        Outbox again = new Outbox(0);
+        EffectsBuilder again = new EffectsBuilder(0);
         bench.learner.advance(again);
         wanted().of(again.toEffects());
         assertTrue(bench.learner.knows(7));
@@ -205,7 +205,7 @@ class LearnerTest {
         wanted().write(new DurableRecord.Chosen(chosen)).chosen(chosen).of(bench.learn(chosen));
 
         Bench restarted = bench(empty().votes(vote).after(List.of(new DurableRecord.Chosen(chosen))));
-        Outbox first = new Outbox(0);
+        EffectsBuilder first = new EffectsBuilder(0);
         restarted.learner.advance(first);
         wanted().chosen(chosen).of(first.toEffects());
     }
@@ -233,7 +233,7 @@ class LearnerTest {
         Bench bench = bench(empty());
         Proposal one = proposal(1, NEW, "one");
         Proposal two = proposal(2, NEW, "two");
-        Outbox out = new Outbox(0);
+        EffectsBuilder out = new EffectsBuilder(0);
         bench.learner.learn(two, out);
         bench.learner.learn(one, out);
         bench.learner.mark(out, IDLE_MILLIS);
@@ -252,7 +252,7 @@ class LearnerTest {
         bench.learn(four);
         bench.learn(five);
 
-        Outbox out = new Outbox(0);
+        EffectsBuilder out = new EffectsBuilder(0);
         bench.learner.install(3, 30, out);
         assertEquals(5, bench.learner.knownChosen());
         wanted().write(new DurableRecord.Trimmed(3)).chosen(four, five).of(out.toEffects());

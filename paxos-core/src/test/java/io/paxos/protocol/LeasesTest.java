@@ -31,7 +31,7 @@ import io.paxos.message.Message.ReadRound;
 import io.paxos.message.Message.ReadRoundAnswer;
 import io.paxos.model.Ballot;
 import io.paxos.protocol.Event.ReadPointWanted;
-import io.paxos.protocol.Event.TimeWasLost;
+import io.paxos.protocol.Event.PauseDetected;
 import io.paxos.protocol.Notice.ReadPointReady;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -121,7 +121,7 @@ class LeasesTest {
         Ballot[] mine = new Ballot[1];
         granted(a, mine);
         messageIn(a.later(50).sendNow(), ReadRound.class);
-        a.step(new TimeWasLost());
+        a.step(new PauseDetected());
         wanted().of(a.step(BY_LEASE));
         a.hear(B, new ReadRoundAnswer(mine[0], 2, true));
         assertEquals(List.of(), a.step(BY_LEASE).notices());
@@ -137,7 +137,7 @@ class LeasesTest {
         granted(a, mine);
         Heartbeat beat = messageIn(a.later(50).sendNow(), Heartbeat.class);
         a.hear(B, new HeartbeatAck(mine[0], beat.sequence(), mine[0], mine[0], 1, true));
-        Effects offered = a.step(new Event.HandOverAsked(B.node()));
+        Effects offered = a.step(new Event.TransferRequested(B.node()));
         List<Class<?>> sent = offered.sendNow().stream()
                 .<Class<?>>map(each -> each.message().getClass())
                 .toList();

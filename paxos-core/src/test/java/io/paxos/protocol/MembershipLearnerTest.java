@@ -66,7 +66,7 @@ class MembershipLearnerTest {
     }
 
     private static Stepper ofPlan() {
-        return new Stepper(fresh(D).state(), PLAN, Limits.DEFAULT, Stepper.SEED);
+        return new Stepper(fresh(D).state(), PLAN, ProtocolLimits.DEFAULT, Stepper.SEED);
     }
 
     @Test
@@ -79,7 +79,7 @@ class MembershipLearnerTest {
                 .afterWrites(D, new FoundingActivation(FOUNDING))
                 .notice(new Notice.LeaderChanged(SEVEN, false))
                 .of(d.hear(B, new FollowAnswer(OURS, SEVEN, 0)));
-        wanted().notice(new Notice.Learns(FOUNDING)).of(d.force());
+        wanted().notice(new Notice.FollowsAsLearner(FOUNDING)).of(d.force());
         wanted().now(B, new FollowRequest(FOUNDING))
                 .afterWrites(A, new Learned(0))
                 .afterWrites(B, new Learned(0))
@@ -90,7 +90,7 @@ class MembershipLearnerTest {
     /** A, B and C found without a word of D: nobody greets it, and the founding names it by its node. */
     @Test
     void theFoundingWaitsForNoLearner() {
-        Stepper a = new Stepper(fresh(A).state(), PLAN, Limits.DEFAULT, Stepper.SEED);
+        Stepper a = new Stepper(fresh(A).state(), PLAN, ProtocolLimits.DEFAULT, Stepper.SEED);
         wanted().afterWrites(B, new Message.FoundingGreeting(FoundingId.NONE, PLAN.checksum()))
                 .afterWrites(C, new Message.FoundingGreeting(FoundingId.NONE, PLAN.checksum()))
                 .of(a.at(0));
@@ -215,8 +215,8 @@ class MembershipLearnerTest {
             effects.sendNow().forEach(each -> assertEquals(new FollowRequest(FOUNDING), each.message()));
             effects.sendAfterWrites().forEach(each -> assertEquals(new Learned(0), each.message()));
         }
-        wanted().notice(new Notice.HandOverEnded(io.paxos.model.NodeId.NONE, Notice.HandOverEnded.Result.NOT_LEADING))
-                .of(d.step(new Event.HandOverAsked(null)));
+        wanted().notice(new Notice.TransferFinished(io.paxos.model.NodeId.NONE, Notice.TransferFinished.Result.NOT_LEADING))
+                .of(d.step(new Event.TransferRequested(null)));
     }
 
     @Test
@@ -227,7 +227,7 @@ class MembershipLearnerTest {
         ReplicaStatus status = d.replica.status();
         assertEquals(Role.LEARNER, status.role());
         assertEquals(SEVEN, status.leader());
-        assertEquals(List.of(4L, 9L), List.of(status.knownChosen(), status.highestHeard()));
+        assertEquals(List.of(4L, 9L), List.of(status.knownChosen(), status.highestReported()));
         assertEquals(List.of(), status.learners());
     }
 }

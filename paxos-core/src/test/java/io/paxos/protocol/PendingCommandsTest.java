@@ -41,7 +41,7 @@ class PendingCommandsTest {
 
     @Test
     void whatWaitsIsNotTakenTwice() {
-        PendingCommands pending = new PendingCommands(Limits.DEFAULT);
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         assertEquals(List.of(), pending.offer(of(A, 1, 2, 3)));
         long bytes = pending.bytes();
         assertEquals(List.of(), pending.offer(of(A, 1, 2, 3)));
@@ -52,7 +52,7 @@ class PendingCommandsTest {
 
     @Test
     void whatWasProposedIsNotTakenTwice() {
-        PendingCommands pending = new PendingCommands(Limits.DEFAULT);
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         pending.offer(of(A, 1, 2, 3));
         drained(pending);
         assertEquals(List.of(), pending.offer(of(A, 2, 3, 4, 5)));
@@ -63,7 +63,7 @@ class PendingCommandsTest {
     /** 1 to 3 were lost on their way, so 4 to 6 were skipped wherever they were applied. */
     @Test
     void whatWasSkippedForAGapIsTakenAgain() {
-        PendingCommands pending = new PendingCommands(Limits.DEFAULT);
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         pending.offer(of(A, 4, 5, 6));
         drained(pending);
         pending.offer(of(A, 1, 2));
@@ -78,7 +78,7 @@ class PendingCommandsTest {
         SessionId client = new SessionId(0, 7);
         Command opening = new Command(Command.Kind.SESSION_OPEN, client, 1, 1, 0, new byte[32]);
         Command second = new Command(Command.Kind.COMMAND, client, 1, 2, 0, new byte[1]);
-        PendingCommands pending = new PendingCommands(Limits.DEFAULT);
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         for (int round = 0; round < 2; round++) {
             pending.offer(List.of(opening));
             pending.offer(List.of(second));
@@ -90,7 +90,7 @@ class PendingCommandsTest {
 
     @Test
     void anotherBootAndAnotherOwnerHaveSequencesOfTheirOwn() {
-        PendingCommands pending = new PendingCommands(Limits.DEFAULT);
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         pending.offer(List.of(one(A, 1, 1), one(A, 2, 1), one(B, 1, 1)));
 
         assertEquals(List.of(1L, 1L, 1L), drained(pending));
@@ -98,7 +98,7 @@ class PendingCommandsTest {
 
     @Test
     void commandsWithoutASessionAreAllTaken() {
-        PendingCommands pending = new PendingCommands(Limits.DEFAULT);
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         pending.offer(List.of(Command.noOp()));
         pending.offer(List.of(Command.noOp()));
 
@@ -108,7 +108,7 @@ class PendingCommandsTest {
     /** What an earlier leadership proposed may never be chosen. */
     @Test
     void aNewLeadershipTakesEverythingAgain() {
-        PendingCommands pending = new PendingCommands(Limits.DEFAULT);
+        PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         pending.offer(of(A, 1, 2));
         pending.clear();
         pending.offer(of(A, 1, 2));
@@ -118,7 +118,7 @@ class PendingCommandsTest {
 
     @Test
     void aListThatDoesNotFitIsNotTakenAndNotRemembered() {
-        PendingCommands pending = new PendingCommands(new Limits(1, 1_024, 4, 1_024, 1_024, 4, 4));
+        PendingCommands pending = new PendingCommands(new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4));
         List<Command> two = List.of(large(1), large(2));
         assertEquals(List.of(), pending.offer(two));
         assertFalse(pending.offer(List.of(large(2), large(3))).isEmpty());
@@ -131,7 +131,7 @@ class PendingCommandsTest {
 
     @Test
     void whatIsTakenAgainBehindANewOneIsCounted() {
-        PendingCommands pending = new PendingCommands(new Limits(1, 1_024, 4, 1_024, 1_024, 4, 4));
+        PendingCommands pending = new PendingCommands(new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4));
         assertEquals(List.of(), pending.offer(List.of(large(2))));
         assertFalse(pending.offer(List.of(large(1), large(2))).isEmpty());
         assertEquals(List.of(2L), drained(pending));

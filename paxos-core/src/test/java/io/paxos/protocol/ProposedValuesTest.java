@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 class ProposedValuesTest {
 
     /** Small enough that every queue of the core is full after one or two. */
-    private static final Limits TINY = new Limits(1, 1_024, 1, 1_024, 1_024, 1, 1);
+    private static final ProtocolLimits TINY = new ProtocolLimits(1, 1_024, 1, 1_024, 1_024, 1, 1);
 
     private final Stepper a = Stepper.of(memory(A, members(3)));
 

@@ -206,7 +206,7 @@ class ReplicaTest {
         return new Stepper(
                 memory(A, members(3)).known(2, 0).votes(value(4, ballot(1, B))).state(),
                 Given.plan(members(3)),
-                new Limits(4, 1_024, 4, 1_024, 1_024, 3, 8),
+                new ProtocolLimits(4, 1_024, 4, 1_024, 1_024, 3, 8),
                 seed);
     }
 
@@ -225,13 +225,13 @@ class ReplicaTest {
         int lot = random.nextInt(14);
         if (lot == 13) {
             return random.nextInt(4) == 0
-                    ? new Event.TimeWasLost()
+                    ? new Event.PauseDetected()
                     : new Event.ReadPointWanted(1 + random.nextInt(9), random.nextBoolean());
         }
         if (lot == 12) {
             return random.nextInt(4) == 0
-                    ? new Event.HandOverAsked(random.nextBoolean() ? null : B.node())
-                    : new Event.FitnessChanged(random.nextInt(3) > 0, random.nextInt(4) > 0, random.nextInt(3) > 0);
+                    ? new Event.TransferRequested(random.nextBoolean() ? null : B.node())
+                    : new Event.HealthChanged(random.nextInt(3) > 0, random.nextInt(4) > 0, random.nextInt(3) > 0);
         }
         if (lot >= 9 && agreement != null) {
             return new Event.MessageArrived(B, agreement);

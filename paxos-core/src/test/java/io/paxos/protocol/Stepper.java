@@ -37,21 +37,21 @@ final class Stepper {
     private long nowMillis;
     private @Nullable Message asked;
 
-    Stepper(DurableState remembered, FoundingPlan plan, Limits limits, long seed) {
+    Stepper(DurableState remembered, FoundingPlan plan, ProtocolLimits limits, long seed) {
         this.self = remembered.self();
         this.replica = new Replica(remembered, plan, Given.FOUNDING, Timing.DEFAULT, limits, seed);
     }
 
     /** With leases. */
     static Stepper leased(Given.Memory memory, LeaseTerms terms) {
-        return new Stepper(memory.state(), Limits.DEFAULT, terms);
+        return new Stepper(memory.state(), ProtocolLimits.DEFAULT, terms);
     }
 
     static Stepper of(Given.Memory memory) {
-        return of(memory, Limits.DEFAULT);
+        return of(memory, ProtocolLimits.DEFAULT);
     }
 
-    private Stepper(DurableState state, Limits limits, LeaseTerms terms) {
+    private Stepper(DurableState state, ProtocolLimits limits, LeaseTerms terms) {
         io.paxos.model.Founding founding = state.founding();
         if (founding == null) {
             throw new IllegalArgumentException("no founding remembered");
@@ -61,7 +61,7 @@ final class Stepper {
                 state, Given.plan(founding.membership()), Given.FOUNDING, Timing.DEFAULT, limits, terms, SEED);
     }
 
-    static Stepper of(Given.Memory memory, Limits limits) {
+    static Stepper of(Given.Memory memory, ProtocolLimits limits) {
         DurableState state = memory.state();
         io.paxos.model.Founding founding = state.founding();
         if (founding == null) {

@@ -79,8 +79,8 @@ class BatchQueueTest {
 
     @Test
     void whatIsPutQuietlyIsThereForWhoLooks() {
-        queue.putAllQuietly(List.of(1));
-        queue.putQuietly(2);
+        queue.putAllWithoutWakeup(List.of(1));
+        queue.putWithoutWakeup(2);
         assertFalse(queue.isEmpty());
         queue.await(TimeUnit.SECONDS.toNanos(20)); // at once: there is something
         assertEquals(List.of(1, 2), queue.poll());
@@ -96,7 +96,7 @@ class BatchQueueTest {
                 })
                 .start();
         while (!ended.await(1, TimeUnit.MILLISECONDS)) {
-            queue.wakeTaker();
+            queue.wakeConsumer();
         }
         assertTrue(queue.isEmpty());
     }
@@ -104,7 +104,7 @@ class BatchQueueTest {
     /** Else a wake that comes between its last look and its wait is lost, and it waits without an end. */
     @Test
     void aTakerThatIsWokenBeforeItWaitsDoesNotWait() {
-        queue.wakeTaker();
+        queue.wakeConsumer();
         queue.await(Long.MAX_VALUE);
         long began = System.nanoTime();
         queue.await(TimeUnit.MILLISECONDS.toNanos(5)); // once

@@ -35,8 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 class FailStopTest {
 
-    private static final long PATIENCE_SECONDS = 30;
-    private static final long PATIENCE_MILLIS = 1_000 * PATIENCE_SECONDS;
+    private static final long TIMEOUT_SECONDS = 30;
+    private static final long PATIENCE_MILLIS = 1_000 * TIMEOUT_SECONDS;
 
     private final BlockingQueue<CommandOutcome> outcomes = new LinkedBlockingQueue<>();
 
@@ -74,7 +74,7 @@ class FailStopTest {
         parts.arm(place, throwable);
         Stream.ofNullable(submit(node, "y")).forEach(outcomes::add);
 
-        assertTrue(parts.thrown.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertTrue(parts.thrown.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         assertTrue(parts.failed.await(1, TimeUnit.SECONDS), "the listener was told within a second");
         assertEquals(1, parts.failedCalls.get());
         assertSame(throwable, parts.cause);
@@ -99,7 +99,7 @@ class FailStopTest {
         parts.arm(place, new OutOfMemoryError("Java heap space"));
         NodeRuntime node = parts.assemble();
         node.start();
-        assertTrue(parts.thrown.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertTrue(parts.thrown.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         assertTrue(parts.failed.await(1, TimeUnit.SECONDS));
         node.close();
         assertEquals(1, parts.failedCalls.get());
@@ -114,10 +114,10 @@ class FailStopTest {
         parts.arm(place, new IllegalStateException("the listener's bug"));
         NodeRuntime node = parts.assemble();
         node.start();
-        assertTrue(parts.thrown.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertTrue(parts.thrown.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         assertTrue(node.awaitReady(PATIENCE_MILLIS));
         assertNull(submit(node, "x"));
-        assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         node.close();
         assertEquals(0, parts.failedCalls.get());
     }
@@ -133,7 +133,7 @@ class FailStopTest {
         node.start();
         assertTrue(node.awaitReady(PATIENCE_MILLIS));
         assertNull(submit(node, "x"));
-        assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         assertTrue(parts.failed.await(1, TimeUnit.SECONDS));
         assertSame(noThread, parts.cause);
         node.close();
@@ -148,7 +148,7 @@ class FailStopTest {
         NodeRuntime node = parts.assemble();
         node.start();
         submit(node, "x");
-        assertTrue(parts.failed.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertTrue(parts.failed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         assertTrue(parts.reason.startsWith("the core thread hangs"), parts.reason);
         assertInstanceOf(CommandOutcome.Failed.class, outcomes.poll(1, TimeUnit.SECONDS));
         never.countDown();
@@ -173,7 +173,7 @@ class FailStopTest {
         node.start();
         assertTrue(node.awaitReady(PATIENCE_MILLIS));
         submit(node, "before");
-        assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         // The mark from which a restart replays follows when the node has been idle for a while.
         eventually("the known-chosen mark is durable", () -> {
             synchronized (log) {
@@ -198,7 +198,7 @@ class FailStopTest {
 
     private static void awaitUninterruptibly(CountDownLatch latch) {
         try {
-            assertTrue(latch.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+            assertTrue(latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         } catch (InterruptedException never) {
             throw new AssertionError(never);
         }

@@ -2,7 +2,7 @@
 package io.paxos.runtime;
 
 import io.paxos.driver.Application;
-import io.paxos.driver.DiskReport;
+import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.RecordLog;
@@ -23,7 +23,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.transport.Introduction;
@@ -94,14 +94,14 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
     NodeRuntime assemble() throws IOException {
         List<NodeId> ids =
                 IntStream.rangeClosed(1, voters).mapToObj(NodeId::new).toList();
-        return new NodeRuntime(new NodeParts(
+        return new NodeRuntime(new NodeComponents(
                 new ClusterId("test"),
                 new FoundingPlan(ids, new QuorumSystem.Majority(), 1_024),
                 this,
                 SnapshotStore.open(new MemoryStorage()),
                 this,
                 this,
-                DriverOptions.of(new Timing(10, 60, 90, 20), Limits.DEFAULT, 1 << 20, 1 << 20, 2_000),
+                DriverOptions.of(new Timing(10, 60, 90, 20), ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 2_000),
                 100,
                 1 << 20,
                 100,
@@ -198,7 +198,7 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
     }
 
     @Override
-    public void diskChanged(DiskReport disk) {}
+    public void diskChanged(DiskStatus disk) {}
 
     @Override
     public void ready() {

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.driver.DiskReport;
+import io.paxos.driver.DiskStatus;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.model.Ballot;
@@ -47,7 +47,7 @@ class HandOverTest {
         assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(30, TimeUnit.SECONDS));
     }
 
-    private static DiskReport disk(HangingDisks.Node node) {
+    private static DiskStatus disk(HangingDisks.Node node) {
         return node.runtime().status().disk();
     }
 
@@ -67,9 +67,9 @@ class HandOverTest {
         eventually("its listener was told", () -> sick.disks().size() == 1);
 
         sick.goOn();
-        eventually("it is well again", () -> disk(sick).equals(DiskReport.WELL));
+        eventually("it is well again", () -> disk(sick).equals(DiskStatus.HEALTHY));
         eventually("its listener was told", () -> sick.disks().size() == 2);
-        assertEquals(DiskReport.WELL, sick.disks().get(1));
+        assertEquals(DiskStatus.HEALTHY, sick.disks().get(1));
         applied(sick.runtime(), "after");
         eventually("everyone applied all", () -> cluster.nodes().stream()
                 .allMatch(node -> node.commands().equals(other.commands())
@@ -89,7 +89,7 @@ class HandOverTest {
         assertTrue(disk(full).reasons().get(0).startsWith("disk full: no next segment"), disk(full)::toString);
 
         full.free();
-        eventually("it is well again", () -> disk(full).equals(DiskReport.WELL));
+        eventually("it is well again", () -> disk(full).equals(DiskStatus.HEALTHY));
         applied(full.runtime(), "after");
         eventually("everyone applied all", () -> cluster.nodes().stream()
                 .allMatch(node -> node.commands().equals(List.of("meets the full disk", "after"))));

@@ -3,8 +3,8 @@ package io.paxos.runtime;
 
 import static io.paxos.Eventually.eventually;
 
-import io.paxos.driver.DiskPatience;
-import io.paxos.driver.DiskReport;
+import io.paxos.driver.DiskTimeouts;
+import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.RecordLog;
@@ -23,7 +23,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
 import io.paxos.snapshot.SnapshotStore;
@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
 final class HangingDisks {
 
     private static final Timing TIMING = new Timing(20, 200, 300, 50);
-    private static final DiskPatience PATIENCE = new DiskPatience(300, 600, 60_000);
+    private static final DiskTimeouts PATIENCE = new DiskTimeouts(300, 600, 60_000);
 
     private final InProcessNetwork network = new InProcessNetwork();
     private final List<NodeId> voters;
@@ -58,7 +58,7 @@ final class HangingDisks {
 
         private final RecordLog log = new RecordLog();
         private final MemberId self;
-        private final List<DiskReport> disks = new CopyOnWriteArrayList<>();
+        private final List<DiskStatus> disks = new CopyOnWriteArrayList<>();
         private final List<String> commands = new CopyOnWriteArrayList<>();
         private final NodeRuntime runtime;
         private volatile CountDownLatch hanging = new CountDownLatch(0);
@@ -66,7 +66,7 @@ final class HangingDisks {
 
         private Node(NodeId id) throws IOException {
             self = new MemberId(id, new Incarnation(100 + id.number()));
-            runtime = new NodeRuntime(new NodeParts(
+            runtime = new NodeRuntime(new NodeComponents(
                     new ClusterId("test"),
                     new FoundingPlan(voters, new QuorumSystem.Majority(), 1_024),
                     this,
@@ -76,7 +76,7 @@ final class HangingDisks {
                         commands.add(new String(entry.command(), StandardCharsets.UTF_8));
                         return entry.command();
                     },
-                    DriverOptions.of(TIMING, Limits.DEFAULT, 1 << 20, 1 << 20, PATIENCE),
+                    DriverOptions.of(TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, PATIENCE),
                     100,
                     1 << 20,
                     100,
@@ -91,7 +91,7 @@ final class HangingDisks {
         }
 
         /** What the listener was told of the disk. */
-        List<DiskReport> disks() {
+        List<DiskStatus> disks() {
             return disks;
         }
 
@@ -172,7 +172,7 @@ final class HangingDisks {
         public void ready() {}
 
         @Override
-        public void diskChanged(DiskReport disk) {
+        public void diskChanged(DiskStatus disk) {
             disks.add(disk);
         }
 

@@ -37,11 +37,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class JournalWriterTest {
 
-    private static final FrameInbox.Input SOMETHING = Driver::endTurn; // looked at here, never given
+    private static final CoreInbox.Input SOMETHING = Driver::endIteration; // looked at here, never given
     private static final Ballot BALLOT = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1)));
 
     private final StopSignal stop = new StopSignal();
-    private final FrameInbox inbox = new FrameInbox(1_000, true, stop);
+    private final CoreInbox inbox = new CoreInbox(1_000, true, stop);
     private final RecordingJournal journal = new RecordingJournal();
     private final JournalWriter writer = new JournalWriter(journal, inbox, stop);
     private final AtomicReference<Throwable> endedBy = new AtomicReference<>();
@@ -110,7 +110,7 @@ class JournalWriterTest {
     @Test
     void aThreadAppendsItselfOnlyAfterManyQuickForces() throws Exception {
         thread.start();
-        for (int i = 0; i < Quickness.GIVEN; i++) {
+        for (int i = 0; i < LatencyTracker.FAST_SCORE; i++) {
             assertSame(thread, turn(1, true));
         }
         turnUntilOneAppendsItself();
@@ -133,7 +133,7 @@ class JournalWriterTest {
         thread.start();
         Thread lent = lentThatHangs();
         // Long enough by the clock to take away whatever was earned.
-        assertFalse(stop.requested().await(Quickness.MOST, TimeUnit.MILLISECONDS));
+        assertFalse(stop.requested().await(LatencyTracker.SCORE_MAX, TimeUnit.MILLISECONDS));
         journal.goesOn.countDown();
         lent.join();
         assertSame(thread, turn(1, true));
@@ -144,7 +144,7 @@ class JournalWriterTest {
         CountDownLatch turning = new CountDownLatch(1);
         CountDownLatch goesOn = new CountDownLatch(1);
         AtomicLong hangsBehind = new AtomicLong();
-        inbox.turnedBy(new Turnstile(
+        inbox.setCoreLock(new CoreLock(
                 inbox,
                 stop,
                 mayWait -> {
@@ -246,7 +246,7 @@ class JournalWriterTest {
     /** It looks again only after the force, which may take long: what comes in meanwhile is the core's own thread's. */
     @Test
     void whoGoesToAppendLeavesTheInboxToTheCoresThread() throws Exception {
-        inbox.turnedBy(new Turnstile(inbox, stop, mayWait -> {}, () -> {}));
+        inbox.setCoreLock(new CoreLock(inbox, stop, mayWait -> {}, () -> {}));
         thread.start();
         turnUntilOneAppendsItself();
         Thread core = new Thread(() -> {
@@ -256,7 +256,7 @@ class JournalWriterTest {
         });
         core.start();
         eventually("the core's thread waits", () -> core.getState() == Thread.State.TIMED_WAITING);
-        inbox.putQuietly(SOMETHING); // by a thread that found the core turning
+        inbox.putWithoutWakeup(SOMETHING); // by a thread that found the core turning
         Thread lent = lentThatHangs();
         core.join(TimeUnit.SECONDS.toMillis(30));
         assertFalse(core.isAlive(), "the core's thread was not woken");
@@ -324,12 +324,12 @@ class JournalWriterTest {
         turnUntilOneAppendsItself();
         int before = (int) sequence;
         AtomicInteger taken = new AtomicInteger(before);
-        Turnstile turnstile = new Turnstile(
+        CoreLock turnstile = new CoreLock(
                 inbox,
                 stop,
                 mayWait -> {
                     List<JournalWriter.Write> writes = new ArrayList<>();
-                    for (FrameInbox.Input input : inbox.poll()) {
+                    for (CoreInbox.Input input : inbox.poll()) {
                         if (input == SOMETHING) {
                             writes.addAll(write(taken.incrementAndGet(), 1));
                         }
@@ -339,11 +339,11 @@ class JournalWriterTest {
                     }
                 },
                 writer::appendReserved);
-        inbox.turnedBy(turnstile);
+        inbox.setCoreLock(turnstile);
         Thread core = new Thread(() -> {
             while (!stop.isRequested()) {
                 inbox.await(TimeUnit.MILLISECONDS.toNanos(2));
-                turnstile.enter();
+                turnstile.runWhenFree();
             }
         });
         core.start();
@@ -351,8 +351,8 @@ class JournalWriterTest {
         for (int i = 0; i < threads; i++) {
             Thread bringer = new Thread(() -> {
                 for (int k = 0; k < each; k++) {
-                    inbox.putQuietly(SOMETHING);
-                    turnstile.offer(true);
+                    inbox.putWithoutWakeup(SOMETHING);
+                    turnstile.tryRun(true);
                 }
             });
             lent.add(bringer);

@@ -21,19 +21,19 @@ final class Scene {
 
     private static final long SLICE_MICROS = 5_000;
 
-    final World world;
+    final VirtualTimeScheduler world;
     final RunConfig config;
-    final Recorder recorder;
-    final Cluster cluster;
+    final EventRecorder recorder;
+    final SimulatedCluster cluster;
     final SimulatedClients<?, ?> clients;
 
     Scene(long seed, SimulationOptions options, Workload<?, ?, ?> workload, Property... more) {
         List<Property> properties = new ArrayList<>(Properties.all());
         properties.addAll(List.of(more));
-        world = new World(seed);
+        world = new VirtualTimeScheduler(seed);
         config = new RunConfig(options, world.newRandom(), world.randomApart("config"));
-        recorder = new Recorder(world, new Trace(0), new Judges(properties));
-        cluster = new Cluster(world, recorder, config, workload::newStateMachine);
+        recorder = new EventRecorder(world, new Trace(0), new Judges(properties));
+        cluster = new SimulatedCluster(world, recorder, config, workload::newStateMachine);
         clients = new SimulatedClients<>(cluster, workload);
         List<MemberId> voters = new ArrayList<>();
         List<NodeId> learners = new ArrayList<>();
@@ -87,7 +87,7 @@ final class Scene {
     /** Everything is well from now on: all become equal, and every property holds. Returns what does not, or nothing. */
     String endedBy(long millisMax) {
         recorder.record(new TraceEvent.FaultsEnded(world.nowMicros()));
-        clients.hurry();
+        clients.endFaults();
         cluster.nodes().forEach(SimulatedNode::start);
         runUntil(() -> clients.isDone() && clients.hasProgressed() && isEqual(), millisMax);
         List<NodeId> all = new ArrayList<>();

@@ -79,8 +79,8 @@ class SnapshotScenesTest {
             scene.runMillis(400);
             scene.node(3).crash(false);
             scene.runMillis(1_500);
-            scene.cluster.weather().bytesPerMilli = 40;
-            scene.cluster.weather().linkQueueBytesMax = 20_000;
+            scene.cluster.conditions().bytesPerMilli = 40;
+            scene.cluster.conditions().linkQueueBytesMax = 20_000;
             scene.node(3).start();
             scene.runUntil(() -> scene.node(3).isUp(), 100);
             long before = scene.cluster.tally().installed;
@@ -88,7 +88,7 @@ class SnapshotScenesTest {
                     () -> scene.cluster.tally().installed > before && scene.isEqual() && !scene.clients.isDone(),
                     1_500);
             underLoad += caughtUp ? 1 : 0;
-            scene.cluster.weather().clear();
+            scene.cluster.conditions().clear();
             assertEquals("", scene.endedBy(30_000), "seed " + seed);
             installed += scene.cluster.tally().installed;
         }

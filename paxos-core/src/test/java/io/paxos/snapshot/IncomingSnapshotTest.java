@@ -19,11 +19,11 @@ final class IncomingSnapshotTest {
 
     private static final byte[] STATE = SnapshotSamples.bytes(30, 2 * SnapshotSamples.CHUNK + 1000);
     private static final int SECOND_CHUNK =
-            Layout.HEADER_BYTES + 62 + Layout.HEAD_BYTES + SnapshotSamples.CHUNK + Layout.CRC_BYTES;
+            SnapshotLayout.HEADER_BYTES + 62 + SnapshotLayout.HEAD_BYTES + SnapshotSamples.CHUNK + SnapshotLayout.CRC_BYTES;
 
     private final MemoryStorage storage = new MemoryStorage();
     private SnapshotStore store = SnapshotStore.open(storage);
-    private SnapshotId id = new SnapshotId(30, Layout.FILE_BYTES_MIN, 0);
+    private SnapshotId id = new SnapshotId(30, SnapshotLayout.FILE_BYTES_MIN, 0);
     private byte[] file = new byte[0];
 
     IncomingSnapshotTest() throws SnapshotException {}
@@ -43,11 +43,11 @@ final class IncomingSnapshotTest {
     private void assertReceived() throws IOException {
         assertEquals(List.of(20L, 30L), SnapshotSamples.slots(store));
         SnapshotSamples.assertReads(store, id, SnapshotSamples.sessions(30), STATE);
-        assertEquals(List.of(SnapshotNames.snap(20), SnapshotNames.snap(30)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.snap(20), SnapshotFileNames.snap(30)), storage.list());
     }
 
     private void assertNothingHappened() throws IOException {
-        assertEquals(List.of(SnapshotNames.snap(20)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.snap(20)), storage.list());
         assertEquals(20, SnapshotSamples.newestSlot(storage));
     }
 
@@ -179,14 +179,14 @@ final class IncomingSnapshotTest {
         SnapshotId other = new SnapshotId(30, id.bytes(), id.checksum() + 1);
         IncomingSnapshot again = store.receive(other);
         assertEquals(0, again.offset());
-        assertEquals(List.of(SnapshotNames.snap(20), SnapshotNames.part(other)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.snap(20), SnapshotFileNames.part(other)), storage.list());
     }
 
     @Test
     void onlyTheNewestPartOutlivesAStart() throws IOException {
-        storage.replace(SnapshotNames.part(new SnapshotId(25, 10_000, 1)), new byte[10]);
-        storage.replace(SnapshotNames.part(new SnapshotId(26, 10_000, 1)), new byte[10]);
-        storage.replace(SnapshotNames.part(new SnapshotId(15, 10_000, 1)), new byte[10]);
+        storage.replace(SnapshotFileNames.part(new SnapshotId(25, 10_000, 1)), new byte[10]);
+        storage.replace(SnapshotFileNames.part(new SnapshotId(26, 10_000, 1)), new byte[10]);
+        storage.replace(SnapshotFileNames.part(new SnapshotId(15, 10_000, 1)), new byte[10]);
         storage.replace("snapshot-garbage.part", new byte[10]);
         store = SnapshotStore.open(storage);
         assertEquals(new SnapshotId(26, 10_000, 1), store.partial());
@@ -216,12 +216,12 @@ final class IncomingSnapshotTest {
 
     @Test
     void whatIsNotNewerIsNotReceived() throws IOException {
-        assertRefused(SnapshotException.Kind.STALE, () -> store.receive(new SnapshotId(20, Layout.FILE_BYTES_MIN, 0)));
+        assertRefused(SnapshotException.Kind.STALE, () -> store.receive(new SnapshotId(20, SnapshotLayout.FILE_BYTES_MIN, 0)));
         IncomingSnapshot incoming = store.receive(id);
         assertThrows(IllegalStateException.class, () -> store.receive(id));
         SnapshotSamples.send(incoming, file, 50_000);
         SnapshotSamples.write(store, 40);
         assertRefused(SnapshotException.Kind.STALE, incoming::finish);
-        assertEquals(List.of(SnapshotNames.snap(20), SnapshotNames.snap(40)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.snap(20), SnapshotFileNames.snap(40)), storage.list());
     }
 }

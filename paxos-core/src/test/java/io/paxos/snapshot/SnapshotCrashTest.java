@@ -90,7 +90,7 @@ final class SnapshotCrashTest {
                 refused++;
                 assertTrue(failure.getMessage() != null && failure.getMessage().contains("memory"), what);
                 assertEquals(List.of(10L, 20L), SnapshotSamples.slots(store), what);
-                assertEquals(List.of(SnapshotNames.snap(10), SnapshotNames.snap(20)), storage.list(), what);
+                assertEquals(List.of(SnapshotFileNames.snap(10), SnapshotFileNames.snap(20)), storage.list(), what);
             }
             assertEquals(failure == null ? 30 : 20, SnapshotSamples.newestSlot(storage.afterKill()), what);
             assertEquals(
@@ -108,11 +108,11 @@ final class SnapshotCrashTest {
     @Test
     void aFileThatReadsBackOtherwiseThanItWasWrittenIsNoSnapshot() throws IOException {
         MemoryStorage storage = two();
-        storage.remove(SnapshotNames.snap(10));
+        storage.remove(SnapshotFileNames.snap(10));
         boolean[] flipped = {false};
         ObservedStorage observed = new ObservedStorage(storage, () -> {
-            if (!flipped[0] && storage.list().contains(SnapshotNames.snap(30))) {
-                storage.flip(SnapshotNames.snap(30), 4500);
+            if (!flipped[0] && storage.list().contains(SnapshotFileNames.snap(30))) {
+                storage.flip(SnapshotFileNames.snap(30), 4500);
                 flipped[0] = true;
             }
         });
@@ -169,6 +169,6 @@ final class SnapshotCrashTest {
         }
         assertEquals(List.of(20L, 30L), SnapshotSamples.slots(store));
         assertEquals(20, store.floor());
-        assertEquals(List.of(SnapshotNames.snap(20), SnapshotNames.snap(30)), crashed.list(), "nothing left over");
+        assertEquals(List.of(SnapshotFileNames.snap(20), SnapshotFileNames.snap(30)), crashed.list(), "nothing left over");
     }
 }

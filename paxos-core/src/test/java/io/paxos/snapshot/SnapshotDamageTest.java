@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.paxos.journal.Crc;
+import io.paxos.journal.Crc32c;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.SnapshotId;
 import java.io.IOException;
@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /** Fault case 43 and hazard R5: whatever happens to a file, it is found, and the one before it is used. */
 final class SnapshotDamageTest {
 
-    private static final String FIRST = SnapshotNames.snap(10);
-    private static final String SECOND = SnapshotNames.snap(20);
+    private static final String FIRST = SnapshotFileNames.snap(10);
+    private static final String SECOND = SnapshotFileNames.snap(20);
 
     @BeforeAll
     static void hushTheThousandsOfDamagedFiles() {
@@ -54,10 +54,10 @@ final class SnapshotDamageTest {
         SnapshotId id = newest.id();
         assertTrue(id != null && id.slot() == 10, what);
         assertEquals(1, newest.damaged().size(), what);
-        assertEquals(SnapshotNames.damaged(20), newest.damaged().get(0).file(), what);
+        assertEquals(SnapshotFileNames.damaged(20), newest.damaged().get(0).file(), what);
         assertEquals(List.of(10L), SnapshotSamples.slots(store), what);
         assertEquals(0, store.floor(), what);
-        assertEquals(List.of(FIRST, SnapshotNames.damaged(20)), storage.list(), what);
+        assertEquals(List.of(FIRST, SnapshotFileNames.damaged(20)), storage.list(), what);
         return newest.damaged().get(0);
     }
 
@@ -83,15 +83,15 @@ final class SnapshotDamageTest {
         byte[] whole = two().bytes(SECOND);
         DamagedSnapshot damaged = assertFallsBack(Arrays.copyOf(whole, whole.length + 1), "one zero more");
         assertEquals(whole.length, damaged.offset());
-        byte[] endTwice = Arrays.copyOf(whole, whole.length + Layout.END_BYTES);
-        System.arraycopy(whole, whole.length - Layout.END_BYTES, endTwice, whole.length, Layout.END_BYTES);
+        byte[] endTwice = Arrays.copyOf(whole, whole.length + SnapshotLayout.END_BYTES);
+        System.arraycopy(whole, whole.length - SnapshotLayout.END_BYTES, endTwice, whole.length, SnapshotLayout.END_BYTES);
         assertFallsBack(endTwice, "the end twice");
     }
 
     @Test
     void damageSaysWhere() throws IOException {
         byte[] whole = two().bytes(SECOND);
-        int stateChunk = Layout.HEADER_BYTES + Layout.HEAD_BYTES + 50 + Layout.CRC_BYTES;
+        int stateChunk = SnapshotLayout.HEADER_BYTES + SnapshotLayout.HEAD_BYTES + 50 + SnapshotLayout.CRC_BYTES;
         DamagedSnapshot damaged = assertFallsBack(SnapshotSamples.flipped(whole, stateChunk + 100, 1), "the state");
         assertEquals(stateChunk, damaged.offset());
         assertEquals(
@@ -112,8 +112,8 @@ final class SnapshotDamageTest {
         byte[] state = SnapshotSamples.bytes(1, 4 * SnapshotSamples.CHUNK);
         SnapshotSamples.write(SnapshotStore.open(storage), 20, new byte[0], state);
         byte[] whole = storage.bytes(SECOND);
-        int chunk = Layout.HEAD_BYTES + SnapshotSamples.CHUNK + Layout.CRC_BYTES;
-        int second = Layout.HEADER_BYTES + chunk;
+        int chunk = SnapshotLayout.HEAD_BYTES + SnapshotSamples.CHUNK + SnapshotLayout.CRC_BYTES;
+        int second = SnapshotLayout.HEADER_BYTES + chunk;
         byte[] swapped = whole.clone();
         System.arraycopy(whole, second, swapped, second + chunk, chunk);
         System.arraycopy(whole, second + chunk, swapped, second, chunk);
@@ -128,9 +128,9 @@ final class SnapshotDamageTest {
         MemoryStorage storage = two();
         byte[] later = storage.bytes(SECOND);
         later[9] = 2;
-        int crcOffset = Layout.HEADER_BYTES - Layout.CRC_BYTES;
+        int crcOffset = SnapshotLayout.HEADER_BYTES - SnapshotLayout.CRC_BYTES;
         ByteBuffer buffer = ByteBuffer.wrap(later);
-        buffer.putInt(crcOffset, Crc.of(buffer, 0, crcOffset));
+        buffer.putInt(crcOffset, Crc32c.of(buffer, 0, crcOffset));
         storage.replace(SECOND, later);
         SnapshotStore store = SnapshotStore.open(storage);
         NewestSnapshot newest = store.newest();
@@ -165,14 +165,14 @@ final class SnapshotDamageTest {
         NewestSnapshot newest = store.newest();
         assertNull(newest.id());
         assertEquals(2, newest.damaged().size());
-        assertEquals(List.of(SnapshotNames.damaged(10)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.damaged(10)), storage.list());
         newest = SnapshotStore.open(storage).newest();
         assertNull(newest.id());
         assertEquals(
                 List.of(new DamagedSnapshot(
-                        SnapshotNames.damaged(10),
+                        SnapshotFileNames.damaged(10),
                         -1,
-                        "snapshot file memory/" + SnapshotNames.damaged(10)
+                        "snapshot file memory/" + SnapshotFileNames.damaged(10)
                                 + ": an earlier start found it damaged and renamed it")),
                 newest.damaged());
         SnapshotSamples.write(store, 10);
@@ -185,7 +185,7 @@ final class SnapshotDamageTest {
         SnapshotStore store = SnapshotStore.open(storage);
         byte[] state = SnapshotSamples.bytes(1, 3 * SnapshotSamples.CHUNK);
         SnapshotId id = SnapshotSamples.write(store, 20, new byte[0], state);
-        storage.flip(SECOND, Layout.HEADER_BYTES + 2 * SnapshotSamples.CHUNK);
+        storage.flip(SECOND, SnapshotLayout.HEADER_BYTES + 2 * SnapshotSamples.CHUNK);
         try (SnapshotReader reader = store.read(id)) {
             byte[] first = reader.state().readNBytes(SnapshotSamples.CHUNK);
             assertEquals(0, Arrays.compare(first, Arrays.copyOf(state, SnapshotSamples.CHUNK)));

@@ -29,7 +29,7 @@ final class SnapshotGoldenTest {
         SnapshotSamples.write(SnapshotStore.open(storage), slot, sessions, state);
         assertEquals(
                 GoldenFile.print(GoldenFile.read("snapshot", golden)),
-                GoldenFile.print(storage.bytes(SnapshotNames.snap(slot))),
+                GoldenFile.print(storage.bytes(SnapshotFileNames.snap(slot))),
                 golden);
     }
 
@@ -41,7 +41,7 @@ final class SnapshotGoldenTest {
 
     private static void assertRead(String golden, long slot, byte[] sessions, byte[] state) throws IOException {
         MemoryStorage storage = new MemoryStorage();
-        storage.replace(SnapshotNames.snap(slot), GoldenFile.read("snapshot", golden));
+        storage.replace(SnapshotFileNames.snap(slot), GoldenFile.read("snapshot", golden));
         SnapshotStore store = SnapshotStore.open(storage);
         SnapshotId id = store.newest().id();
         assertEquals(store.kept().get(0), id);
@@ -51,16 +51,16 @@ final class SnapshotGoldenTest {
     @Test
     void theNamesOfTheFilesAreWhatTheyAre() {
         SnapshotId id = new SnapshotId(0x42, 0x1234, 0x89abcdef);
-        assertEquals("snapshot-0000000000000042.snap", SnapshotNames.snap(0x42));
-        assertEquals("snapshot-0000000000000042.snap.new", SnapshotNames.aside(0x42));
-        assertEquals("snapshot-0000000000000042.snap.damaged", SnapshotNames.damaged(0x42));
-        assertEquals("snapshot-0000000000000042-0000000000001234-89abcdef.part", SnapshotNames.part(id));
-        assertEquals(0x42, SnapshotNames.slotOf("snapshot-0000000000000042.snap"));
-        assertEquals(-1, SnapshotNames.slotOf("snapshot-0000000000000042.snap.new"));
-        assertEquals(-1, SnapshotNames.slotOf("snapshot-00000000000000XY.snap"));
-        assertEquals(-1, SnapshotNames.slotOf("segment-0000000000000001.log"));
-        assertEquals(id, SnapshotNames.partOf(SnapshotNames.part(id)));
-        assertEquals(null, SnapshotNames.partOf("snapshot-0000000000000042-0000000000000001-89abcdef.part"));
-        assertEquals(null, SnapshotNames.partOf("snapshot-.part"));
+        assertEquals("snapshot-0000000000000042.snap", SnapshotFileNames.snap(0x42));
+        assertEquals("snapshot-0000000000000042.snap.new", SnapshotFileNames.temporary(0x42));
+        assertEquals("snapshot-0000000000000042.snap.damaged", SnapshotFileNames.damaged(0x42));
+        assertEquals("snapshot-0000000000000042-0000000000001234-89abcdef.part", SnapshotFileNames.part(id));
+        assertEquals(0x42, SnapshotFileNames.slotOf("snapshot-0000000000000042.snap"));
+        assertEquals(-1, SnapshotFileNames.slotOf("snapshot-0000000000000042.snap.new"));
+        assertEquals(-1, SnapshotFileNames.slotOf("snapshot-00000000000000XY.snap"));
+        assertEquals(-1, SnapshotFileNames.slotOf("segment-0000000000000001.log"));
+        assertEquals(id, SnapshotFileNames.partOf(SnapshotFileNames.part(id)));
+        assertEquals(null, SnapshotFileNames.partOf("snapshot-0000000000000042-0000000000000001-89abcdef.part"));
+        assertEquals(null, SnapshotFileNames.partOf("snapshot-.part"));
     }
 }

@@ -21,7 +21,7 @@ import java.util.List;
 /** Snapshots whose content follows from their slot, so that a reader can tell one from garbage. */
 final class SnapshotSamples {
 
-    static final int CHUNK = Layout.PAYLOAD_BYTES_MAX;
+    static final int CHUNK = SnapshotLayout.PAYLOAD_BYTES_MAX;
     private static final Membership MEMBERSHIP = new Membership(
             3,
             List.of(member(1), member(2), member(3)),

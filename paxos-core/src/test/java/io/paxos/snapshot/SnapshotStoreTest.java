@@ -57,7 +57,7 @@ final class SnapshotStoreTest {
         SnapshotId third = SnapshotSamples.write(store, 30);
         assertEquals(List.of(second, third), store.kept());
         assertEquals(20, store.floor());
-        assertEquals(List.of(SnapshotNames.snap(20), SnapshotNames.snap(30)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.snap(20), SnapshotFileNames.snap(30)), storage.list());
         assertEquals(SnapshotException.Kind.GONE, kindOf(() -> store.read(first)));
         assertEquals(SnapshotException.Kind.GONE, kindOf(() -> store.bytes(first, 0, 1)));
         assertFalse(store.hold(first));
@@ -87,7 +87,7 @@ final class SnapshotStoreTest {
         assertEquals(List.of(10L, 50L, 60L), SnapshotSamples.slots(store));
         store.release(first);
         assertEquals(List.of(50L, 60L), SnapshotSamples.slots(store));
-        assertEquals(List.of(SnapshotNames.snap(50), SnapshotNames.snap(60)), storage.list());
+        assertEquals(List.of(SnapshotFileNames.snap(50), SnapshotFileNames.snap(60)), storage.list());
         store.release(first);
         store.release(second);
         assertEquals(List.of(50L, 60L), SnapshotSamples.slots(store));
@@ -99,8 +99,8 @@ final class SnapshotStoreTest {
         SnapshotSamples.write(SnapshotStore.open(storage), 10);
         SnapshotSamples.write(SnapshotStore.open(storage), 20);
         storage.replace(
-                SnapshotNames.snap(30),
-                SnapshotSamples.source(30, SnapshotSamples.state(30)).bytes(SnapshotNames.snap(30)));
+                SnapshotFileNames.snap(30),
+                SnapshotSamples.source(30, SnapshotSamples.state(30)).bytes(SnapshotFileNames.snap(30)));
         SnapshotStore store = SnapshotStore.open(storage);
         SnapshotId first = store.kept().get(0);
         assertTrue(store.hold(first));
@@ -138,7 +138,7 @@ final class SnapshotStoreTest {
         SnapshotStore store = SnapshotStore.open(storage);
         store.create(SnapshotSamples.meta(10), new byte[0]).state().write(new byte[100_000]);
         MemoryStorage killed = storage.afterKill();
-        assertEquals(List.of(SnapshotNames.aside(10)), killed.list());
+        assertEquals(List.of(SnapshotFileNames.temporary(10)), killed.list());
         assertEquals(List.of(), SnapshotStore.open(killed).kept());
         assertEquals(List.of(), killed.list());
     }
@@ -192,7 +192,7 @@ final class SnapshotStoreTest {
         storage.shortenTransfers(1000);
         SnapshotStore store = SnapshotStore.open(storage);
         SnapshotId id = SnapshotSamples.write(store, 10);
-        byte[] file = storage.bytes(SnapshotNames.snap(10));
+        byte[] file = storage.bytes(SnapshotFileNames.snap(10));
         assertArrayEquals(Arrays.copyOfRange(file, 100, 4100), store.bytes(id, 100, 4000));
         assertArrayEquals(
                 Arrays.copyOfRange(file, file.length - 5, file.length), store.bytes(id, file.length - 5, 4000));
@@ -236,7 +236,7 @@ final class SnapshotStoreTest {
         SnapshotSamples.send(incoming, SnapshotSamples.file(store, id), step);
         assertEquals(id, incoming.finish());
         SnapshotSamples.assertReads(other, id, sessions, state);
-        assertArrayEquals(storage.bytes(SnapshotNames.snap(7)), otherStorage.bytes(SnapshotNames.snap(7)));
+        assertArrayEquals(storage.bytes(SnapshotFileNames.snap(7)), otherStorage.bytes(SnapshotFileNames.snap(7)));
     }
 
     /** On a real file system: what is allocated for 48 MiB more of state is next to nothing. */

@@ -36,7 +36,7 @@ class LearnerTest {
 
     @Test
     void oneVoteOfThreeChoosesNothing() {
-        Step<Learner> step = Learner.ignorant(ABC).onAccepted(A, B, new Accepted(ONE, X));
+        Step<Learner> step = Learner.initial(ABC).onAccepted(A, B, new Accepted(ONE, X));
         assertEquals(counting(ONE, set(B)), step.next());
         assertEquals(Effects.NONE, step.effects());
     }

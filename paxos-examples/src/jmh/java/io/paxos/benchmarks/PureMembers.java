@@ -10,7 +10,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.protocol.Effects;
 import io.paxos.protocol.Event;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
@@ -40,7 +40,7 @@ final class PureMembers {
                     plan,
                     Sample.FOUNDING.id(),
                     Timing.DEFAULT,
-                    Limits.DEFAULT,
+                    ProtocolLimits.DEFAULT,
                     31L * self.node().number()));
         }
         for (int tick = 1; leader < 0; tick++) {

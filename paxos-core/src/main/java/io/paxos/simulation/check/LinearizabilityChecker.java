@@ -84,7 +84,7 @@ public final class LinearizabilityChecker<S, I, O> {
     /**
      * Returns a copy whose search ends undecided when the supplier returns true.
      *
-     * @param supplier called on the checking thread, before each key and every {@value KeySearch#STEPS_PER_POLL} steps
+     * @param supplier called on the checking thread, before each key and every {@value LinearizationSearch#STEPS_PER_POLL} steps
      */
     public LinearizabilityChecker<S, I, O> cancelledWhen(BooleanSupplier supplier) {
         return new LinearizabilityChecker<>(
@@ -105,7 +105,7 @@ public final class LinearizabilityChecker<S, I, O> {
         List<Verdict.Order<I, O>> orders = new ArrayList<>(byKey.size());
         List<Verdict<I, O>> undecided = new ArrayList<>();
         for (Map.Entry<Object, List<Integer>> part : byKey.entrySet()) {
-            Timetable<I, O> table = new Timetable<>(history, part.getValue());
+            OperationTimeline<I, O> table = new OperationTimeline<>(history, part.getValue());
             Verdict<I, O> verdict = search(part.getKey(), table, true);
             if (verdict instanceof Verdict.NotLinearizable<I, O>) {
                 // A search without pruning gets closer to the offending operation, and so explains it better.
@@ -121,8 +121,8 @@ public final class LinearizabilityChecker<S, I, O> {
         return undecided.isEmpty() ? new Verdict.Linearizable<>(orders) : undecided.get(0);
     }
 
-    private Verdict<I, O> search(Object key, Timetable<I, O> table, boolean prunes) {
-        return new KeySearch<>(model, key, table, prunes, stepsMax, configurationsMax, cancelled).run();
+    private Verdict<I, O> search(Object key, OperationTimeline<I, O> table, boolean prunes) {
+        return new LinearizationSearch<>(model, key, table, prunes, stepsMax, configurationsMax, cancelled).run();
     }
 
     /**

@@ -10,7 +10,7 @@ import java.util.Optional;
  * <p>Source: Terry and others, <i>Session guarantees for weakly consistent replicated data</i>, 1994, section 3.1.
  */
 public final class ReadYourWrites implements ClientRule {
-    private final VersionFloors floors = new VersionFloors();
+    private final MinimumVersions floors = new MinimumVersions();
 
     /** Creates the rule for one oracle. */
     public ReadYourWrites() {}

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks that all nodes apply the same value in each slot, across restarts (Paxos Made Simple, section 2.1). */
 public final class Agreement implements Property {
 
-    private final ByNumber<Value> values = new ByNumber<>();
+    private final DenseLongMap<Value> values = new DenseLongMap<>();
 
     /** Creates the property for one run. */
     public Agreement() {}

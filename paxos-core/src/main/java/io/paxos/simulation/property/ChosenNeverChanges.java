@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChosenNeverChanges implements Property {
 
     /** For each slot, the chosen proposal with the lowest ballot. */
-    private final ByNumber<Proposal> chosen = new ByNumber<>();
+    private final DenseLongMap<Proposal> chosen = new DenseLongMap<>();
 
     /** Creates the property for one run. */
     public ChosenNeverChanges() {}

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChosenOnlyByQuorum implements Property {
 
-    private final ByNumber<Value> chosen = new ByNumber<>();
+    private final DenseLongMap<Value> chosen = new DenseLongMap<>();
 
     /** Every slot up to here is chosen. */
     private long prefix;

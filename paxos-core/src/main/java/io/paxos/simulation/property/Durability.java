@@ -14,7 +14,7 @@ public final class Durability implements Property {
 
     private final BitSet acknowledged = new BitSet();
 
-    private final Effects effects = new Effects();
+    private final AppliedOperations effects = new AppliedOperations();
 
     /** For each node, the operations in the state of its current process. */
     private final TreeMap<NodeId, BitSet> executed = new TreeMap<>();

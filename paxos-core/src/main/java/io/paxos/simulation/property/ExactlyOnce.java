@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExactlyOnce implements Property {
 
-    private final ByNumber<Position> positions = new ByNumber<>();
-    private final Effects inSnapshots = new Effects();
+    private final DenseLongMap<Position> positions = new DenseLongMap<>();
+    private final AppliedOperations inSnapshots = new AppliedOperations();
     private final TreeMap<NodeId, BitSet> executed = new TreeMap<>();
 
     /** Creates the property for one run. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks that all votes for one slot and ballot have the same value (Paxos Made Simple, section 2.2). */
 public final class OneValuePerBallot implements Property {
 
-    private final ByNumber<TreeMap<Ballot, Value>> values = new ByNumber<>();
+    private final DenseLongMap<TreeMap<Ballot, Value>> values = new DenseLongMap<>();
 
     /** Creates the property for one run. */
     public OneValuePerBallot() {}

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class QuorumObserver {
 
     private final Consumer<TraceEvent> sink;
-    private final ByNumber<TreeMap<Ballot, VoterSet>> votes = new ByNumber<>();
+    private final DenseLongMap<TreeMap<Ballot, VoterSet>> votes = new DenseLongMap<>();
     private @Nullable Membership membership;
 
     /** Creates an observer that passes {@link TraceEvent.Chosen} events to the sink. */

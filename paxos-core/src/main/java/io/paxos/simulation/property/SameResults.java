@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SameResults implements Property {
 
-    private final ByNumber<Integer> results = new ByNumber<>();
+    private final DenseLongMap<Integer> results = new DenseLongMap<>();
 
     /** Creates the property for one run. */
     public SameResults() {}

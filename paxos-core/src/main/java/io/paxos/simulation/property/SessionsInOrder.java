@@ -21,7 +21,7 @@ public final class SessionsInOrder implements Property {
 
     private static final long FIRST = 2;
 
-    private final ByNumber<Place> places = new ByNumber<>();
+    private final DenseLongMap<Place> places = new DenseLongMap<>();
     private final Map<SessionId, TreeMap<Long, Position>> effects = new HashMap<>();
 
     /** Creates the property for one run. */

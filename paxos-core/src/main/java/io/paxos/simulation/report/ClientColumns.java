@@ -16,21 +16,21 @@ final class ClientColumns {
     private static final int COLUMNS_MAX = 60;
 
     /** An operation with its column; -1 if it does not fit. */
-    private record Placed(Chronicle.Request request, int column) {}
+    private record Placed(EventTimeline.Request request, int column) {}
 
     private final List<Placed> placed = new ArrayList<>();
     private final Map<Integer, Integer> firstColumns = new TreeMap<>();
     private final int count;
     private int leftOut;
 
-    ClientColumns(List<Chronicle.Request> requests, long lastMicros) {
-        Map<Integer, List<Chronicle.Request>> byClient = new TreeMap<>();
-        for (Chronicle.Request request : requests) {
+    ClientColumns(List<EventTimeline.Request> requests, long lastMicros) {
+        Map<Integer, List<EventTimeline.Request>> byClient = new TreeMap<>();
+        for (EventTimeline.Request request : requests) {
             byClient.computeIfAbsent(request.invoked().client(), client -> new ArrayList<>())
                     .add(request);
         }
         int next = 0;
-        for (Map.Entry<Integer, List<Chronicle.Request>> client : byClient.entrySet()) {
+        for (Map.Entry<Integer, List<EventTimeline.Request>> client : byClient.entrySet()) {
             if (next < COLUMNS_MAX) {
                 firstColumns.put(client.getKey(), next);
             }
@@ -40,9 +40,9 @@ final class ClientColumns {
     }
 
     /** Assigns each operation to its client's first free column. Returns the number of columns used. */
-    private int place(List<Chronicle.Request> requests, int firstColumn, long lastMicros) {
+    private int place(List<EventTimeline.Request> requests, int firstColumn, long lastMicros) {
         List<Long> busyUntil = new ArrayList<>();
-        for (Chronicle.Request request : requests) {
+        for (EventTimeline.Request request : requests) {
             TraceEvent.ClientAnswered answered = request.answered();
             long until = answered == null ? lastMicros : answered.atMicros();
             int column = 0;
@@ -66,7 +66,7 @@ final class ClientColumns {
         return count;
     }
 
-    void header(Page page, Markup head) {
+    void header(PageLayout page, Markup head) {
         firstColumns.forEach((client, column) -> head.element(
                 "text",
                 "c" + client,
@@ -80,7 +80,7 @@ final class ClientColumns {
                 "middle"));
     }
 
-    void draw(Page page, TimeScale scale, Markup out) {
+    void draw(PageLayout page, TimeScale scale, Markup out) {
         for (Placed each : placed) {
             if (each.column >= 0) {
                 bar(each.request, page.column(each.column), scale, out);
@@ -92,7 +92,7 @@ final class ClientColumns {
         }
     }
 
-    private static void bar(Chronicle.Request request, double x, TimeScale scale, Markup out) {
+    private static void bar(EventTimeline.Request request, double x, TimeScale scale, Markup out) {
         TraceEvent.ClientAnswered answered = request.answered();
         TraceEvent.Executed took = request.took();
         double top = scale.y(request.invoked().atMicros());
@@ -113,7 +113,7 @@ final class ClientColumns {
                 "data-k",
                 "operations " + outcome,
                 "data-h",
-                Details.of(request));
+                Tooltips.of(request));
         out.leaf("rect", "x", n(x), "y", n(top), "width", "11", "height", n(Math.max(2, bottom - top)), "rx", "2");
         if (took != null) {
             out.leaf("circle", "cx", n(x + 5.5), "cy", n(scale.y(took.atMicros())), "r", "2.2");

@@ -12,7 +12,7 @@ import java.util.List;
  * @param proposalRejectionRate {@code Rejected} messages sent per {@code Prepare} or {@code Accept} delivered; above 0
  *     if candidates competed
  * @param throughputPerSecond successful operations per second
- * @param availabilityPercent the available share of the {@value FigureTally#WINDOW_MILLIS} ms windows with open
+ * @param availabilityPercent the available share of the {@value FigureCounters#WINDOW_MILLIS} ms windows with open
  *     operations. A window is unavailable if no operation succeeded, and one failed or waited throughout
  */
 public record Figures(

@@ -8,13 +8,13 @@ final class Legend {
 
     private Legend() {}
 
-    static MessageLook styleOf(Chronicle.Flight flight) {
+    static MessageStyle styleOf(EventTimeline.Flight flight) {
         if (flight.end() instanceof TraceEvent.MessageDelivered arrival) {
-            return MessageLook.of(arrival.message());
+            return MessageStyle.of(arrival.message());
         } else if (flight.end() instanceof TraceEvent.MessageDropped loss) {
-            return MessageLook.of(loss.message());
+            return MessageStyle.of(loss.message());
         } else if (flight.sent() != null) {
-            return MessageLook.of(flight.sent().message());
+            return MessageStyle.of(flight.sent().message());
         }
         throw new IllegalArgumentException("a message has neither a send nor an end event");
     }
@@ -22,7 +22,7 @@ final class Legend {
     /** Returns the CSS rules for all message types. */
     static String colours() {
         StringBuilder style = new StringBuilder();
-        for (MessageLook look : MessageLook.values()) {
+        for (MessageStyle look : MessageStyle.values()) {
             String name = ".k-" + look.title();
             style.append(name).append(" path { stroke: ").append(look.colour()).append("; fill: none; }\n");
             style.append(name).append(" text { fill: ").append(look.colour()).append("; }\n");

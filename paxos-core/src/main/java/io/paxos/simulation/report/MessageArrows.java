@@ -18,19 +18,19 @@ final class MessageArrows {
     /** The maximum height of an arrow, in pixels. Longer arrows show only their end, to keep the diagram readable. */
     private static final double LONG = 900;
 
-    private final Page page;
+    private final PageLayout page;
     private final TimeScale scale;
     private final LabelLayout labels;
     private final Markup out;
 
-    MessageArrows(Page page, TimeScale scale, LabelLayout labels, Markup out) {
+    MessageArrows(PageLayout page, TimeScale scale, LabelLayout labels, Markup out) {
         this.page = page;
         this.scale = scale;
         this.labels = labels;
         this.out = out;
     }
 
-    void draw(Chronicle.Flight flight) {
+    void draw(EventTimeline.Flight flight) {
         TraceEvent.MessageSent sent = flight.sent();
         TraceEvent end = flight.end();
         if (end instanceof TraceEvent.MessageDelivered arrival) {
@@ -46,7 +46,7 @@ final class MessageArrows {
         }
     }
 
-    private void delivered(Chronicle.Flight flight, TraceEvent.MessageDelivered arrival) {
+    private void delivered(EventTimeline.Flight flight, TraceEvent.MessageDelivered arrival) {
         String kind = flight.isCopy() ? "delivered copy" : "delivered";
         begin(flight, arrival.message(), kind, arrival.from(), arrival.to());
         double toX = edge(arrival.to(), arrival.from());
@@ -69,7 +69,7 @@ final class MessageArrows {
     }
 
     /** Draws a dashed line with a cross: halfway for a loss in the network, or at the receiver that dropped it. */
-    private void dropped(Chronicle.Flight flight, TraceEvent.MessageDropped loss) {
+    private void dropped(EventTimeline.Flight flight, TraceEvent.MessageDropped loss) {
         begin(flight, loss.message(), "dropped", loss.from(), loss.to());
         double y = scale.y(loss.atMicros());
         double sentY = sentY(flight.sent(), loss.atMicros());
@@ -94,8 +94,8 @@ final class MessageArrows {
         out.close();
     }
 
-    private void begin(Chronicle.Flight flight, Message message, String state, NodeId from, NodeId to) {
-        String kind = MessageLook.of(message).title();
+    private void begin(EventTimeline.Flight flight, Message message, String state, NodeId from, NodeId to) {
+        String kind = MessageStyle.of(message).title();
         out.open(
                 "g",
                 "class",
@@ -105,7 +105,7 @@ final class MessageArrows {
                 "data-n",
                 from + " " + to,
                 "data-h",
-                Details.of(flight));
+                Tooltips.of(flight));
     }
 
     private void line(double x1, double y1, double x2, double y2, boolean hasHead) {
@@ -118,7 +118,7 @@ final class MessageArrows {
     }
 
     private void label(Message message, NodeId from, NodeId to, double fromY, double toY) {
-        String text = MessageLook.label(message);
+        String text = MessageStyle.label(message);
         if (text.isEmpty()) {
             return;
         }

@@ -33,7 +33,7 @@ public final class Recording implements Property {
     private final List<TraceEvent> first = new ArrayList<>();
     private final ArrayDeque<TraceEvent> last = new ArrayDeque<>();
     private final CarriedOverEvents carriedOver = new CarriedOverEvents();
-    private final FigureTally figures = new FigureTally();
+    private final FigureCounters figures = new FigureCounters();
     private long total;
 
     /**
@@ -58,7 +58,7 @@ public final class Recording implements Property {
     @Override
     public String observe(TraceEvent event) {
         figures.observe(event);
-        if (!Chronicle.isDrawn(event.kind())) {
+        if (!EventTimeline.isDrawn(event.kind())) {
             return null;
         }
         total++;
@@ -77,7 +77,7 @@ public final class Recording implements Property {
         return figures.whole();
     }
 
-    FigureTally tally() {
+    FigureCounters tally() {
         return figures;
     }
 

@@ -118,7 +118,7 @@ public final class RunReport {
     /** Returns the whole page. */
     public String html() {
         Recording.Window window = part == Part.END ? recording.ending() : recording.beginning();
-        Chronicle timeline = new Chronicle(window);
+        EventTimeline timeline = new EventTimeline(window);
         SpaceTimeDiagram diagram = new SpaceTimeDiagram(timeline, result.violation());
         Markup out = new Markup();
         out.raw("<!DOCTYPE html>\n").open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en");
@@ -136,7 +136,7 @@ public final class RunReport {
         out.open("body");
         head(out, window);
         figures(out);
-        new Curves(recording.tally(), timeline).draw(out);
+        new MetricCharts(recording.tally(), timeline).draw(out);
         legend(out, timeline);
         notice(out, window, timeline);
         out.open("div", "id", "lanes").raw(diagram.header()).close().newLine();
@@ -229,17 +229,17 @@ public final class RunReport {
     }
 
     /** Writes the legend, with the number of messages of each type. */
-    private static void legend(Markup out, Chronicle timeline) {
-        Map<MessageLook, Integer> counts = new TreeMap<>();
-        for (Chronicle.Flight flight : timeline.flights()) {
+    private static void legend(Markup out, EventTimeline timeline) {
+        Map<MessageStyle, Integer> counts = new TreeMap<>();
+        for (EventTimeline.Flight flight : timeline.flights()) {
             counts.merge(Legend.styleOf(flight), 1, Integer::sum);
         }
         out.open("div", "id", "legend");
         String family = "";
-        List<MessageLook> looks = new ArrayList<>(counts.keySet());
-        List<String> families = looks.stream().map(MessageLook::family).toList();
+        List<MessageStyle> looks = new ArrayList<>(counts.keySet());
+        List<String> families = looks.stream().map(MessageStyle::family).toList();
         looks.sort(Comparator.comparingInt(look -> families.indexOf(look.family())));
-        for (MessageLook look : looks) {
+        for (MessageStyle look : looks) {
             if (!look.family().equals(family)) {
                 out.raw(family.isEmpty() ? "" : "</span>").raw("<span class=\"family\">");
                 family = look.family();
@@ -252,7 +252,7 @@ public final class RunReport {
         out.close().newLine();
     }
 
-    private static void notice(Markup out, Recording.Window window, Chronicle timeline) {
+    private static void notice(Markup out, Recording.Window window, EventTimeline timeline) {
         String drawn = Markup.millis(timeline.firstMicros()) + " to " + Markup.millis(timeline.lastMicros()) + " ms";
         long all = window.events().size() + window.leftOutBefore() + window.leftOutAfter();
         if (window.leftOutBefore() > 0) {

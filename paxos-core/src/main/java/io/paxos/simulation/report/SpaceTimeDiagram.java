@@ -20,27 +20,27 @@ final class SpaceTimeDiagram {
         "#3d7edb", "#e8893c", "#3aa655", "#b05cc6", "#d9b310", "#2aa5a5", "#d85a7f", "#7a6ad8", "#8b6d4b", "#6f8a1e"
     };
 
-    private final Chronicle timeline;
+    private final EventTimeline timeline;
     private final Judges.@Nullable Violation violation;
     private final TimeScale scale;
-    private final Page page;
+    private final PageLayout page;
     private final ClientColumns clients;
     private final TreeMap<Ballot, String> colours = new TreeMap<>();
     private final Markup out = new Markup();
     private final LabelLayout labels = new LabelLayout();
 
-    SpaceTimeDiagram(Chronicle timeline, Judges.@Nullable Violation violation) {
+    SpaceTimeDiagram(EventTimeline timeline, Judges.@Nullable Violation violation) {
         this.timeline = timeline;
         this.violation = violation;
         this.clients = new ClientColumns(timeline.requests(), timeline.lastMicros());
-        this.page = new Page(timeline.nodes(), clients.count());
+        this.page = new PageLayout(timeline.nodes(), clients.count());
         TreeSet<Long> times = new TreeSet<>(timeline.times());
         if (violation != null && violation.atMicros() >= timeline.firstMicros()) {
             times.add(violation.atMicros());
         }
         Set<Long> labeled = new TreeSet<>();
-        timeline.points().stream().filter(PointMarks::needsLabel).forEach(event -> labeled.add(event.atMicros()));
-        this.scale = new TimeScale(times, labeled, Page.TOP);
+        timeline.points().stream().filter(EventMarks::needsLabel).forEach(event -> labeled.add(event.atMicros()));
+        this.scale = new TimeScale(times, labeled, PageLayout.TOP);
         for (Ballot ballot : timeline.ballots()) {
             colours.put(ballot, BALLOT_COLOURS[colours.size() % BALLOT_COLOURS.length]);
         }
@@ -50,7 +50,7 @@ final class SpaceTimeDiagram {
     String header() {
         Markup head = new Markup();
         head.open("svg", "xmlns", "http://www.w3.org/2000/svg", "width", n(page.width()), "height", "26");
-        head.element("text", "virtual ms", "class", "col", "x", n(Page.AXIS - 8), "y", "17", "text-anchor", "end");
+        head.element("text", "virtual ms", "class", "col", "x", n(PageLayout.AXIS - 8), "y", "17", "text-anchor", "end");
         head.element("text", "chosen", "class", "col", "x", n(page.chosen()), "y", "17", "text-anchor", "middle");
         for (NodeId node : timeline.nodes()) {
             head.element(
@@ -72,8 +72,8 @@ final class SpaceTimeDiagram {
     String svg() {
         // The foreground is laid out first and drawn last, so that its labels take precedence.
         Markup foreground = new Markup();
-        PointMarks marks = new PointMarks(page, scale, labels, foreground);
-        timeline.points().stream().filter(PointMarks::needsLabel).forEach(marks::draw);
+        EventMarks marks = new EventMarks(page, scale, labels, foreground);
+        timeline.points().stream().filter(EventMarks::needsLabel).forEach(marks::draw);
         timeline.leaderships().forEach(leadership -> leaderLabel(leadership, foreground));
         violation(foreground);
         double height = Math.max(scale.bottom(), labels.lowestBaseline()) + 40;
@@ -96,15 +96,15 @@ final class SpaceTimeDiagram {
         timeline.processes().forEach(this::process);
         timeline.leaderships().forEach(this::leadership);
         MessageArrows arrows = new MessageArrows(page, scale, labels, out);
-        List<Chronicle.Flight> flights = new ArrayList<>(timeline.flights());
+        List<EventTimeline.Flight> flights = new ArrayList<>(timeline.flights());
         flights.sort(Comparator.comparingInt(SpaceTimeDiagram::layer));
-        for (Chronicle.Flight flight : flights) {
+        for (EventTimeline.Flight flight : flights) {
             arrows.draw(flight);
             out.newLine();
         }
-        PointMarks ticks = new PointMarks(page, scale, labels, out);
+        EventMarks ticks = new EventMarks(page, scale, labels, out);
         timeline.points().stream()
-                .filter(event -> !PointMarks.needsLabel(event))
+                .filter(event -> !EventMarks.needsLabel(event))
                 .forEach(ticks::draw);
         clients.draw(page, scale, out);
         out.raw(foreground.toString());
@@ -112,17 +112,17 @@ final class SpaceTimeDiagram {
     }
 
     /** Puts heartbeats at the back and lost messages at the front. */
-    private static int layer(Chronicle.Flight flight) {
+    private static int layer(EventTimeline.Flight flight) {
         TraceEvent.MessageSent sent = flight.sent();
         if (flight.end() instanceof TraceEvent.MessageDropped) {
             return 2;
         }
-        return sent != null && MessageLook.of(sent.message()).family().equals("leading") ? 0 : 1;
+        return sent != null && MessageStyle.of(sent.message()).family().equals("leading") ? 0 : 1;
     }
 
     private void arrowHeads() {
         out.open("defs");
-        for (MessageLook look : MessageLook.values()) {
+        for (MessageStyle look : MessageStyle.values()) {
             out.open(
                             "marker",
                             "id",
@@ -152,15 +152,15 @@ final class SpaceTimeDiagram {
     private void axis() {
         for (long tick : scale.ticks(46)) {
             String y = n(scale.y(tick));
-            out.leaf("path", "class", "grid", "d", "M" + n(Page.AXIS) + " " + y + " H" + n(page.width()));
+            out.leaf("path", "class", "grid", "d", "M" + n(PageLayout.AXIS) + " " + y + " H" + n(page.width()));
             out.element(
-                    "text", Markup.millis(tick), "class", "axis", "x", n(Page.AXIS - 6), "y", n(scale.y(tick) + 3.5));
+                    "text", Markup.millis(tick), "class", "axis", "x", n(PageLayout.AXIS - 6), "y", n(scale.y(tick) + 3.5));
         }
         out.newLine();
     }
 
     /** Draws a partition as a band across the affected lanes. */
-    private void partition(Chronicle.PartitionSpan partition) {
+    private void partition(EventTimeline.PartitionSpan partition) {
         double left = Double.MAX_VALUE;
         double right = 0;
         for (TraceEvent.Link link : partition.began().cut()) {
@@ -172,9 +172,9 @@ final class SpaceTimeDiagram {
         }
         double top = scale.y(partition.began().atMicros());
         double bottom = scale.y(partition.untilMicros());
-        String hover = partition.began().shape() + ", links cut " + Details.at(partition.began()) + " to "
+        String hover = partition.began().shape() + ", links cut " + Tooltips.at(partition.began()) + " to "
                 + Markup.millis(partition.untilMicros()) + " ms\n"
-                + MessageLook.clipped(partition.began().cut().toString());
+                + MessageStyle.clipped(partition.began().cut().toString());
         out.open("g", "class", "band e-PARTITION_BEGAN e-PARTITION_ENDED", "data-k", "cut links", "data-h", hover);
         out.leaf(
                 "rect",
@@ -194,7 +194,7 @@ final class SpaceTimeDiagram {
         out.close().newLine();
     }
 
-    private void process(Chronicle.ProcessSpan process) {
+    private void process(EventTimeline.ProcessSpan process) {
         double x = page.lane(process.node());
         double top = scale.y(process.fromMicros());
         double bottom = scale.y(process.untilMicros());
@@ -205,12 +205,12 @@ final class SpaceTimeDiagram {
     private void lostLanes() {
         for (NodeId node : timeline.nodes()) {
             String x = n(page.lane(node));
-            out.leaf("path", "class", "gap", "d", "M" + x + " " + n(Page.TOP) + " V" + n(scale.bottom()));
+            out.leaf("path", "class", "gap", "d", "M" + x + " " + n(PageLayout.TOP) + " V" + n(scale.bottom()));
         }
         out.newLine();
     }
 
-    private void leadership(Chronicle.LeadershipSpan leadership) {
+    private void leadership(EventTimeline.LeadershipSpan leadership) {
         double top = scale.y(leadership.fromMicros());
         double bottom = scale.y(leadership.untilMicros());
         double half = leadership.leadsHere() ? 6 : 2;
@@ -237,7 +237,7 @@ final class SpaceTimeDiagram {
     }
 
     /** Labels the start of a leadership. */
-    private void leaderLabel(Chronicle.LeadershipSpan leadership, Markup foreground) {
+    private void leaderLabel(EventTimeline.LeadershipSpan leadership, Markup foreground) {
         if (leadership.leadsHere()) {
             String x = n(page.lane(leadership.node()));
             String text = "leads " + leadership.ballot();
@@ -262,10 +262,10 @@ final class SpaceTimeDiagram {
         }
         double y = scale.y(violation.atMicros());
         String text = "✖ " + violation.property();
-        double baseline = labels.place(Page.AXIS + 4, LabelLayout.widthOf(text, 12), y + LabelLayout.LINE_HEIGHT);
+        double baseline = labels.place(PageLayout.AXIS + 4, LabelLayout.widthOf(text, 12), y + LabelLayout.LINE_HEIGHT);
         foreground.open("g", "class", "violation", "data-h", violation.toString());
-        foreground.leaf("path", "d", "M" + n(Page.AXIS) + " " + n(y) + " H" + n(page.width()));
-        foreground.element("text", text, "x", n(Page.AXIS + 4), "y", n(baseline));
+        foreground.leaf("path", "d", "M" + n(PageLayout.AXIS) + " " + n(y) + " H" + n(page.width()));
+        foreground.element("text", text, "x", n(PageLayout.AXIS + 4), "y", n(baseline));
         foreground.close();
     }
 

@@ -13,7 +13,7 @@ import io.paxos.model.Proposal;
 import io.paxos.protocol.Effects;
 import io.paxos.protocol.Effects.Envelope;
 import io.paxos.protocol.Event;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
 import io.paxos.protocol.Timing;
@@ -35,7 +35,7 @@ final class Cluster {
     private static final int DELIVERIES_MAX = 100_000;
 
     private final FoundingPlan plan;
-    private final Limits limits;
+    private final ProtocolLimits limits;
     /** As by default, but what was chosen is told at once: a story names what follows from what, and not 3 ms later. */
     private final Timing timing = new Timing(
             Timing.DEFAULT.heartbeatMillis(),
@@ -52,7 +52,7 @@ final class Cluster {
     private final TreeMap<NodeId, Member> members = new TreeMap<>();
     private final ArrayDeque<Letter> toThemselves = new ArrayDeque<>();
 
-    Cluster(FoundingPlan plan, Limits limits, long seed, Log log) {
+    Cluster(FoundingPlan plan, ProtocolLimits limits, long seed, Log log) {
         this.plan = plan;
         this.limits = limits;
         this.seed = seed;

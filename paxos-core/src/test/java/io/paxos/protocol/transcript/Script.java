@@ -9,7 +9,7 @@ import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
 import io.paxos.protocol.Event;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.transcript.Network.Letter;
 import io.paxos.protocol.transcript.Network.Selection;
@@ -90,8 +90,8 @@ final class Script {
                 IntStream.rangeClosed(1, nodes).mapToObj(NodeId::new).toList(),
                 quorums,
                 Math.toIntExact(options.getOrDefault("alpha", 64L)));
-        Limits standard = Limits.DEFAULT;
-        Limits limits = new Limits(
+        ProtocolLimits standard = ProtocolLimits.DEFAULT;
+        ProtocolLimits limits = new ProtocolLimits(
                 Math.toIntExact(options.getOrDefault("in-flight", (long) standard.inFlightSlotsMax())),
                 standard.batchBytesMax(),
                 Math.toIntExact(options.getOrDefault("batch-commands", (long) standard.batchCommandsMax())),
@@ -145,15 +145,15 @@ final class Script {
 
     private static Event fitness(String word) {
         return switch (word) {
-            case "well" -> new Event.FitnessChanged(true, true, true);
-            case "slow" -> new Event.FitnessChanged(false, true, true);
-            case "full" -> new Event.FitnessChanged(false, false, true);
+            case "well" -> new Event.HealthChanged(true, true, true);
+            case "slow" -> new Event.HealthChanged(false, true, true);
+            case "full" -> new Event.HealthChanged(false, false, true);
             default -> throw new IllegalArgumentException("health: '" + word + "' is neither well, slow nor full");
         };
     }
 
     private static Event handOver(List<String> words) {
-        return new Event.HandOverAsked(words.size() > 1 ? NodeId.parse(words.get(1)) : null);
+        return new Event.TransferRequested(words.size() > 1 ? NodeId.parse(words.get(1)) : null);
     }
 
     private void tick(List<String> words) {

@@ -138,9 +138,9 @@ final class Wording {
                 return "leads on at " + changed.leader() + ", but takes no commands";
             }
             return changed.leader().isNone() ? "knows no leader" : "follows " + changed.leader();
-        } else if (notice instanceof Notice.HandOverBegan began) {
+        } else if (notice instanceof Notice.TransferStarted began) {
             return "hands over what it leads at " + began.ballot();
-        } else if (notice instanceof Notice.HandOverEnded ended) {
+        } else if (notice instanceof Notice.TransferFinished ended) {
             return "hand-over to " + (ended.target().isNone() ? "nobody" : ended.target()) + " ends: " + ended.result();
         } else if (notice instanceof Notice.CommandsRefused refused) {
             return "refused its session from sequence " + refused.firstSequence() + " on: " + refused.reason();
@@ -148,7 +148,7 @@ final class Wording {
             return "reads slots " + read.slots() + " for " + read.to();
         } else if (notice instanceof Notice.FoundingActivated activated) {
             return "is active in founding " + of(activated.id());
-        } else if (notice instanceof Notice.Follows follows) {
+        } else if (notice instanceof Notice.FollowsWithoutVote follows) {
             return "follows founding " + of(follows.id()) + " without a vote";
         } else if (notice instanceof Notice.MustStop stop) {
             return "must stop: " + stop.reason();

@@ -27,7 +27,7 @@ import io.paxos.protocol.Event;
 import io.paxos.protocol.Event.CommandsSubmitted;
 import io.paxos.protocol.Event.MessageArrived;
 import io.paxos.protocol.Event.TimeIsNow;
-import io.paxos.protocol.Limits;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
@@ -69,7 +69,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     private static final long STEP_MILLIS = 2_000;
 
     private static final int ATTEMPTS_MAX = 3;
-    private static final Limits LIMITS = new Limits(2, 1_024, 4, 4_096, 4_096, 8, 8);
+    private static final ProtocolLimits LIMITS = new ProtocolLimits(2, 1_024, 4, 4_096, 4_096, 8, 8);
 
     private final Membership membership;
     private final Founding founding;

@@ -36,7 +36,7 @@ final class StateBytes {
             "io.paxos.protocol.Election.dueMillis",
             "io.paxos.protocol.Election.failuresSeen",
             "io.paxos.protocol.Proposer.failures",
-            "io.paxos.protocol.Backoff.failures");
+            "io.paxos.protocol.ElectionBackoff.failures");
 
     private static final Map<Class<?>, Field[]> FIELDS = new HashMap<>();
 

@@ -18,10 +18,10 @@ final class AcceptorMutants {
                 Mutant.of("promise-lowered", "S3", "a prepare below the promise takes its place")
                         .in(
                                 ACCEPTOR,
-                                "boolean raises = ballot.isAbove(promised) && !isPoison(ballot);",
-                                "boolean raises = !ballot.equals(promised) && !isPoison(ballot);"),
+                                "boolean raises = ballot.isAbove(promised) && !isRoundOutOfRange(ballot);",
+                                "boolean raises = !ballot.equals(promised) && !isRoundOutOfRange(ballot);"),
                 Mutant.of("accept-below-promise", "S3", "an accept below the promise is voted for")
-                        .in(ACCEPTOR, "if (promised.isAbove(ballot) || isPoison(ballot)) {", "if (isPoison(ballot)) {")
+                        .in(ACCEPTOR, "if (promised.isAbove(ballot) || isRoundOutOfRange(ballot)) {", "if (isRoundOutOfRange(ballot)) {")
                         .in(ACCEPTOR, """
                                         InvariantViolation.require(
                                                 !promised.isAbove(proposal.ballot()), "a vote below the promise", promised, proposal);
@@ -44,9 +44,9 @@ final class AcceptorMutants {
                                 "no second attempt at a ballot is ever made: a round is durable before its first prepare"
                                         + " leaves. With a proposer that breaks that, see ballot-reused-after-restart"),
                 Mutant.of("forgotten-vote-counted", "S20", "a promise that leaves out a vote which was seen is counted")
-                        .in("protocol/PeerMemory", "return !forgot;", "return true;")
+                        .in("protocol/RollbackDetector", "return !forgot;", "return true;")
                         .caughtBy(
-                                "io.paxos.protocol.PeerMemoryTest#aPromiseWithoutAVoteThatWasSeenDoesNotCount",
+                                "io.paxos.protocol.RollbackDetectorTest#aPromiseWithoutAVoteThatWasSeenDoesNotCount",
                                 "no run puts a directory back from a copy unless it is asked to"),
                 Mutant.of(
                                 "founded-by-a-majority",
@@ -70,20 +70,20 @@ final class AcceptorMutants {
                                 "without the founding it cannot believe it"),
                 Mutant.of("vote-without-membership", "S18", "what one without a vote says is heard like a member's")
                         .in(
-                                "protocol/ActiveMember",
-                                "if (memberships.mayFollow(from)) {\n            onFollower(from, message, out);\n            return;\n        }",
+                                "protocol/VotingReplica",
+                                "if (memberships.mayFollow(from)) {\n            onNonVoterMessage(from, message, out);\n            return;\n        }",
                                 "")
-                        .in("protocol/ActiveMember", "memberships.knows(from) && ", "")
+                        .in("protocol/VotingReplica", "memberships.isVoter(from) && ", "")
                         .caughtBy(
-                                "io.paxos.protocol.VotelessFollowerTest#nothingElseThatItSaysMovesAMember",
+                                "io.paxos.protocol.NonVotingReplicaTest#nothingElseThatItSaysMovesAMember",
                                 "a node without a vote says nothing of the kind, and the driver would drop it"),
                 Mutant.of("activation-of-a-follower-lost", "S18", "a follower that died before it activated never does")
                         .in(
-                                "protocol/VotelessFollower",
+                                "protocol/NonVotingReplica",
                                 "if (!activated) { // a crash may have left only the adoption on disk",
                                 "if (!activated && remembersNothing) {")
                         .in(
-                                "protocol/VotelessFollower",
+                                "protocol/NonVotingReplica",
                                 "if (founding == null) { founding = theirs;",
                                 "boolean remembersNothing = founding == null; if (founding == null) { founding = theirs;")
                         .thatStalls(),
@@ -107,20 +107,20 @@ final class AcceptorMutants {
                         .in(ACCEPTOR, "clipped.add(new SlotRange(notVouchedFor,", "new SlotRange(notVouchedFor,")
                         .in(ACCEPTOR, "Math.min(learner.knownChosen(), covered.last())));", "covered.last());")
                         .caughtBy(
-                                "io.paxos.protocol.RefillTest#aPromiseVouchesForNothingFromTheFirstHoleOn",
+                                "io.paxos.protocol.LostValueRepairTest#aPromiseVouchesForNothingFromTheFirstHoleOn",
                                 ONLY_ONE_KNEW),
                 Mutant.of("lost-values-vouched-for", "S10", "a promise vouches for chosen values that were lost")
                         .in(
-                                "protocol/Holes",
+                                "protocol/LostValues",
                                 "return firstLost == 0 ? knownChosen : firstLost - 1;",
                                 "return knownChosen;")
                         .caughtBy(
-                                "io.paxos.protocol.RefillTest#aPromiseVouchesForNothingFromTheFirstHoleOn",
+                                "io.paxos.protocol.LostValueRepairTest#aPromiseVouchesForNothingFromTheFirstHoleOn",
                                 ONLY_ONE_KNEW),
                 Mutant.of("leads-without-what-others-need", "S10", "who lost a value that others need stays in office")
-                        .in("protocol/Refill", "fitness.lacksWhatOthersNeed(true);", "")
+                        .in("protocol/LostValueRepair", "health.setBlocksOthers(true);", "")
                         .caughtBy(
-                                "io.paxos.protocol.RefillTest#aLeaderAskedForAValueItLostByOneThatKnowsLessHandsOver",
+                                "io.paxos.protocol.LostValueRepairTest#aLeaderAskedForAValueItLostByOneThatKnowsLessHandsOver",
                                 ONLY_ONE_KNEW),
                 Mutant.of("page-says-nothing-above", "P6", "the first page of a promise claims to cover all slots")
                         .in(ACCEPTOR, "last = lastReported;", "last = Slots.MAX;"),
@@ -136,7 +136,7 @@ final class AcceptorMutants {
                                 "P5",
                                 "the known-chosen mark reaches the disk before the value it covers")
                         .in(
-                                "protocol/Outbox",
+                                "protocol/EffectsBuilder",
                                 "writes.add(write);",
                                 "writes.add(write instanceof DurableRecord.KnownChosen ? 0 : writes.size(), write);")
                         .thatStalls(),
@@ -160,7 +160,7 @@ final class AcceptorMutants {
                                 "long last = Math.min(first + limits.pageSlotsMax() - 1, prefixes.getOrDefault(from, first));",
                                 "long last = first + limits.pageSlotsMax() - 1;")
                         .in(
-                                "journal/ChosenSlots",
+                                "journal/JournalReadView",
                                 "long last = Math.min(slots.last(), now.knownChosen);",
                                 "long last = slots.last();"));
     }

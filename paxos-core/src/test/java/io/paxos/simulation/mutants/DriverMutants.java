@@ -6,7 +6,7 @@ import java.util.List;
 /** Bugs of the driver, of apply, and of sessions. */
 final class DriverMutants {
 
-    private static final String STEPS = "driver/CoreSteps";
+    private static final String STEPS = "driver/EffectExecutor";
     private static final String RELEASE = "driver/ReleaseQueue";
     private static final String TABLE = "session/SessionTable";
 
@@ -18,9 +18,9 @@ final class DriverMutants {
                                 "learners-digest-dropped",
                                 "C2",
                                 "a member without a vote is not told that its state is not what the voters came to")
-                        .in("driver/FrameGate", "return message instanceof Message.StateHashes", "return false")
+                        .in("driver/FrameFilter", "return message instanceof Message.StateHashes", "return false")
                         .caughtBy(
-                                "io.paxos.driver.FrameGateTest#aLearnerIsHeardOfWhatItHasAndNotOfVotes",
+                                "io.paxos.driver.FrameFilterTest#aLearnerIsHeardOfWhatItHasAndNotOfVotes",
                                 "the simulator's state machines are alike on all members"),
                 Mutant.of("reply-before-force", "S1", "answers leave before the writes they reveal are forced")
                         .in(RELEASE, "if (first == null || first.after > forced) {", "if (first == null) {"),
@@ -60,18 +60,18 @@ final class DriverMutants {
                                 release.hold(others);
                                 """),
                 Mutant.of("completion-of-an-older-write", "S7", "one write's completion is taken for all that followed")
-                        .in(RELEASE, "forced = Math.max(forced, writeSequence);", "forced = handedOver;"),
+                        .in(RELEASE, "forced = Math.max(forced, writeSequence);", "forced = submitted;"),
                 Mutant.of(
                                 "answer-after-its-own-write",
                                 "S1",
                                 "an answer waits for its own step's write, not for earlier")
                         .in(
                                 RELEASE,
-                                "held.addLast(new Held(handedOver, messages));",
-                                "held.addLast(new Held(handedOver == 0 ? 0 : handedOver - 1, messages));"),
+                                "held.addLast(new Held(submitted, messages));",
+                                "held.addLast(new Held(submitted == 0 ? 0 : submitted - 1, messages));"),
                 Mutant.of("older-boot-heard", "P10", "frames of an earlier boot of a member are taken in")
                         .in(
-                                "driver/FrameGate",
+                                "driver/FrameFilter",
                                 "if (known != null && frame.boot() < known) {",
                                 "if (frame.boot() < 0) {")
                         .caughtBy(
@@ -80,8 +80,8 @@ final class DriverMutants {
                 Mutant.of("apply-skips", "S23", "the feed hands over a slot whose predecessor had no room")
                         .in(
                                 "driver/ApplyFeed",
-                                "if (proposal.slot() == next && !reading && !suspended && hasRoomFor(proposal)) {",
-                                "if (!reading && !suspended && hasRoomFor(proposal)) {"),
+                                "if (proposal.slot() == next && !reading && !suspended && hasCapacityFor(proposal)) {",
+                                "if (!reading && !suspended && hasCapacityFor(proposal)) {"),
                 Mutant.of("duplicate-applied", "C3", "a command that took effect before takes effect again")
                         .in(
                                 TABLE,
@@ -102,29 +102,29 @@ final class DriverMutants {
                                 "if (command.boot() < session.boot) {\n            return Verdict.APPLY;\n        }\n        session.activeMillis = agreedMillis;"),
                 Mutant.of("digests-shared", "V7", "a report that has left is added to by the next slots to be applied")
                         .in(
-                                "driver/ApplySequence",
+                                "driver/LogApplier",
                                 "        if (digests.isEmpty()) {\n            return List.of();\n        }\n",
                                 "        if (digests.isEmpty()) {\n            return digests;\n        }\n")
                         .caughtBy(
-                                "io.paxos.driver.ApplySequenceTest#aReportThatHasLeftIsNotAddedTo",
+                                "io.paxos.driver.LogApplierTest#aReportThatHasLeftIsNotAddedTo",
                                 "two threads must meet in a list; the simulator has one"),
                 Mutant.of(
                                 "results-of-another-boot",
                                 "C5",
                                 "results of an earlier boot's commands are given to this one's callers")
                         .in(
-                                "driver/ApplySequence",
+                                "driver/LogApplier",
                                 "if (local != null && local.boot() == command.boot()) {\n                attached.result(local, result);",
                                 "if (local != null) {\n                attached.result(local, result);"),
                 Mutant.of("unknown-called-refused", "C4", "a command that left is called refused at its deadline")
                         .in(
-                                "driver/OwnSession",
+                                "driver/NodeSession",
                                 "finish(pending, NodeOutcomes.timedOut(id, boot, pending.sequence));",
                                 "finish(pending, NodeOutcomes.NO_LEADER);"),
                 Mutant.of("refused-elsewhere-forgotten", "C4", "what another node refused is not sent again")
                         .in(
-                                "driver/OwnSession",
-                                "sendAgainFrom(firstSequence);\n            holdOff(reason, nowMillis);",
+                                "driver/NodeSession",
+                                "sendAgainFrom(firstSequence);\n            pause(reason, nowMillis);",
                                 "sent.clear(); cursor = nextSequence;")
                         .thatStalls());
     }

@@ -22,7 +22,7 @@ class ExploredBugsTest {
 
     private static final Mutant OWN_VOTE = Mutant.of(
                     "own-vote-counted-at-once", "S6", "a leader counts its own vote when it casts it")
-            .in("protocol/Window", "acceptor.onAccept(acceptor.self(), accept, out);", """
+            .in("protocol/SlotWindow", "acceptor.onAccept(acceptor.self(), accept, out);", """
                     acceptor.onAccept(acceptor.self(), accept, out);
                     SlotRange mine = new SlotRange(proposal.slot(), proposal.slot());
                     onAccepted(acceptor.self(), new Accepted(proposal.ballot(), mine, proposal.ballot(), 0), out);

@@ -6,9 +6,9 @@ import java.util.List;
 /** Bugs of handing leadership over, and of judging the disk. None breaks agreement: each has a named test as its witness. */
 final class HandOverMutants {
 
-    private static final String HAND_OVER = "protocol/HandOver";
-    private static final String DISK_WATCH = "driver/DiskWatch";
-    private static final String STEPS = "io.paxos.protocol.HandOverTest#";
+    private static final String HAND_OVER = "protocol/LeadershipTransfer";
+    private static final String DISK_WATCH = "driver/DiskMonitor";
+    private static final String STEPS = "io.paxos.protocol.LeadershipTransferTest#";
     private static final String DISKS = "io.paxos.driver.SickDiskTest#";
     private static final String HARMLESS = "an offer is a hint: whoever takes one wrongly costs an election, no value";
 
@@ -28,8 +28,8 @@ final class HandOverMutants {
                 Mutant.of("unfit-member-stands", "S17", "a member with a sick disk canvasses like any other")
                         .in(
                                 "protocol/Election",
-                                "if (!proposer.isIdle() || !fitness.isFit()) {\n            rest(now);",
-                                "if (!proposer.isIdle()) {\n            rest(now);")
+                                "if (!proposer.isIdle() || !health.canLead()) {\n            postpone(now);",
+                                "if (!proposer.isIdle()) {\n            postpone(now);")
                         .caughtBy(
                                 STEPS + "whoIsNotFitDoesNotCanvassHoweverLongNobodyLeads",
                                 "a sick leader is slow, not wrong"),
@@ -46,11 +46,11 @@ final class HandOverMutants {
                 Mutant.of("fights-its-successor", "P17", "a leader that hands over begins again above its successor")
                         .in(
                                 "protocol/Proposer",
-                                "if (liveLeaderThere || draining || !fitness.isFit()) {",
+                                "if (liveLeaderThere || draining || !health.canLead()) {",
                                 "if (liveLeaderThere) {")
                         .in(
                                 "protocol/Proposer",
-                                "if (out.nowMillis() >= restartMillis && (draining || !fitness.isFit())) {",
+                                "if (out.nowMillis() >= restartMillis && (draining || !health.canLead())) {",
                                 "if (restartMillis < 0) {")
                         .caughtBy(
                                 STEPS + "aHigherPromiseOfAnotherEndsItToo",
@@ -58,15 +58,15 @@ final class HandOverMutants {
                 Mutant.of("votes-without-room", "S13", "an acceptor votes although the journal has no room to go on")
                         .in(
                                 "protocol/Acceptor",
-                                "if (!fitness.mayVote()) {\n            return; // no disk space",
+                                "if (!health.mayVote()) {\n            return; // no disk space",
                                 "if (promised.isNone()) {\n            return; // no disk space")
                         .caughtBy(
                                 STEPS + "withoutRoomItPromisesNothingVotesForNothingAndCarriesNobody",
                                 "the write that finds no room fails, and the node stops: safe, but it did not have to"),
                 Mutant.of("carries-without-voting", "S13", "a member that takes no accepts keeps its leader in office")
                         .in(
-                                "protocol/ActiveMember",
-                                "if (!fitness.mayVote()) {\n            return; // do not support",
+                                "protocol/VotingReplica",
+                                "if (!health.mayVote()) {\n            return; // do not support",
                                 "if (from.equals(memberships.self())) {\n            return; // do not support")
                         .caughtBy(
                                 DISKS + "aLeaderWhoseQuorumHasNoRoomResigns",
@@ -74,8 +74,8 @@ final class HandOverMutants {
                 Mutant.of("pause-taken-for-slow-disk", "V6", "after a pause writes look as old as the pause was long")
                         .in(
                                 DISK_WATCH,
-                                "unforced.handedOver(writeSequence, records, clock.coreMillis());",
-                                "unforced.handedOver(writeSequence, records, clock.turnMillis());")
+                                "unforced.onWrite(writeSequence, records, clock.coreMillis());",
+                                "unforced.onWrite(writeSequence, records, clock.turnMillis());")
                         .in(
                                 DISK_WATCH,
                                 "health.observe(unforced.oldestMillis(clock.coreMillis()), clock.coreMillis());",
@@ -84,7 +84,7 @@ final class HandOverMutants {
                 Mutant.of("disk-well-at-once", "S17", "a disk is well as soon as its oldest write is forced")
                         .in(
                                 "driver/DiskHealth",
-                                "} else if (nowMillis - lastOldMillis >= patience.wellAfterMillis()) {",
+                                "} else if (nowMillis - lastOldMillis >= timeouts.healthyAfterMillis()) {",
                                 "} else {")
                         .caughtBy(
                                 "io.paxos.driver.DiskHealthTest#spikesKeepItSlowAsLongAsTheyComeSooner",

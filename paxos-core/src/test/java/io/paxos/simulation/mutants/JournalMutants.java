@@ -6,10 +6,10 @@ import java.util.List;
 /** Bugs of the journal and its recovery. */
 final class JournalMutants {
 
-    private static final String LOG = "journal/LogSoFar";
+    private static final String LOG = "journal/RecoveredLog";
     private static final String SCAN = "journal/SegmentScan";
     private static final String JOURNAL = "journal/SegmentedJournal";
-    private static final String MARKS = "journal/Marks";
+    private static final String MARKS = "journal/LogSummary";
 
     private JournalMutants() {}
 
@@ -37,7 +37,7 @@ final class JournalMutants {
                                 "S13",
                                 "space that could not be had once is not asked for in a young segment")
                         .in(
-                                "journal/NextSegment",
+                                "journal/SegmentAllocator",
                                 "boolean early = currentBytes < startsAtBytes && !space.isShort();",
                                 "boolean early = currentBytes < startsAtBytes;")
                         .caughtBy(
@@ -48,7 +48,7 @@ final class JournalMutants {
                                 "damage-trimmed-away",
                                 "S8",
                                 "a segment goes while it is the only trace of a slot that is unknown")
-                        .in(JOURNAL, "if (!doubt.isEmpty()) {", "if (doubt.contains(-1)) {")
+                        .in(JOURNAL, "if (!unknownSlots.isEmpty()) {", "if (unknownSlots.contains(-1)) {")
                         .caughtBy(
                                 "io.paxos.journal.JournalDamageTest#whatIsUnknownAboveTheFloorStaysUnknownWhenTheLogIsTrimmed",
                                 "a vote must be damaged that is the highest which its segment shows, the floor rise to just"
@@ -97,7 +97,7 @@ final class JournalMutants {
                         .in(
                                 "journal/SegmentScan",
                                 "if (place == Place.LAST) {",
-                                "if (place == Place.LAST && look == SegmentLook.HEADER_DAMAGED) {")
+                                "if (place == Place.LAST && state == SegmentState.HEADER_DAMAGED) {")
                         .caughtBy(
                                 "io.paxos.journal.JournalDamageTest#aLastSegmentOfWhichNoRecordCanBeReadMakesTheNodeAWipedOne",
                                 "damage must take all records of a newest segment and leave its header, where something was"
@@ -119,7 +119,7 @@ final class JournalMutants {
                                 "P5",
                                 "of several records of a slot the one with the lowest ballot is read")
                         .in(
-                                "journal/ChosenReader",
+                                "journal/ChosenValueReader",
                                 "!other.header.ballot().isAbove(header.ballot())",
                                 "other.header.ballot().isAbove(header.ballot())"),
                 Mutant.of("lock-not-renewed", "S21", "a lock that other code in the process released stays released")
@@ -149,7 +149,7 @@ final class JournalMutants {
                                 "io.paxos.runtime.JournalWriterTest#writeThatLacksSpaceIsNeitherReportedNorPassed",
                                 "the simulator has its own journal writer"),
                 Mutant.of("space-not-reserved", "S13", "a record is written to a file that cannot grow")
-                        .in("journal/NextSegment", "current.preallocate(end, fullBytes);", "")
+                        .in("journal/SegmentAllocator", "current.preallocate(end, fullBytes);", "")
                         .caughtBy(
                                 "io.paxos.journal.JournalShortageTest#firstSegmentThatCannotGrowContinuesInTheSpareFile",
                                 "the simulator lets a node stop after any disk error"),

@@ -6,12 +6,12 @@ import java.util.List;
 /** Bugs of members without a vote. */
 final class LearnerMutants {
 
-    private static final String MEMBER = "protocol/ActiveMember";
-    private static final String FOLLOWER = "protocol/VotelessFollower";
+    private static final String MEMBER = "protocol/VotingReplica";
+    private static final String FOLLOWER = "protocol/NonVotingReplica";
     private static final String MEMBERSHIPS = "protocol/Memberships";
-    private static final String PUSHES = "protocol/Pushes";
-    private static final String WINDOW = "protocol/Window";
-    private static final String HEARD = "pushes.heard(from.node(), learned.knownChosen(), out.nowMillis());";
+    private static final String PUSHES = "protocol/LearnerReplication";
+    private static final String WINDOW = "protocol/SlotWindow";
+    private static final String HEARD = "pushes.onProgress(from.node(), learned.knownChosen(), out.nowMillis());";
 
     private LearnerMutants() {}
 
@@ -73,14 +73,14 @@ final class LearnerMutants {
                                         && pushes.progress(0).stream().allMatch(each -> slot <= each.knownChosen() + 8);
                                 """)
                         .caughtBy(
-                                "io.paxos.protocol.PushesTest#aLearnerThatIsSilentIsSentNothingAndNotWaitedFor",
+                                "io.paxos.protocol.LearnerReplicationTest#aLearnerThatIsSilentIsSentNothingAndNotWaitedFor",
                                 "all learners but those that are lost for good are back when a run asks for progress"),
                 Mutant.of("founding-waits-for-learners", "M5", "the founder mints when it heard the learners too")
                         .in(
                                 "protocol/FoundingAgreement",
-                                "|| !heard.keySet().containsAll(plan.voters())) {",
-                                "|| !heard.keySet().containsAll(plan.voters())"
-                                        + " || !heard.keySet().containsAll(plan.learners())) {")
+                                "|| !greeted.keySet().containsAll(plan.voters())) {",
+                                "|| !greeted.keySet().containsAll(plan.voters())"
+                                        + " || !greeted.keySet().containsAll(plan.learners())) {")
                         .thatStalls(),
                 Mutant.of(
                                 "pushes-without-bound",
@@ -88,10 +88,10 @@ final class LearnerMutants {
                                 "a learner is sent whatever is chosen, however far behind it is")
                         .in(
                                 PUSHES,
-                                "boolean fits = reached.underWay.isEmpty() ||",
-                                "boolean fits = each.slot() > 0 || reached.underWay.isEmpty() ||")
+                                "boolean fits = reached.inFlight.isEmpty() ||",
+                                "boolean fits = each.slot() > 0 || reached.inFlight.isEmpty() ||")
                         .caughtBy(
-                                "io.paxos.protocol.PushesTest#noMoreThanAPageIsUnderWayAndWhatItSaysToHaveMakesRoom",
+                                "io.paxos.protocol.LearnerReplicationTest#noMoreThanAPageIsUnderWayAndWhatItSaysToHaveMakesRoom",
                                 "it costs memory and nothing else"));
     }
 }

@@ -8,7 +8,7 @@ final class ProposerMutants {
 
     private static final String PROPOSER = "protocol/Proposer";
     private static final String TALLY = "protocol/PromiseTally";
-    private static final String WINDOW = "protocol/Window";
+    private static final String WINDOW = "protocol/SlotWindow";
     private static final String QUORUMS = "model/QuorumSystem";
 
     private ProposerMutants() {}
@@ -61,7 +61,7 @@ final class ProposerMutants {
                         .in(TALLY, "if (page.isLast()) {", "if (page.covered().first() >= 1) {")
                         .in(PROPOSER, "if (!page.isLast()) {", "if (page.covered().first() < 1) {"),
                 Mutant.of("leads-below-own-promise", "P7", "a leader whose own acceptor promised another goes on")
-                        .in("protocol/ActiveMember", "proposer.preempted();", ""),
+                        .in("protocol/VotingReplica", "proposer.preempted();", ""),
                 Mutant.of("leads-before-it-fetched", "P1", "a leader proposes where others know slots chosen")
                         .in(
                                 PROPOSER,
@@ -73,7 +73,7 @@ final class ProposerMutants {
                                 "return slot <= learner.knownChosen() + memberships.forSlot(slot).alpha();",
                                 "return true;")
                         .caughtBy(
-                                "io.paxos.protocol.WindowTest#noSlotIsOpenedAlphaAboveTheKnownPrefix",
+                                "io.paxos.protocol.SlotWindowTest#noSlotIsOpenedAlphaAboveTheKnownPrefix",
                                 "as long as the members never change, running ahead does no harm"),
                 Mutant.of(
                                 "acknowledged-under-another-promise",

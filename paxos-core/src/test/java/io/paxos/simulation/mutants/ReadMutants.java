@@ -65,19 +65,19 @@ final class ReadMutants {
                                 "the step test says it in a sentence; runs find it too"),
                 Mutant.of("read-before-the-point-is-applied", "P21", "a read is handed over whatever is applied")
                         .in(
-                                "driver/Reads",
-                                "if (parked.isEmpty() || parked.firstKey() > fedSlot || handed.size() >= HANDED_MAX) {",
+                                "driver/ReadScheduler",
+                                "if (parked.isEmpty() || parked.firstKey() > fedSlot || dispatched.size() >= DISPATCHED_MAX) {",
                                 "if (parked.isEmpty()) {")
                         .in(
-                                "driver/Reads",
+                                "driver/ReadScheduler",
                                 "while (!parked.isEmpty() && parked.firstKey() <= fedSlot) {",
                                 "while (!parked.isEmpty()) {"),
                 Mutant.of("answer-to-another-request", "P10", "any read point answers whatever is asked")
                         .in(
-                                "driver/Reads",
+                                "driver/ReadScheduler",
                                 "} else if (nonce >= firstNonce && nonce <= lastNonce) {",
                                 "} else if (nonce != 0) {")
-                        .caughtBy("io.paxos.driver.ReadsTest#aLateAnswerToAnEarlierRequestConfirmsNothing", NARROW),
+                        .caughtBy("io.paxos.driver.ReadSchedulerTest#aLateAnswerToAnEarlierRequestConfirmsNothing", NARROW),
                 Mutant.of("lease-from-when-it-was-granted", "P19", "a lease counts from when the grant came")
                         .in(ROUNDS, "leased = round;\n        }", """
                                 Round later = new Round(round.number, round.point, out.nowMillis(), round.requests);
@@ -102,7 +102,7 @@ final class ReadMutants {
                                 "P19",
                                 "a leader that hands over reads by its lease all the same")
                         .in(ROUNDS, "surrendered = proposer.ballot();\n        leased = null;", "")
-                        .in(ROUNDS, "tellSurrender(surrendered, out);", "tellSurrender(proposer.ballot(), out);")
+                        .in(ROUNDS, "announceSurrender(surrendered, out);", "announceSurrender(proposer.ballot(), out);")
                         .caughtBy(LEASE_STEPS + "beforeItOffersLeadershipItSurrendersForGood", NARROW),
                 Mutant.of("grant-forgotten-at-once", "P19", "a grant binds nobody")
                         .in(GRANTS, "fresh = true;", "granted = Ballot.NONE;")

@@ -8,10 +8,10 @@ final class SessionMutants {
 
     private static final String TABLE = "session/SessionTable";
     private static final String CODEC = "session/SessionCodec";
-    private static final String APPLY = "driver/ApplySequence";
+    private static final String APPLY = "driver/LogApplier";
     private static final String AGREEMENT = "driver/HashComparison";
     private static final String TABLE_TEST = "io.paxos.session.SessionTableTest#";
-    private static final String AGREEMENT_TEST = "io.paxos.driver.StateAgreementTest#";
+    private static final String AGREEMENT_TEST = "io.paxos.driver.DivergenceDetectorTest#";
 
     private SessionMutants() {}
 
@@ -49,7 +49,7 @@ final class SessionMutants {
                 Mutant.of("thrown-is-skipped", "C1", "what the state machine throws at is skipped")
                         .in(APPLY, "throw new ApplyFailedException(position, thrown);", "return NO_RESULT;")
                         .caughtBy(
-                                "io.paxos.driver.ApplySequenceTest#whatTheStateMachineThrowsLeavesTheAppliedSlotAndEndsApplying",
+                                "io.paxos.driver.LogApplierTest#whatTheStateMachineThrowsLeavesTheAppliedSlotAndEndsApplying",
                                 "the supplied state machines do not throw"),
                 Mutant.of("releases-compared", "C2", "results of different releases are compared")
                         .in("driver/HashComparison", "other.release() == own.release()", "true")
@@ -59,48 +59,48 @@ final class SessionMutants {
                 Mutant.of("release-zero-stops", "C2", "an undeclared upgrade stops a node")
                         .in("driver/HashComparison", "own.release() > 0", "true")
                         .caughtBy(
-                                "io.paxos.driver.StateAgreementTest#"
+                                "io.paxos.driver.DivergenceDetectorTest#"
                                         + "otherResultsOfReleaseZeroAreReportedOnceUntilLaterSlotsAgree",
                                 "simulated upgrades are declared"),
                 Mutant.of("log-of-another-release-ignored", "C2", "logs are compared only within a release")
                         .in("driver/HashComparison", "subject == Subject.LOG ||", "")
                         .caughtBy(
-                                "io.paxos.driver.StateAgreementTest#logsAreComparedAcrossReleases",
+                                "io.paxos.driver.DivergenceDetectorTest#logsAreComparedAcrossReleases",
                                 "simulated members do not diverge"),
                 Mutant.of("incomplete-interval-compared", "C2", "a restored node hashes part of an interval")
-                        .in("driver/AppliedChain", "= atIntervalStart;", "= true;")
+                        .in("driver/StateHashChain", "= atIntervalStart;", "= true;")
                         .caughtBy(
-                                "io.paxos.driver.ApplySequenceTest#"
+                                "io.paxos.driver.LogApplierTest#"
                                         + "aRestoredNodeOmitsTheHashesOfAnIncompleteIntervalAndAgreesOnTheNext",
                                 "that test needs no seed"),
                 Mutant.of("new-frames-to-old-members", "C2", "a member gets a frame version that it cannot read")
-                        .in("driver/Outbox", "ports.frameVersion(to) >=", "2 >=")
+                        .in("driver/FrameSender", "ports.frameVersion(to) >=", "2 >=")
                         .caughtBy(
                                 "io.paxos.driver.StateMachineUpgradeTest#aMemberOfFrameVersionOneGetsNoHashes",
                                 "simulated members read all versions"),
                 Mutant.of("returning-member-not-compared", "C2", "a restart causes no comparison")
-                        .in("driver/ApplySequence", "intervalEnds || nodeReturned", "intervalEnds")
+                        .in("driver/LogApplier", "intervalEnds || nodeReturned", "intervalEnds")
                         .caughtBy(
                                 "io.paxos.driver.StateMachineUpgradeTest#"
                                         + "aReturningMemberIsComparedBeforeTheIntervalEnds",
                                 "simulated members do not diverge"),
                 Mutant.of("digest-exception-stops", "C1", "an exception from digest() stops every member")
-                        .in("StateMachineBridge", "Exception | AssertionError", "AssertionError")
+                        .in("StateMachineAdapter", "Exception | AssertionError", "AssertionError")
                         .caughtBy(
-                                "io.paxos.StateMachineBridgeTest#aDigestThatFailsIsSkipped",
+                                "io.paxos.StateMachineAdapterTest#aDigestThatFailsIsSkipped",
                                 "the supplied state machines do not throw"),
                 Mutant.of(
                                 "copy-takes-old-results",
                                 "S20",
                                 "a restored node answers with the results of another process")
-                        .in("driver/OwnSession", "opener != processId", "false")
+                        .in("driver/NodeSession", "opener != processId", "false")
                         .caughtBy(
                                 "io.paxos.driver.RestoredDirectoryTest#theCopyStopsBeforeItAcknowledgesACommand",
                                 "the simulator never restores a directory"),
                 Mutant.of("process-ids-not-in-the-snapshot", "S20", "a snapshot hides the opening of another process")
-                        .in("driver/ApplySequence", "NodeProcesses.readFrom(tables)", "new NodeProcesses()")
+                        .in("driver/LogApplier", "NodeProcesses.readFrom(tables)", "new NodeProcesses()")
                         .caughtBy(
-                                "io.paxos.driver.ApplySequenceTest#aSnapshotKeepsTheProcessIdOfAnOpening",
+                                "io.paxos.driver.LogApplierTest#aSnapshotKeepsTheProcessIdOfAnOpening",
                                 "the simulator never restores a directory"),
                 Mutant.of("refusal-without-membership", "S18", "an added node reports a wiped directory")
                         .in("protocol/FoundingAgreement", "otherPlan = answer.founding();", "")

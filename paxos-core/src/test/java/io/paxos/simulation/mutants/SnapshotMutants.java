@@ -6,7 +6,7 @@ import java.util.List;
 /** Bugs of snapshots: of taking, sending and installing them, and of letting go of the log behind them. */
 final class SnapshotMutants {
 
-    private static final String APPLY = "driver/ApplySequence";
+    private static final String APPLY = "driver/LogApplier";
     private static final String FETCH = "driver/SnapshotFetch";
     private static final String LEARNER = "protocol/Learner";
     private static final String SCHEDULE = "driver/SnapshotSchedule";
@@ -16,7 +16,7 @@ final class SnapshotMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("served-let-go", "R7", "a snapshot goes while another member is in the middle of it")
-                        .in("driver/SnapshotDuties", "            ports.hold(now);\n", "")
+                        .in("driver/SnapshotCoordinator", "            ports.hold(now);\n", "")
                         .caughtBy(
                                 "io.paxos.driver.DriverTest#theSnapshotThatAnotherMemberIsInTheMiddleOfIsHeld",
                                 "a member that begins anew gets there when the load ends, as it does in a run"),
@@ -24,7 +24,7 @@ final class SnapshotMutants {
                                 "time-of-snapshot-lost",
                                 "R6",
                                 "a log that ends at its floor begins its agreed time at 0 again")
-                        .in("driver/SnapshotDuties", "if (knowsMore || knowsTheTime) {", "if (knowsMore) {")
+                        .in("driver/SnapshotCoordinator", "if (knowsMore || knowsTheTime) {", "if (knowsMore) {")
                         .caughtBy(
                                 "io.paxos.driver.RestoredStartTest#aLogThatEndsAtItsFloorLeadsFromTheTimeOfTheSnapshotOn",
                                 "a member must be sent a snapshot of the very last slot, restart and lead before anything"
@@ -40,7 +40,7 @@ final class SnapshotMutants {
                                 "applied = id.slot();\n            agreedTimeMillis",
                                 "applied = id.slot() - 1;\n            agreedTimeMillis"),
                 Mutant.of("late-page-after-install", "R1", "a page read before an install is applied after it")
-                        .in("driver/ChosenDelivery", "feedReadId = 0;", "")
+                        .in("driver/ChosenValueDispatcher", "feedReadId = 0;", "")
                         .caughtBy(
                                 "io.paxos.driver.InstallWhileReadingTest#aPageThatComesAfterTheInstallIsDropped",
                                 "a read would have to take longer than the whole install"),
@@ -63,7 +63,7 @@ final class SnapshotMutants {
                 Mutant.of("older-snapshot-installed", "R3", "a snapshot replaces a state that is newer")
                         .in(APPLY, "boolean older = id.slot() <= applied;", "boolean older = false;")
                         .caughtBy(
-                                "io.paxos.driver.ApplySequenceTest#anOlderSnapshotChangesNothing",
+                                "io.paxos.driver.LogApplierTest#anOlderSnapshotChangesNothing",
                                 "no transfer begins that is not needed, and apply rarely gets beyond it before it is whole"),
                 Mutant.of(
                                 "older-one-read-to-its-end",
@@ -97,7 +97,7 @@ final class SnapshotMutants {
                                 "a member answers with what it was asked for, or says that it has it no more"),
                 Mutant.of("previous-deleted-first", "R5", "older snapshots go before the newest was read back")
                         .in(
-                                "snapshot/KeptSnapshots",
+                                "snapshot/RetainedSnapshots",
                                 "if (!readWhole.contains(newestSlot())) {",
                                 "if (kept.isEmpty()) {")
                         .caughtBy(
@@ -113,7 +113,7 @@ final class SnapshotMutants {
                                 "a disk would have to lose in that moment what it has just forced"),
                 Mutant.of("hole-below-the-log", "R5", "a start takes a snapshot that does not reach up to the log")
                         .in(
-                                "driver/StartingState",
+                                "driver/StartupState",
                                 "boolean isLost = good.slot() < remembered.floor();",
                                 "boolean isLost = false;")
                         .caughtBy(
@@ -124,7 +124,7 @@ final class SnapshotMutants {
                 Mutant.of("agreed-time-not-in-the-snapshot", "R6", "agreed time begins anew behind a snapshot")
                         .in(APPLY, "agreedTimeMillis = slotTimeMillis;", "agreedTimeMillis = 0;")
                         .caughtBy(
-                                "io.paxos.driver.ApplySequenceTest#aSnapshotHoldsTheSessionsAndTheAgreedTimeToo",
+                                "io.paxos.driver.LogApplierTest#aSnapshotHoldsTheSessionsAndTheAgreedTimeToo",
                                 "the supplied workloads do not look at agreed time"),
                 Mutant.of("trim-outruns-a-transfer", "R7", "the log behind a snapshot goes while a member fetches it")
                         .in(
@@ -160,7 +160,7 @@ final class SnapshotMutants {
                                 "S22",
                                 "the log goes up to the newest snapshot, not the older one")
                         .in(
-                                "snapshot/KeptSnapshots",
+                                "snapshot/RetainedSnapshots",
                                 "Long older = kept.isEmpty() ? null : kept.lowerKey(kept.lastKey());",
                                 "Long older = kept.isEmpty() ? null : kept.lastKey();")
                         .caughtBy(

@@ -14,7 +14,7 @@ class FiguresTest {
 
     private static final NodeId NODE = new NodeId(1);
 
-    private final FigureTally tally = new FigureTally();
+    private final FigureCounters tally = new FigureCounters();
     private long operation;
 
     @Test
@@ -85,7 +85,7 @@ class FiguresTest {
     @Test
     void aCurveHasNoMorePointsThanAskedForAndCoversTheRun() {
         asks(0, 1_950_000, Answer.DONE);
-        List<FigureTally.Point> curve = tally.curve(7);
+        List<FigureCounters.Point> curve = tally.curve(7);
 
         assertEquals(7, curve.size());
         assertEquals(0, curve.get(0).fromMicros());

@@ -41,14 +41,14 @@ class RunReportTest {
 
         EnumSet<TraceEvent.Kind> missing = EnumSet.allOf(TraceEvent.Kind.class);
         missing.removeIf(kind -> isMessage(kind)
-                || !Chronicle.isDrawn(kind)
+                || !EventTimeline.isDrawn(kind)
                 || !marks(page, "e-" + kind).isEmpty());
         assertEquals(EnumSet.noneOf(TraceEvent.Kind.class), missing);
         assertEquals(
                 EnumSet.of(
                         TraceEvent.Kind.MEASURED, TraceEvent.Kind.SESSION_COMMANDED, TraceEvent.Kind.SESSION_ANSWERED),
                 EnumSet.copyOf(Arrays.stream(TraceEvent.Kind.values())
-                        .filter(kind -> !Chronicle.isDrawn(kind))
+                        .filter(kind -> !EventTimeline.isDrawn(kind))
                         .toList()));
     }
 
@@ -76,7 +76,7 @@ class RunReportTest {
     @Test
     void eachKindOfMessageHasALook() {
         Set<Class<?>> looks = new HashSet<>();
-        for (MessageLook look : MessageLook.values()) {
+        for (MessageStyle look : MessageStyle.values()) {
             looks.add(look.type());
         }
         assertEquals(new HashSet<Class<?>>(Arrays.asList(Message.class.getPermittedSubclasses())), looks);

@@ -18,7 +18,7 @@ final class ClosedLoop implements Loop {
     private static final long RETRY_MILLIS = 2;
 
     private final Target target;
-    private final Tally counters;
+    private final LoadCounters counters;
     private final Commands commands;
     private final Operation operation;
     private final int outstanding;
@@ -30,7 +30,7 @@ final class ClosedLoop implements Loop {
     });
     private volatile boolean stopped;
 
-    ClosedLoop(Target target, LoadSpec spec, Tally counters) {
+    ClosedLoop(Target target, LoadSpec spec, LoadCounters counters) {
         this.target = target;
         this.counters = counters;
         this.operation = spec.operation();

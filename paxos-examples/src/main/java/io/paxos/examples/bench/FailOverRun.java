@@ -47,7 +47,7 @@ final class FailOverRun {
             }
             Gaps gaps = new Gaps();
             try (PaxosClient client = cluster.connect()) {
-                Loop loop = new ClosedLoop(watched(new RemoteTarget(client), gaps), spec, new Tally(false));
+                Loop loop = new ClosedLoop(watched(new RemoteTarget(client), gaps), spec, new LoadCounters(false));
                 loop.start();
                 try {
                     for (int i = 1; i <= options.kills(); i++) {

@@ -12,7 +12,7 @@ final class LoadRun {
     private LoadRun() {}
 
     static LoadResult run(Target target, LoadSpec spec, LoadWatcher watcher) throws InterruptedException {
-        Tally counters = new Tally(spec.isOpen());
+        LoadCounters counters = new LoadCounters(spec.isOpen());
         Loop loop = spec.isOpen() ? new OpenLoop(target, spec, counters) : new ClosedLoop(target, spec, counters);
         loop.start();
         try {

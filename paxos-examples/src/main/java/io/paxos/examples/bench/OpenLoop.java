@@ -17,7 +17,7 @@ final class OpenLoop implements Loop {
     private static final int IN_FLIGHT_BYTES_MAX = LoadPlan.IN_FLIGHT_BYTES_MAX;
 
     private final Target target;
-    private final Tally counters;
+    private final LoadCounters counters;
     private final Operation operation;
     private final Commands commands;
     private final long ratePerSecond;
@@ -26,7 +26,7 @@ final class OpenLoop implements Loop {
     private final Thread sender = new Thread(this::send, "bench-sender");
     private volatile boolean stopped;
 
-    OpenLoop(Target target, LoadSpec spec, Tally counters) {
+    OpenLoop(Target target, LoadSpec spec, LoadCounters counters) {
         this.target = target;
         this.counters = counters;
         this.operation = spec.operation();

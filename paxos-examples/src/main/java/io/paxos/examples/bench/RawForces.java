@@ -24,7 +24,7 @@ final class RawForces {
     private static final int BLOCK_BYTES = 4_096;
     private static final int FILE_BYTES = 1 << 20;
 
-    private enum Way {
+    private enum WriteMode {
         /** Each write extends the file. */
         APPEND_AND_FORCE,
         /** Each write overwrites preallocated space. */
@@ -54,8 +54,8 @@ final class RawForces {
      * @return the latencies of the fastest method over all files, in nanoseconds
      */
     static Histogram measure(Path directory, int files, long span) throws IOException {
-        Histogram best = together(directory, files, span, Way.APPEND_AND_FORCE);
-        for (Way way : List.of(Way.WRITE_OVER_AND_FORCE, Way.WRITE_OVER_DIRECTLY)) {
+        Histogram best = together(directory, files, span, WriteMode.APPEND_AND_FORCE);
+        for (WriteMode way : List.of(WriteMode.WRITE_OVER_AND_FORCE, WriteMode.WRITE_OVER_DIRECTLY)) {
             Histogram next = ifPossible(directory, files, span, way);
             if (next != null && RawLimits.micros(next, 50) < RawLimits.micros(best, 50)) {
                 best = next;
@@ -64,8 +64,8 @@ final class RawForces {
         return best;
     }
 
-    private static @Nullable Histogram ifPossible(Path directory, int files, long span, Way way) throws IOException {
-        if (way == Way.WRITE_OVER_DIRECTLY
+    private static @Nullable Histogram ifPossible(Path directory, int files, long span, WriteMode way) throws IOException {
+        if (way == WriteMode.WRITE_OVER_DIRECTLY
                 && ModuleLayer.boot().findModule("jdk.unsupported").isEmpty()) {
             return null;
         }
@@ -74,14 +74,14 @@ final class RawForces {
         } catch (InterruptedIOException interrupted) {
             throw interrupted;
         } catch (IOException refused) {
-            if (way == Way.WRITE_OVER_DIRECTLY) {
+            if (way == WriteMode.WRITE_OVER_DIRECTLY) {
                 return null;
             }
             throw refused;
         }
     }
 
-    private static Histogram together(Path directory, int files, long span, Way way) throws IOException {
+    private static Histogram together(Path directory, int files, long span, WriteMode way) throws IOException {
         List<Thread> threads = new ArrayList<>();
         List<Histogram> parts = new ArrayList<>();
         List<Exception> failures = new ArrayList<>();
@@ -121,9 +121,9 @@ final class RawForces {
         return all;
     }
 
-    private static void force(Path file, long span, Way way, Histogram histogram) throws IOException {
+    private static void force(Path file, long span, WriteMode way, Histogram histogram) throws IOException {
         try {
-            Files.write(file, new byte[way == Way.APPEND_AND_FORCE ? 0 : FILE_BYTES], StandardOpenOption.CREATE_NEW);
+            Files.write(file, new byte[way == WriteMode.APPEND_AND_FORCE ? 0 : FILE_BYTES], StandardOpenOption.CREATE_NEW);
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }
@@ -135,7 +135,7 @@ final class RawForces {
         }
     }
 
-    private static void force(FileChannel channel, long span, Way way, Histogram histogram) throws IOException {
+    private static void force(FileChannel channel, long span, WriteMode way, Histogram histogram) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(2 * BLOCK_BYTES)
                 .alignedSlice(BLOCK_BYTES)
                 .limit(way.bytes())
@@ -147,11 +147,11 @@ final class RawForces {
             while (buffer.hasRemaining()) {
                 channel.write(buffer, position + buffer.position());
             }
-            if (way != Way.WRITE_OVER_DIRECTLY) {
+            if (way != WriteMode.WRITE_OVER_DIRECTLY) {
                 channel.force(false);
             }
             position += way.bytes();
-            if (way != Way.APPEND_AND_FORCE && position + way.bytes() > FILE_BYTES) {
+            if (way != WriteMode.APPEND_AND_FORCE && position + way.bytes() > FILE_BYTES) {
                 position = 0;
             }
             long now = System.nanoTime();

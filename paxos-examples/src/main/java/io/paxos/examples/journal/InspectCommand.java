@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "inspect",
         sortOptions = false,
-        exitCodeOnInvalidInput = Look.NOT_JUDGED,
-        exitCodeOnExecutionException = Look.NOT_JUDGED,
+        exitCodeOnInvalidInput = DirectoryInspection.NOT_JUDGED,
+        exitCodeOnExecutionException = DirectoryInspection.NOT_JUDGED,
         description = "Prints the journal's owner, segments, snapshots, promise, slots and damage.",
         footer = {"", "Exit code: 0 after any findings; 3 if a node runs, there is no journal, or a flag is wrong."})
 final class InspectCommand implements Callable<Integer> {
@@ -54,11 +54,11 @@ final class InspectCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--segment: " + segment + " is outside the allowed range 1.." + Long.MAX_VALUE);
         }
-        Look look = new Look(
+        DirectoryInspection look = new DirectoryInspection(
                 directory, spec.commandLine().getOut(), spec.commandLine().getErr(), spec.qualifiedName());
         JournalInspection found = look.read(new Listing(look));
         if (found == null) {
-            return Look.NOT_JUDGED;
+            return DirectoryInspection.NOT_JUDGED;
         }
         if (segment != null && found.segments().stream().map(Segment::sequence).noneMatch(segment::equals)) {
             throw new ParameterException(
@@ -66,25 +66,25 @@ final class InspectCommand implements Callable<Integer> {
         }
         new Report(look, found, segment == null ? null : JournalInspection.fileOf(segment)).print();
         Verdict verdict = found.verdict();
-        return verdict == Verdict.RUNNING || verdict == Verdict.NO_JOURNAL ? Look.NOT_JUDGED : 0;
+        return verdict == Verdict.RUNNING || verdict == Verdict.NO_JOURNAL ? DirectoryInspection.NOT_JUDGED : 0;
     }
 
     /** Prints records as they are read, so that memory use stays constant. */
-    private final class Listing extends Look.Progress {
+    private final class Listing extends DirectoryInspection.Progress {
 
-        private final Look look;
+        private final DirectoryInspection inspection;
         private String file = "";
 
-        Listing(Look look) {
-            super(look);
-            this.look = look;
+        Listing(DirectoryInspection inspection) {
+            super(inspection);
+            this.inspection = inspection;
         }
 
         @Override
         public void record(Line line) {
             if (isWanted(line.file())) {
                 head(line.file());
-                look.print(
+                inspection.print(
                         "  %12d  record %-9d %-12s %-30s promise %s, forced up to %d, %d bytes",
                         line.offset(),
                         line.sequence(),
@@ -102,7 +102,7 @@ final class InspectCommand implements Callable<Integer> {
         public void damage(Damage damage) {
             if (isWanted(damage.place().file())) {
                 head(damage.place().file());
-                look.print("  %12d  %s: %s", damage.place().offset(), damage.label(), Report.reason(damage));
+                inspection.print("  %12d  %s: %s", damage.place().offset(), damage.label(), Report.reason(damage));
             }
         }
 
@@ -113,7 +113,7 @@ final class InspectCommand implements Callable<Integer> {
         private void head(String next) {
             if (!next.equals(file)) {
                 file = next;
-                look.print("%s", next);
+                inspection.print("%s", next);
             }
         }
     }

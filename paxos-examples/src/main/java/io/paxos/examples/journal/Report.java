@@ -22,7 +22,7 @@ final class Report {
 
     private static final int RANGES_SHOWN_MAX = 10;
 
-    private final Look look;
+    private final DirectoryInspection inspection;
     private final JournalInspection found;
     private final List<SnapshotInspection> snapshots;
     private final @Nullable String onlyFile;
@@ -32,17 +32,17 @@ final class Report {
      *
      * @param onlyFile the only segment to list, or null for all
      */
-    Report(Look look, JournalInspection found, @Nullable String onlyFile) {
-        this.look = look;
+    Report(DirectoryInspection inspection, JournalInspection found, @Nullable String onlyFile) {
+        this.inspection = inspection;
         this.found = found;
         boolean isJudged = found.verdict() != JournalInspection.Verdict.RUNNING
                 && found.verdict() != JournalInspection.Verdict.NO_JOURNAL;
-        this.snapshots = isJudged && onlyFile == null ? look.readSnapshots() : List.of();
+        this.snapshots = isJudged && onlyFile == null ? inspection.readSnapshots() : List.of();
         this.onlyFile = onlyFile;
     }
 
     void print() {
-        look.print("journal   %s", found.directory());
+        inspection.print("journal   %s", found.directory());
         Owner owner = found.owner();
         if (owner != null) {
             printOwner(owner);
@@ -59,7 +59,7 @@ final class Report {
 
     private void printSnapshots() {
         for (SnapshotInspection each : snapshots) {
-            look.print(
+            inspection.print(
                     "snapshot  %s, %d bytes%s: %s",
                     each.file(),
                     each.bytes(),
@@ -74,7 +74,7 @@ final class Report {
     }
 
     private void printOwner(Owner owner) {
-        look.print(
+        inspection.print(
                 "owner     %s, incarnation %s, of cluster %s; boot %d%s",
                 owner.member().node(),
                 owner.member().incarnation(),
@@ -83,9 +83,9 @@ final class Report {
                 owner.isVoteless() ? "; follows without a vote" : "");
         Founding founding = owner.founding();
         if (founding == null) {
-            look.print("founding  none yet");
+            inspection.print("founding  none yet");
         } else {
-            look.print(
+            inspection.print(
                     "founding  %s, %s; voters %s",
                     founding.id(),
                     owner.isActivated() ? "activated" : "adopted",
@@ -93,15 +93,15 @@ final class Report {
                             .map(voter -> voter.node().toString())
                             .collect(Collectors.joining(" ")));
         }
-        look.print(
+        inspection.print(
                 "identity  promise %s as of record %d; last segment %d; needed from record %d",
                 owner.secondPlace().promised(), owner.secondPlace().record(), owner.lastSegment(), owner.keptFrom());
     }
 
     private void printSummary(Summary summary) {
         DurableState state = summary.state();
-        look.print("promise   %s in force, attempt %016x", state.promised(), state.attempt());
-        look.print(
+        inspection.print("promise   %s in force, attempt %016x", state.promised(), state.attempt());
+        inspection.print(
                 "slots     known chosen to %d, trimmed to %d, highest %d; above: %d votes, %d chosen; unknown: %s",
                 summary.knownChosenMark(),
                 state.floor(),
@@ -109,10 +109,10 @@ final class Report {
                 state.votes().size(),
                 state.chosen().size(),
                 ranges(state.unknown()));
-        look.print("records   to %d, known forced to %d", summary.lastRecord(), summary.provenRecord());
+        inspection.print("records   to %d, known forced to %d", summary.lastRecord(), summary.provenRecord());
         End end = found.end();
         if (end != null) {
-            look.print(
+            inspection.print(
                     "end       %s at offset %d, %s: %s; %d bytes %s",
                     end.file(),
                     end.offset(),
@@ -137,13 +137,13 @@ final class Report {
         if (found.segments().isEmpty()) {
             return;
         }
-        look.print("");
-        look.print(
+        inspection.print("");
+        inspection.print(
                 "%-28s  %10s  %9s  %9s  %9s  %10s  %s",
                 "segment", "generation", "first", "last", "records", "bytes", "header");
         for (Segment each : found.segments()) {
             if (isWanted(each.file())) {
-                look.print(
+                inspection.print(
                         "%-28s  %10s  %9s  %9s  %9d  %10d  %s, %s",
                         each.file(),
                         orUnknown(each.generation()),
@@ -155,7 +155,7 @@ final class Report {
                         each.reading());
             }
         }
-        look.print("");
+        inspection.print("");
     }
 
     private static String orUnknown(long number) {
@@ -170,25 +170,25 @@ final class Report {
     void printDamage() {
         for (Damage each : found.damage()) {
             if (isWanted(each.place().file())) {
-                look.print(
+                inspection.print(
                         "damage    %s at offset %d, %s: %s",
                         each.place().file(), each.place().offset(), each.label(), reason(each));
-                look.print("          a start: %s", each.decision());
+                inspection.print("          a start: %s", each.decision());
             }
         }
         for (SnapshotInspection each : snapshots) {
             if (each.state() == SnapshotInspection.State.DAMAGED) {
-                look.print("damage    %s", each.detail());
-                look.print("          a start: renames it, and uses the previous snapshot and the log,"
+                inspection.print("damage    %s", each.detail());
+                inspection.print("          a start: renames it, and uses the previous snapshot and the log,"
                         + " or another member's state");
             } else if (each.state() == SnapshotInspection.State.UNUSABLE) {
-                look.print("damage    %s", each.detail());
-                look.print("          a start: ignores it");
+                inspection.print("damage    %s", each.detail());
+                inspection.print("          a start: ignores it");
             }
         }
         long more = found.damageCount() - found.damage().size();
         if (more > 0) {
-            look.print("damage    at %d more places", more);
+            inspection.print("damage    at %d more places", more);
         }
     }
 
@@ -199,8 +199,8 @@ final class Report {
     }
 
     void printVerdict() {
-        look.print("verdict   %s", verdict());
-        look.finish();
+        inspection.print("verdict   %s", verdict());
+        inspection.finish();
     }
 
     private String verdict() {

@@ -14,8 +14,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify",
         sortOptions = false,
-        exitCodeOnInvalidInput = Look.NOT_JUDGED,
-        exitCodeOnExecutionException = Look.NOT_JUDGED,
+        exitCodeOnInvalidInput = DirectoryInspection.NOT_JUDGED,
+        exitCodeOnExecutionException = DirectoryInspection.NOT_JUDGED,
         description = "Verifies every record and snapshot, and reports what a start would do.",
         footer = {
             "",
@@ -45,11 +45,11 @@ final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Look look = new Look(
+        DirectoryInspection look = new DirectoryInspection(
                 directory, spec.commandLine().getOut(), spec.commandLine().getErr(), spec.qualifiedName());
-        JournalInspection found = look.read(new Look.Progress(look));
+        JournalInspection found = look.read(new DirectoryInspection.Progress(look));
         if (found == null) {
-            return Look.NOT_JUDGED;
+            return DirectoryInspection.NOT_JUDGED;
         }
         Report report = new Report(look, found, null);
         report.printDamage();
@@ -58,7 +58,7 @@ final class VerifyCommand implements Callable<Integer> {
             case SOUND -> report.hasDamagedSnapshot() ? DAMAGED : SOUND;
             case DAMAGED -> DAMAGED;
             case REFUSED -> REFUSED;
-            case RUNNING, NO_JOURNAL -> Look.NOT_JUDGED;
+            case RUNNING, NO_JOURNAL -> DirectoryInspection.NOT_JUDGED;
         };
     }
 }

@@ -134,7 +134,7 @@ final class CommandTable {
         define("INFO", 0, MANY, a -> new Action.Describe(handshake::info));
         define("READONLY", 0, 0, a -> new Action.ReadsLocal(true));
         define("READWRITE", 0, 0, a -> new Action.ReadsLocal(false));
-        define("FAILOVER", 0, 2, CommandTable::handOver);
+        define("FAILOVER", 0, 2, CommandTable::transferLeadership);
         define("BGSAVE", 0, 1, a -> new Action.Local(client -> saves.begin()));
         define("LASTSAVE", 0, 0, a -> new Action.Describe(client -> saves.last()));
     }
@@ -262,7 +262,7 @@ final class CommandTable {
     }
 
     /** Translates {@code FAILOVER [TO node]}, which only the leader accepts. */
-    private static Action handOver(List<byte[]> arguments) {
+    private static Action transferLeadership(List<byte[]> arguments) {
         if (arguments.isEmpty()) {
             return new Action.HandOver(null);
         }

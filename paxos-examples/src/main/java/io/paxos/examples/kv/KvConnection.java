@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Requests pass through the {@link Transaction}, and then start in {@linkplain RequestLanes lanes} that keep a
  * pipeline in order. Replies wait in a queue, which is flushed once per burst of requests or completions. If the client
- * does not read its replies, the server stops reading its requests. If a reply exceeds the {@linkplain ReplyRoom
+ * does not read its replies, the server stops reading its requests. If a reply exceeds the {@linkplain ReplyBudget
  * budget}, later reads are deferred.
  *
  * <p>Everything runs on the connection's event loop, except {@link Waiting#read} and {@link Waiting#complete}.
@@ -66,8 +66,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private final ClientOptions client = new ClientOptions();
     private final Transaction transaction = new Transaction(client);
     private final RequestLanes lanes = new RequestLanes();
-    private final ReplyRoom room = new ReplyRoom(WAITING_BYTES_MAX);
-    private final BooleanSupplier isOpen = room::isOpen;
+    private final ReplyBudget replyBudget = new ReplyBudget(WAITING_BYTES_MAX);
+    private final BooleanSupplier isOpen = replyBudget::isOpen;
 
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
@@ -129,7 +129,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             boolean local = readsLocal;
             reply.request = () -> ask(action, local, reply);
             lanes.add(laneOf(action), reply.request);
-            goOn();
+            startReady();
         }
     }
 
@@ -185,7 +185,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         } else if (action instanceof Action.Commit commit) {
             return log.submit(commit.command().get());
         } else if (action instanceof Action.HandOver handOver) {
-            return log.handOver(handOver.target());
+            return log.transferLeadership(handOver.target());
         }
         throw new IllegalStateException("not an action for the node: " + action);
     }
@@ -240,13 +240,13 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     }
 
     /** Starts the requests that may start. Deferred reads come first, once enough replies have left. */
-    private void goOn() {
-        boolean isFull = headIsReady() && room.bytes() > WAITING_BYTES_MAX / 2;
-        if (room.isShut() && lanes.noneIsOpen() && !isFull) {
-            room.open();
-            lanes.again(takeDeferred());
+    private void startReady() {
+        boolean isFull = headIsReady() && replyBudget.bytes() > WAITING_BYTES_MAX / 2;
+        if (replyBudget.isClosed() && lanes.isIdle() && !isFull) {
+            replyBudget.open();
+            lanes.requeue(takeDeferred());
         }
-        lanes.goOn(isOpen);
+        lanes.startReady(isOpen);
     }
 
     /**
@@ -269,10 +269,10 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     /** Starts requests and writes replies. Any failure closes the connection. */
     private void drain(Channel channel) {
         try {
-            goOn();
+            startReady();
             write(channel);
-            if (room.isShut()) {
-                goOn();
+            if (replyBudget.isClosed()) {
+                startReady();
             }
         } catch (Throwable thrown) {
             // A reply may be lost. The client would then match later replies to the wrong requests.
@@ -312,7 +312,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
                     out.writeBytes(head.resp3 ? RespReply.toResp3(reply) : reply);
                 }
                 requestBytes -= head.requestBytes;
-                room.give(reply.length);
+                replyBudget.release(reply.length);
             }
             return out;
         } catch (Throwable thrown) {
@@ -327,7 +327,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     }
 
     private long waitingBytes() {
-        return requestBytes + room.bytes();
+        return requestBytes + replyBudget.bytes();
     }
 
     private boolean isFull() {
@@ -359,7 +359,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         @Override
         public byte[] read(Supplier<byte[]> store) {
             synchronized (this) { // keeps a late read from closing the budget after the last drain
-                if (reply != null || !(ignoresBudget || room.admits())) {
+                if (reply != null || !(ignoresBudget || replyBudget.admits())) {
                     return DEFERRED;
                 }
             }
@@ -384,7 +384,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         }
 
         private void take(int bytes) {
-            room.take(bytes - taken);
+            replyBudget.take(bytes - taken);
             taken = bytes;
         }
 
@@ -395,7 +395,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             } else {
                 answer(bytes != null ? bytes : LogErrors.reply(failure));
             }
-            lanes.ended();
+            lanes.onEnded();
             scheduleDrain(channel);
         }
 

@@ -50,5 +50,5 @@ interface KvLog {
      *
      * @param target the successor, or null to let the node choose
      */
-    CompletableFuture<byte[]> handOver(@Nullable NodeId target);
+    CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target);
 }

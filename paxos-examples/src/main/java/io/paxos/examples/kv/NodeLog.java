@@ -166,7 +166,7 @@ final class NodeLog implements KvLog, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<byte[]> handOver(@Nullable NodeId target) {
+    public CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target) {
         Running current = running;
         if (current == null) {
             return CompletableFuture.completedFuture(LogErrors.LOADING);

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  * pipeline, or see a later one. So only requests of one <em>lane</em> are in flight together: writes, reads, or the
  * commands of one {@code ONCE} name. A request of another lane waits until all earlier ones are answered.
  *
- * <p>All methods except {@link #ended} run on the event loop.
+ * <p>All methods except {@link #onEnded} run on the event loop.
  */
 final class RequestLanes {
 
@@ -32,7 +32,7 @@ final class RequestLanes {
     /** The number of requests started since the maximum was last raised. */
     private int begun;
 
-    /** Queues a request. {@link #goOn} starts it. */
+    /** Queues a request. {@link #startReady} starts it. */
     void add(Object ofLane, Runnable request) {
         held.add(new Held(ofLane, request));
     }
@@ -41,7 +41,7 @@ final class RequestLanes {
      * Queues deferred requests before all others. They start one at a time, and the limit then doubles with each round.
      * No request may be in flight.
      */
-    void again(List<Runnable> requests) {
+    void requeue(List<Runnable> requests) {
         for (int i = requests.size() - 1; i >= 0; i--) {
             held.addFirst(new Held(lane, requests.get(i)));
         }
@@ -49,8 +49,8 @@ final class RequestLanes {
         begun = 0;
     }
 
-    /** Records the end of a request. Any thread may call it, and {@link #goOn} must follow. */
-    void ended() {
+    /** Records the end of a request. Any thread may call it, and {@link #startReady} must follow. */
+    void onEnded() {
         open.decrementAndGet();
     }
 
@@ -59,7 +59,7 @@ final class RequestLanes {
      *
      * @param begins whether any request may start
      */
-    void goOn(BooleanSupplier begins) {
+    void startReady(BooleanSupplier begins) {
         for (Held next = held.peek(); next != null && mayBegin(next.lane, begins); next = held.peek()) {
             held.remove();
             lane = next.lane;
@@ -82,7 +82,7 @@ final class RequestLanes {
     }
 
     /** Whether no request is in flight. */
-    boolean noneIsOpen() {
+    boolean isIdle() {
         return open.get() == 0;
     }
 

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 public final class LockClient implements AutoCloseable {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private final PaxosClient client;
     private final String owner;
@@ -84,7 +84,7 @@ public final class LockClient implements AutoCloseable {
             if (untilEndMillis < 0) {
                 return true;
             }
-            long pauseMillis = Math.min(LOOK_MILLIS, untilEndMillis + 1);
+            long pauseMillis = Math.min(POLL_MILLIS, untilEndMillis + 1);
             TimeUnit.MILLISECONDS.sleep(1 + ThreadLocalRandom.current().nextLong(pauseMillis));
             LockAnswer now = holder(name);
             if (!now.token().equals(holder.token())) {

@@ -67,7 +67,7 @@ class LoadRunTest {
 
     @Test
     void closedLoopCountsWhatIsAnsweredInTheSpan() {
-        Tally counters = new Tally(false);
+        LoadCounters counters = new LoadCounters(false);
         counters.answered(0, 5);
         counters.measure(1_000, 500);
         counters.answered(900, 999);
@@ -83,7 +83,7 @@ class LoadRunTest {
 
     @Test
     void openLoopCountsWhatWasDueInTheSpanHoweverLateItsAnswerIs() {
-        Tally counters = new Tally(true);
+        LoadCounters counters = new LoadCounters(true);
         counters.measure(1_000, 500);
         counters.answered(999, 1_200);
         counters.answered(1_000, 1_200);
@@ -97,7 +97,7 @@ class LoadRunTest {
 
     @Test
     void failuresBeforeTheSpanAreForgotten() {
-        Tally counters = new Tally(false);
+        LoadCounters counters = new LoadCounters(false);
         counters.failed("before");
         counters.measure(1_000, 500);
         assertEquals(0, counters.failures());

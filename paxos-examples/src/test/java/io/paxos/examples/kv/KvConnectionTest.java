@@ -76,7 +76,7 @@ class KvConnectionTest {
         }
 
         @Override
-        public CompletableFuture<byte[]> handOver(NodeId target) {
+        public CompletableFuture<byte[]> transferLeadership(NodeId target) {
             return CompletableFuture.completedFuture(
                     RespReply.status((target == null ? "somebody" : target) + " leads"));
         }

@@ -66,7 +66,7 @@ final class KvSnapshotBenchmark {
             leader = cluster.awaitLeader();
             long begun = System.nanoTime();
             fill(keys);
-            say("filled with " + keys + " values in " + secondsSince(begun) + " s");
+            print("filled with " + keys + " values in " + secondsSince(begun) + " s");
             findPeak();
             measured("no snapshot", () -> TimeUnit.SECONDS.sleep(PLAIN_SECONDS));
             snapshots();
@@ -90,7 +90,7 @@ final class KvSnapshotBenchmark {
         load.stop();
         long peak = load.latencies().length / PEAK_SECONDS;
         half = peak / 2;
-        say("peak " + peak + " writes/s with " + KvLoad.CONNECTIONS * KvLoad.UNDER_WAY_EACH + " under way, " + load
+        print("peak " + peak + " writes/s with " + KvLoad.CONNECTIONS * KvLoad.UNDER_WAY_EACH + " under way, " + load
                 + "; load from here on " + half);
     }
 
@@ -137,7 +137,7 @@ final class KvSnapshotBenchmark {
             await("a ready node", () -> cluster.info(emptied, "ready").equals("yes"));
             double ready = secondsSince(asked);
             long bytes = Long.parseLong(cluster.info(emptied, "snapshot_bytes"));
-            say("fetched and installed " + bytes + " bytes in " + installed + " s, "
+            print("fetched and installed " + bytes + " bytes in " + installed + " s, "
                     + Math.round(bytes / installed / 1e6)
                     + " MB/s; caught up with the log behind it after " + ready + " s, "
                     + Math.round(bytes / ready / 1e6)
@@ -161,7 +161,7 @@ final class KvSnapshotBenchmark {
         long begun = System.nanoTime();
         cluster.start(again, options);
         cluster.awaitReady(again);
-        say("restart from a snapshot and " + keys / 5 / 1_024 + " MiB of log: ready after " + secondsSince(begun)
+        print("restart from a snapshot and " + keys / 5 / 1_024 + " MiB of log: ready after " + secondsSince(begun)
                 + " s");
     }
 
@@ -193,9 +193,9 @@ final class KvSnapshotBenchmark {
                     .append(cluster.info(node, "heartbeat_gap_millis"))
                     .append(" ms)");
         }
-        say(what + ", " + seconds + " s: " + load + "; heartbeats late by more than an interval " + heartbeats
+        print(what + ", " + seconds + " s: " + load + "; heartbeats late by more than an interval " + heartbeats
                 + (cluster.info(leader, "leader_ballot").equals(ballot) ? "" : "; THE LEADER CHANGED"));
-        say("  processor time of n1, n2, n3 and clients, in seconds: " + Arrays.toString(difference(used, usedNow))
+        print("  processor time of n1, n2, n3 and clients, in seconds: " + Arrays.toString(difference(used, usedNow))
                 + " of " + 2 * secondsSince(begun));
     }
 
@@ -220,7 +220,7 @@ final class KvSnapshotBenchmark {
     private void fill(int count) throws InterruptedException {
         long failed = KvLoad.fill(cluster.port(leader), count);
         if (failed > 0) {
-            say("  " + failed + " of " + count + " writes failed");
+            print("  " + failed + " of " + count + " writes failed");
         }
     }
 
@@ -244,7 +244,7 @@ final class KvSnapshotBenchmark {
             for (int node : nodes) {
                 KvCluster.await("a snapshot", () -> snapshotSlot(node) > before[node]);
             }
-            say("  snapshot of " + nodes.size() + " nodes, " + cluster.info(nodes.get(0), "snapshot_bytes")
+            print("  snapshot of " + nodes.size() + " nodes, " + cluster.info(nodes.get(0), "snapshot_bytes")
                     + " bytes each, in " + secondsSince(begun) + " s");
         }
     }
@@ -261,7 +261,7 @@ final class KvSnapshotBenchmark {
         }
     }
 
-    private static void say(String line) {
+    private static void print(String line) {
         System.out.println(line);
     }
 

@@ -139,7 +139,7 @@ class NodeLogTest {
             for (CompletableFuture<byte[]> reply : List.of(
                     log.submit(KvCommand.add(new byte[0], 1)),
                     log.read(KvCommand.of(Operation.DBSIZE), false, Supplier::get),
-                    log.handOver(null))) {
+                    log.transferLeadership(null))) {
                 assertTrue(OptionParser.text(reply.join()).startsWith("-LOADING "));
             }
         }

@@ -61,7 +61,7 @@ final class SetBurst {
         }
 
         @Override
-        public CompletableFuture<byte[]> handOver(@Nullable NodeId target) {
+        public CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target) {
             throw new IllegalStateException("nobody leads");
         }
     }

@@ -88,7 +88,7 @@ final class ControlCodec {
         return frame instanceof ControlFrame.Refusal ? REFUSAL : RECEIPT;
     }
 
-    private static void write(Greeting greeting, ByteBuffer out) {
+    private static void write(HandshakeInfo greeting, ByteBuffer out) {
         byte[] cluster = greeting.cluster().name().getBytes(StandardCharsets.US_ASCII);
         out.putInt(greeting.self().node().number());
         out.putLong(greeting.self().incarnation().bits());
@@ -188,7 +188,7 @@ final class ControlCodec {
         throw new MalformedFrameException("hello kind: " + kind + " is unknown to this version");
     }
 
-    private static Greeting readGreeting(ByteBuffer body) {
+    private static HandshakeInfo readGreeting(ByteBuffer body) {
         MemberId self = new MemberId(new NodeId(body.getInt()), new Incarnation(body.getLong()));
         long boot = body.getLong();
         long run = body.getLong();
@@ -198,7 +198,7 @@ final class ControlCodec {
         int wireVersionMax = Short.toUnsignedInt(body.getShort());
         int frameBytesMax = body.getInt();
         ClusterId cluster = new ClusterId(readText(Byte.toUnsignedInt(body.get()), body));
-        return new Greeting(cluster, self, boot, run, other, group, wireVersionMin, wireVersionMax, frameBytesMax);
+        return new HandshakeInfo(cluster, self, boot, run, other, group, wireVersionMin, wireVersionMax, frameBytesMax);
     }
 
     private static String readText(int length, ByteBuffer body) {

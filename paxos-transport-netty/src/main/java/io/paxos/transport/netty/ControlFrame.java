@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 sealed interface ControlFrame {
 
     /** The first message of the connecting end. */
-    record Hello(Greeting greeting) implements ControlFrame {}
+    record Hello(HandshakeInfo greeting) implements ControlFrame {}
 
     /** The answer to a hello that was accepted. */
-    record Welcome(Greeting greeting) implements ControlFrame {}
+    record Welcome(HandshakeInfo greeting) implements ControlFrame {}
 
     /**
      * The answer to a hello that was refused. The connection closes after it.

@@ -13,8 +13,8 @@ import io.paxos.message.FrameCodec;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.FailureText;
-import io.paxos.transport.netty.guard.Complaints;
-import io.paxos.transport.netty.guard.Stranger;
+import io.paxos.transport.netty.guard.RateLimitedLog;
+import io.paxos.transport.netty.guard.ForeignProtocol;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * KiB plus one read. After it, the limit is one frame plus one read. The receiver gets decoded frames, never buffers.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
-final class InboundConnection extends ByteToMessageDecoder implements PeerRegister.Held {
+final class InboundConnection extends ByteToMessageDecoder implements PeerRegistry.AdmittedConnection {
     private static final Logger LOG = LoggerFactory.getLogger(InboundConnection.class);
 
     /** Four bytes distinguish the magic numbers from each other and from other protocols. */
@@ -55,12 +55,12 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         CLOSED
     }
 
-    private final LocalNode local;
+    private final TransportContext local;
     private final Consumer<NodeId> onPeerWelcomed;
     private State state = State.UNIDENTIFIED;
     private @Nullable Channel channel;
     private volatile String remote = "an unknown address";
-    private @Nullable Greeting peer;
+    private @Nullable HandshakeInfo peer;
     private @Nullable Future<?> helloTimeout;
     private @Nullable Future<?> receipt;
 
@@ -75,7 +75,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private volatile ConnectionSecurity security = ConnectionSecurity.NOT_CONNECTED;
 
     /** @param onPeerWelcomed lets the transport connect back to the peer without waiting for its backoff */
-    InboundConnection(LocalNode local, Consumer<NodeId> onPeerWelcomed) {
+    InboundConnection(TransportContext local, Consumer<NodeId> onPeerWelcomed) {
         this.local = local;
         this.onPeerWelcomed = onPeerWelcomed;
     }
@@ -170,8 +170,8 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             return;
         }
         if (in.getInt(in.readerIndex()) != ControlCodec.MAGIC) {
-            int shown = Math.min(in.readableBytes(), Stranger.SHOWN_BYTES_MAX);
-            closeUnidentified(ctx, Stranger.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shown)));
+            int shown = Math.min(in.readableBytes(), ForeignProtocol.SHOWN_BYTES_MAX);
+            closeUnidentified(ctx, ForeignProtocol.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shown)));
             return;
         }
         security = ConnectionSecurity.of(ctx.channel());
@@ -187,7 +187,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         }
     }
 
-    private void answer(ChannelHandlerContext ctx, Greeting hello) {
+    private void answer(ChannelHandlerContext ctx, HandshakeInfo hello) {
         stopWaitingForHello(ctx);
         // Authenticate first, so that the register remembers only proven claims.
         NodeId claimed = hello.self().node();
@@ -203,16 +203,16 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         }
         peer = hello;
         state = State.IDENTIFIED;
-        local.tally().connectionsAccepted.increment();
+        local.metrics().connectionsAccepted.increment();
         LOG.debug("{}: {} is connected from {}", local.name(), hello, remote);
-        Greeting welcome = local.greeting().to(hello.self().node());
+        HandshakeInfo welcome = local.greeting().to(hello.self().node());
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(new ControlFrame.Welcome(welcome))));
         onPeerWelcomed.accept(hello.self().node());
     }
 
     private void refuse(ChannelHandlerContext ctx, ControlFrame.Refusal refusal, String warning) {
-        local.tally().hellosRefused.increment();
-        local.warn(Complaints.Kind.REFUSED, warning);
+        local.metrics().hellosRefused.increment();
+        local.warn(RateLimitedLog.Kind.REFUSED, warning);
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(refusal)));
         close(ctx); // does not wait for the write, because the other end may never read
     }
@@ -248,10 +248,10 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         arrivingLength = 0;
         if (frame == null) {
             // The protocol tolerates lost messages. Closing would isolate this node from a later release.
-            local.tally().framesSkipped.increment();
+            local.metrics().framesSkipped.increment();
             return;
         }
-        Greeting introduced = peer;
+        HandshakeInfo introduced = peer;
         if (introduced == null
                 || !frame.sender().equals(introduced.self())
                 || frame.boot() != introduced.boot()
@@ -259,8 +259,8 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             closeMisbehaving(ctx, "a frame of " + frame.sender() + " boot " + frame.boot() + " group " + frame.group());
             return;
         }
-        local.tally().framesReceived.increment();
-        local.tally().bytesReceived.add(length);
+        local.metrics().framesReceived.increment();
+        local.metrics().bytesReceived.add(length);
         arrived.add(frame);
     }
 
@@ -288,7 +288,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         lastReadNanos = System.nanoTime();
         super.channelRead(ctx, msg);
         if (state == State.IDENTIFIED && receipt == null) {
-            receipt = ctx.executor().schedule(() -> confirm(ctx), Limits.RECEIPT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            receipt = ctx.executor().schedule(() -> confirm(ctx), TransportLimits.RECEIPT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -331,15 +331,15 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     }
 
     private void reportUnidentified(String why) {
-        local.tally().strangersClosed.increment();
-        local.warn(Complaints.Kind.STRANGER, "closed a connection from " + remote + ": " + why);
+        local.metrics().strangersClosed.increment();
+        local.warn(RateLimitedLog.Kind.STRANGER, "closed a connection from " + remote + ": " + why);
     }
 
     private void closeMisbehaving(ChannelHandlerContext ctx, String what) {
         deliver(ctx); // the earlier frames were valid
-        local.tally().strangersClosed.increment();
+        local.metrics().strangersClosed.increment();
         local.warn(
-                Complaints.Kind.MISBEHAVING_PEER,
+                RateLimitedLog.Kind.MISBEHAVING_PEER,
                 "closed the connection of " + peer + " from " + remote + ": it sent " + what);
         close(ctx);
     }
@@ -366,7 +366,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         if (pending != null) {
             pending.cancel(false);
         }
-        Greeting departed = peer;
+        HandshakeInfo departed = peer;
         if (departed != null) {
             local.register().leave(departed.self().node(), this);
         }

@@ -45,7 +45,7 @@ final class MemberTls {
     private final ThreadPoolExecutor handshakes;
     private final ScheduledThreadPoolExecutor reloads;
 
-    MemberTls(TlsSettings settings, Introduction self, Map<NodeId, Address> peers, Limits limits) {
+    MemberTls(TlsSettings settings, Introduction self, Map<NodeId, Address> peers, TransportLimits limits) {
         NodeId node = self.self().node();
         this.settings = settings;
         this.cluster = self.cluster();

@@ -21,7 +21,7 @@ import io.paxos.transport.Transport;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.FailureText;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.UnidentifiedConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -73,23 +73,23 @@ public final class NettyTransport implements Transport {
     private static final long CLOSE_SECONDS_MAX = 3;
     private static final long RESOLVER_IDLE_SECONDS = 5;
 
-    private final Settings settings;
-    private final Tally tally = new Tally();
-    private final Complaints complaints = new Complaints(LOG, System::nanoTime);
+    private final TransportSettings settings;
+    private final TransportMetrics metrics = new TransportMetrics();
+    private final RateLimitedLog warnings = new RateLimitedLog(LOG, System::nanoTime);
     private final AtomicBoolean started = new AtomicBoolean();
     private volatile boolean closed;
     private volatile @Nullable Running running;
 
     /** The resources of a started transport. */
     private record Running(
-            LocalNode local,
+            TransportContext local,
             Map<NodeId, OutboundLink> links,
             Channel server,
             ChannelGroup accepted,
             EventLoopGroup group,
             ThreadPoolExecutor resolver) {}
 
-    NettyTransport(Settings settings) {
+    NettyTransport(TransportSettings settings) {
         this.settings = settings;
     }
 
@@ -106,7 +106,7 @@ public final class NettyTransport implements Transport {
         NodeId node = self.self().node();
         Map<NodeId, Address> addresses = new TreeMap<>(settings.peers());
         addresses.remove(node);
-        LocalNode local = newLocalNode(self, receiver, new TreeSet<>(addresses.keySet()));
+        TransportContext local = newLocalNode(self, receiver, new TreeSet<>(addresses.keySet()));
         EventLoopGroup given = settings.eventLoopGroup();
         EventLoopGroup group = given != null
                 ? given
@@ -140,18 +140,18 @@ public final class NettyTransport implements Transport {
         links.values().forEach(OutboundLink::wake);
     }
 
-    private LocalNode newLocalNode(Introduction self, Receiver receiver, Set<NodeId> peers) {
-        Limits limits = settings.limits();
-        Greeting greeting = Greeting.of(self, new SecureRandom().nextLong(), NodeId.NONE, limits.frameBytesMax());
+    private TransportContext newLocalNode(Introduction self, Receiver receiver, Set<NodeId> peers) {
+        TransportLimits limits = settings.limits();
+        HandshakeInfo greeting = HandshakeInfo.of(self, new SecureRandom().nextLong(), NodeId.NONE, limits.frameBytesMax());
         TlsSettings tls = settings.tls();
-        return new LocalNode(
+        return new TransportContext(
                 greeting,
                 new UntilClosed(receiver),
                 limits,
-                new PeerRegister(greeting, peers),
+                new PeerRegistry(greeting, peers),
                 new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
-                tally,
-                complaints,
+                metrics,
+                warnings,
                 settings.allocator(),
                 settings.sockets(),
                 tls == null ? null : new MemberTls(tls, self, settings.peers(), limits));
@@ -187,7 +187,7 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    private Channel bind(LocalNode local, EventLoopGroup group, ChannelGroup accepted, Map<NodeId, OutboundLink> links)
+    private Channel bind(TransportContext local, EventLoopGroup group, ChannelGroup accepted, Map<NodeId, OutboundLink> links)
             throws IOException {
         Address address = settings.bindAddress(local.greeting().self().node());
         ChannelFuture bound = new ServerBootstrap()
@@ -260,7 +260,7 @@ public final class NettyTransport implements Transport {
     public void send(NodeId to, Frame frame) {
         OutboundLink link = linkTo(to);
         if (link == null) {
-            tally.framesDropped.increment();
+            metrics.framesDropped.increment();
         } else {
             link.offer(frame);
         }
@@ -345,7 +345,7 @@ public final class NettyTransport implements Transport {
 
     /** Returns the current values of the counters. */
     public NettyTransportCounters counters() {
-        return tally.counters();
+        return metrics.counters();
     }
 
     /** Returns the listening address with the actual port, or null before the start. */
@@ -377,7 +377,7 @@ public final class NettyTransport implements Transport {
     }
 
     /** Waits for the event loops, unless the caller runs on one of them. */
-    private void shutDown(LocalNode local, EventLoopGroup group, ThreadPoolExecutor resolver) {
+    private void shutDown(TransportContext local, EventLoopGroup group, ThreadPoolExecutor resolver) {
         resolver.shutdownNow();
         if (local.tls() != null) {
             local.tls().close();

@@ -27,16 +27,16 @@ public final class NettyTransportBuilder {
 
     private final Map<NodeId, Address> peers = new TreeMap<>();
     private @Nullable Address bind;
-    private int frameBytesMax = Limits.DEFAULT.frameBytesMax();
-    private int sendBufferBytes = Limits.DEFAULT.sendBufferBytes();
-    private long peerBudgetBytesMax = Limits.DEFAULT.peerBudgetBytesMax();
-    private int unidentifiedConnectionsMax = Limits.DEFAULT.unidentifiedConnectionsMax();
-    private int ioThreads = Limits.DEFAULT.ioThreads();
-    private int connectTimeoutMillis = Limits.DEFAULT.connectTimeoutMillis();
-    private int helloTimeoutMillis = Limits.DEFAULT.helloTimeoutMillis();
-    private int deadPeerMillis = Limits.DEFAULT.deadPeerMillis();
-    private int reconnectMillisMin = Limits.DEFAULT.reconnectMillisMin();
-    private int reconnectMillisMax = Limits.DEFAULT.reconnectMillisMax();
+    private int frameBytesMax = TransportLimits.DEFAULT.frameBytesMax();
+    private int sendBufferBytes = TransportLimits.DEFAULT.sendBufferBytes();
+    private long peerBudgetBytesMax = TransportLimits.DEFAULT.peerBudgetBytesMax();
+    private int unidentifiedConnectionsMax = TransportLimits.DEFAULT.unidentifiedConnectionsMax();
+    private int ioThreads = TransportLimits.DEFAULT.ioThreads();
+    private int connectTimeoutMillis = TransportLimits.DEFAULT.connectTimeoutMillis();
+    private int helloTimeoutMillis = TransportLimits.DEFAULT.helloTimeoutMillis();
+    private int deadPeerMillis = TransportLimits.DEFAULT.deadPeerMillis();
+    private int reconnectMillisMin = TransportLimits.DEFAULT.reconnectMillisMin();
+    private int reconnectMillisMax = TransportLimits.DEFAULT.reconnectMillisMax();
     private ByteBufAllocator allocator = PooledByteBufAllocator.DEFAULT;
     private Sockets sockets = Sockets.NIO;
     private @Nullable EventLoopGroup eventLoopGroup;
@@ -110,7 +110,7 @@ public final class NettyTransportBuilder {
 
     /** Sets the time between two reads of the TLS files. Range: 10 ms to 1 hour. Default: 60 s. */
     public NettyTransportBuilder tlsReloadInterval(Duration interval) {
-        tlsReloadMillis = millisOf("tlsReloadInterval", interval, Limits.TIMEOUT_MILLIS_MIN);
+        tlsReloadMillis = millisOf("tlsReloadInterval", interval, TransportLimits.TIMEOUT_MILLIS_MIN);
         return this;
     }
 
@@ -165,7 +165,7 @@ public final class NettyTransportBuilder {
 
     /** Sets the time limit for opening a TCP connection. Range: 10 ms to 1 hour. Default: 2 s. */
     public NettyTransportBuilder connectTimeout(Duration timeout) {
-        return connectTimeoutMillis(millisOf("connectTimeout", timeout, Limits.TIMEOUT_MILLIS_MIN));
+        return connectTimeoutMillis(millisOf("connectTimeout", timeout, TransportLimits.TIMEOUT_MILLIS_MIN));
     }
 
     /** Sets {@link #connectTimeout} in milliseconds. */
@@ -176,7 +176,7 @@ public final class NettyTransportBuilder {
 
     /** Sets the time limit for TLS handshake, hello and answer together. Range: 10 ms to 1 hour. Default: 3 s. */
     public NettyTransportBuilder helloTimeout(Duration timeout) {
-        return helloTimeoutMillis(millisOf("helloTimeout", timeout, Limits.TIMEOUT_MILLIS_MIN));
+        return helloTimeoutMillis(millisOf("helloTimeout", timeout, TransportLimits.TIMEOUT_MILLIS_MIN));
     }
 
     /** Sets {@link #helloTimeout} in milliseconds. */
@@ -187,7 +187,7 @@ public final class NettyTransportBuilder {
 
     /** Sets how long a peer may confirm nothing before this node reconnects. Range: 1 s to 1 hour. Default: 5 s. */
     public NettyTransportBuilder deadPeerTimeout(Duration timeout) {
-        return deadPeerMillis(millisOf("deadPeerTimeout", timeout, Limits.DEAD_PEER_MILLIS_MIN));
+        return deadPeerMillis(millisOf("deadPeerTimeout", timeout, TransportLimits.DEAD_PEER_MILLIS_MIN));
     }
 
     /** Sets {@link #deadPeerTimeout} in milliseconds. */
@@ -239,7 +239,7 @@ public final class NettyTransportBuilder {
         if (bind == null && peers.isEmpty()) {
             throw new IllegalArgumentException("bind: missing; set bind, or include this node in the peers");
         }
-        Limits limits = new Limits(
+        TransportLimits limits = new TransportLimits(
                 frameBytesMax,
                 peerBudgetBytesMax,
                 sendBufferBytes,
@@ -252,7 +252,7 @@ public final class NettyTransportBuilder {
                 reconnectMillisMax);
         boolean plainByDefault = tlsFiles == null && tlsMode == null;
         return new NettyTransport(
-                new Settings(bind, peers, limits, allocator, sockets, eventLoopGroup, loadTls(), plainByDefault));
+                new TransportSettings(bind, peers, limits, allocator, sockets, eventLoopGroup, loadTls(), plainByDefault));
     }
 
     private @Nullable TlsSettings loadTls() {
@@ -272,7 +272,7 @@ public final class NettyTransportBuilder {
 
     private static int millisOf(String setting, Duration value, int millisMin) {
         Duration min = Duration.ofMillis(millisMin);
-        Duration max = Duration.ofMillis(Limits.HOUR_MILLIS);
+        Duration max = Duration.ofMillis(TransportLimits.HOUR_MILLIS);
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new IllegalArgumentException(
                     setting + ": " + value + " is outside the allowed range " + min + ".." + max);

@@ -11,7 +11,7 @@ import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.netty.connect.FailureText;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +34,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
 
     /** Receives the events of a connection, on its event loop. */
     interface Owner {
-        void onWelcome(Channel channel, Greeting answer);
+        void onWelcome(Channel channel, HandshakeInfo answer);
 
         void onReceipt();
 
@@ -53,7 +53,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
         CLOSED
     }
 
-    private final LocalNode local;
+    private final TransportContext local;
     private final NodeId wanted;
     private final Owner owner;
     private State state = State.AUTHENTICATING;
@@ -65,7 +65,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
     private long createdNanos;
     private @Nullable Future<?> timeout;
 
-    OutboundConnection(LocalNode local, NodeId wanted, Owner owner) {
+    OutboundConnection(TransportContext local, NodeId wanted, Owner owner) {
         this.local = local;
         this.wanted = wanted;
         this.owner = owner;
@@ -111,7 +111,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
     private void sendHello(ChannelHandlerContext ctx) {
         String failure = local.authenticate(ctx.channel(), wanted);
         if (failure != null) {
-            local.tally().hellosRefused.increment();
+            local.metrics().hellosRefused.increment();
             close(ctx, failure);
             return;
         }
@@ -138,10 +138,10 @@ final class OutboundConnection extends ByteToMessageDecoder {
         }
     }
 
-    private void onWelcome(ChannelHandlerContext ctx, Greeting answer) {
+    private void onWelcome(ChannelHandlerContext ctx, HandshakeInfo answer) {
         tlsPending = false;
         ControlFrame.Refusal refusal = local.register()
-                .recognise(answer, wanted, String.valueOf(ctx.channel().remoteAddress()));
+                .verify(answer, wanted, String.valueOf(ctx.channel().remoteAddress()));
         if (refusal != null) {
             closeRefused(ctx, refusal.text());
             return;
@@ -165,9 +165,9 @@ final class OutboundConnection extends ByteToMessageDecoder {
     }
 
     private void closeRefused(ChannelHandlerContext ctx, String reason) {
-        local.tally().hellosRefused.increment();
+        local.metrics().hellosRefused.increment();
         local.warn(
-                Complaints.Kind.REFUSED,
+                RateLimitedLog.Kind.REFUSED,
                 "cannot connect to " + wanted + " at " + ctx.channel().remoteAddress() + ": " + reason);
         close(ctx, reason);
     }

@@ -9,7 +9,7 @@ import io.paxos.message.FrameCodec;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -51,9 +51,9 @@ final class OutboundLink implements PeerConnector.Listener {
         }
     }
 
-    record Outgoing(Frame frame, int bytes, Urgency urgency) {}
+    record Outgoing(Frame frame, int bytes, FramePriority urgency) {}
 
-    private final LocalNode local;
+    private final TransportContext local;
     private final NodeId peer;
     private final EventLoop loop;
     private final PeerConnector connector;
@@ -69,11 +69,11 @@ final class OutboundLink implements PeerConnector.Listener {
 
     // Both queues belong to the event loop.
 
-    private Lane values = new Lane(VALUES_IN_SOCKET_BYTES_MAX);
+    private SendQueue values = new SendQueue(VALUES_IN_SOCKET_BYTES_MAX);
 
-    private Lane bulk = new Lane(BULK_IN_SOCKET_BYTES_MAX);
+    private SendQueue bulk = new SendQueue(BULK_IN_SOCKET_BYTES_MAX);
 
-    OutboundLink(LocalNode local, NodeId peer, Address address, EventLoop loop, Executor resolver) {
+    OutboundLink(TransportContext local, NodeId peer, Address address, EventLoop loop, Executor resolver) {
         this.local = local;
         this.peer = peer;
         this.loop = loop;
@@ -86,9 +86,9 @@ final class OutboundLink implements PeerConnector.Listener {
     void offer(Frame frame) {
         Open connection = open;
         int bytes = connection == null ? 0 : encodedLength(frame);
-        Urgency urgency = Urgency.of(frame.message(), bytes);
+        FramePriority urgency = FramePriority.of(frame.message(), bytes);
         if (connection == null || !connection.carries(frame) || !fits(bytes, urgency, connection)) {
-            local.tally().framesDropped.increment();
+            local.metrics().framesDropped.increment();
             return;
         }
         bytesInFlight.addAndGet(bytes);
@@ -104,17 +104,17 @@ final class OutboundLink implements PeerConnector.Listener {
         }
     }
 
-    private boolean fits(int bytes, Urgency urgency, Open connection) {
+    private boolean fits(int bytes, FramePriority urgency, Open connection) {
         if (bytes > connection.frameBytesMax()) {
             local.warn(
-                    Complaints.Kind.FRAME_TOO_LARGE,
+                    RateLimitedLog.Kind.FRAME_TOO_LARGE,
                     "dropped a frame of " + bytes + " bytes for " + peer + ", because the connection's limit is "
                             + connection.frameBytesMax()
                             + "; set the same frameBytesMax on all nodes, large enough for a page");
             return false;
         }
         // The reserve lets heartbeats and acknowledgements pass when values have used up the budget.
-        int reserve = urgency == Urgency.URGENT ? 0 : Limits.URGENT_RESERVE_BYTES;
+        int reserve = urgency == FramePriority.URGENT ? 0 : TransportLimits.URGENT_RESERVE_BYTES;
         return bytesInFlight.get() + bytes <= local.limits().peerBudgetBytesMax() - reserve;
     }
 
@@ -180,7 +180,7 @@ final class OutboundLink implements PeerConnector.Listener {
         }
         connection.watchdog().onWrite();
         Channel channel = connection.channel();
-        List<Outgoing> passed = withoutThoseThatWait(frames);
+        List<Outgoing> passed = takeSendable(frames);
         int from = 0;
         while (from < passed.size()) {
             int to = from;
@@ -189,7 +189,7 @@ final class OutboundLink implements PeerConnector.Listener {
             while (to < passed.size() && (to == from || bytes + passed.get(to).bytes() <= BUFFER_BYTES)) {
                 Outgoing frame = passed.get(to);
                 bytes += frame.bytes();
-                valueBytes += frame.urgency() == Urgency.VALUES ? frame.bytes() : 0;
+                valueBytes += frame.urgency() == FramePriority.VALUES ? frame.bytes() : 0;
                 to++;
             }
             List<Outgoing> part = to - from == passed.size() ? passed : passed.subList(from, to);
@@ -202,7 +202,7 @@ final class OutboundLink implements PeerConnector.Listener {
     }
 
     /** Returns the frames that may be written immediately, and queues the others. Usually copies nothing. */
-    private List<Outgoing> withoutThoseThatWait(List<Outgoing> frames) {
+    private List<Outgoing> takeSendable(List<Outgoing> frames) {
         for (int i = 0; i < frames.size(); i++) {
             if (!passes(frames.get(i))) {
                 List<Outgoing> passed = new ArrayList<>(frames.subList(0, i));
@@ -220,7 +220,7 @@ final class OutboundLink implements PeerConnector.Listener {
     private boolean passes(Outgoing frame) {
         return switch (frame.urgency()) {
             case URGENT -> true;
-            case VALUES -> values.passes(frame);
+            case VALUES -> values.passOrQueue(frame);
             case BULK -> {
                 bulk.add(frame);
                 yield false;
@@ -228,7 +228,7 @@ final class OutboundLink implements PeerConnector.Listener {
         };
     }
 
-    private void writeNext(Channel channel, Lane lane) {
+    private void writeNext(Channel channel, SendQueue lane) {
         if (!lane.isEmpty()) {
             for (Outgoing frame : lane.next()) {
                 write(channel, List.of(frame), frame.bytes(), lane, frame.bytes());
@@ -237,7 +237,7 @@ final class OutboundLink implements PeerConnector.Listener {
     }
 
     /** Releases the bytes of a completed or failed write, and schedules the next frames. */
-    private void onWriteDone(Channel channel, Lane lane, int bytes) {
+    private void onWriteDone(Channel channel, SendQueue lane, int bytes) {
         lane.taken(bytes);
         if (!lane.isEmpty() && channel.isActive()) {
             // A separate task avoids recursion when writes complete immediately.
@@ -249,7 +249,7 @@ final class OutboundLink implements PeerConnector.Listener {
     }
 
     /** @param laneBytes the part of {@code bytes} that counts against the queue's limit */
-    private void write(Channel channel, List<Outgoing> frames, int bytes, Lane lane, int laneBytes) {
+    private void write(Channel channel, List<Outgoing> frames, int bytes, SendQueue lane, int laneBytes) {
         ByteBuf buffer;
         try {
             buffer = encode(frames, bytes);
@@ -269,8 +269,8 @@ final class OutboundLink implements PeerConnector.Listener {
         channel.write(buffer).addListener(written -> {
             if (written.isSuccess()) {
                 bytesInFlight.addAndGet(-bytes);
-                local.tally().framesSent.add(count);
-                local.tally().bytesSent.add(bytes);
+                local.metrics().framesSent.add(count);
+                local.metrics().bytesSent.add(bytes);
             } else {
                 drop(count, bytes);
             }
@@ -304,11 +304,11 @@ final class OutboundLink implements PeerConnector.Listener {
 
     private void drop(int count, long bytes) {
         bytesInFlight.addAndGet(-bytes);
-        local.tally().framesDropped.add(count);
+        local.metrics().framesDropped.add(count);
     }
 
     @Override
-    public void onConnected(Channel channel, Greeting answer) {
+    public void onConnected(Channel channel, HandshakeInfo answer) {
         int version = local.greeting().commonVersion(answer);
         int frameBytesMax = Math.min(local.limits().frameBytesMax(), answer.frameBytesMax());
         PeerWatchdog watchdog = new PeerWatchdog(local, peer, channel, version);
@@ -330,7 +330,7 @@ final class OutboundLink implements PeerConnector.Listener {
         open = null;
         drop(values.clear());
         drop(bulk.clear());
-        values = new Lane(VALUES_IN_SOCKET_BYTES_MAX);
-        bulk = new Lane(BULK_IN_SOCKET_BYTES_MAX);
+        values = new SendQueue(VALUES_IN_SOCKET_BYTES_MAX);
+        bulk = new SendQueue(BULK_IN_SOCKET_BYTES_MAX);
     }
 }

@@ -9,11 +9,11 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.Address;
-import io.paxos.transport.netty.connect.Backoff;
-import io.paxos.transport.netty.connect.Dialling;
+import io.paxos.transport.netty.connect.ReconnectBackoff;
+import io.paxos.transport.netty.connect.Connector;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.FailureText;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -52,7 +52,7 @@ final class PeerConnector implements OutboundConnection.Owner {
 
     /** Receives the results, on the event loop. */
     interface Listener {
-        void onConnected(Channel channel, Greeting answer);
+        void onConnected(Channel channel, HandshakeInfo answer);
 
         void onReceipt();
 
@@ -71,17 +71,17 @@ final class PeerConnector implements OutboundConnection.Owner {
         CLOSED
     }
 
-    private final LocalNode local;
+    private final TransportContext local;
     private final NodeId peer;
     private final Address address;
     private final EventLoop loop;
     private final Executor resolver;
     private final NameLookup names;
     private final Listener listener;
-    private final Backoff backoff;
+    private final ReconnectBackoff backoff;
 
     /** Limits warnings per peer, so that one failing peer does not hide another. */
-    private final Complaints warnings = new Complaints(LOG, System::nanoTime);
+    private final RateLimitedLog warnings = new RateLimitedLog(LOG, System::nanoTime);
 
     /** Addresses that have not failed in this round. The first one is in use. */
     private final Deque<InetAddress> candidates = new ArrayDeque<>();
@@ -99,7 +99,7 @@ final class PeerConnector implements OutboundConnection.Owner {
 
     /** @param resolver runs name lookups and key generation, which must not block the event loop */
     PeerConnector(
-            LocalNode local,
+            TransportContext local,
             NodeId peer,
             Address address,
             EventLoop loop,
@@ -113,8 +113,8 @@ final class PeerConnector implements OutboundConnection.Owner {
         this.resolver = resolver;
         this.names = names;
         this.listener = listener;
-        Limits limits = local.limits();
-        this.backoff = new Backoff(
+        TransportLimits limits = local.limits();
+        this.backoff = new ReconnectBackoff(
                 limits.reconnectMillisMin(), limits.reconnectMillisMax(), bound -> ThreadLocalRandom.current()
                         .nextLong(bound));
     }
@@ -207,7 +207,7 @@ final class PeerConnector implements OutboundConnection.Owner {
                     }
                 });
         InetSocketAddress target = new InetSocketAddress(candidates.getFirst(), address.port());
-        channel = Dialling.dial(bootstrap, loop, target, this::onFailure);
+        channel = Connector.connect(bootstrap, loop, target, this::onFailure);
     }
 
     private void initialize(Channel created, @Nullable SSLEngine engine) {
@@ -221,7 +221,7 @@ final class PeerConnector implements OutboundConnection.Owner {
     }
 
     @Override
-    public void onWelcome(Channel welcomed, Greeting answer) {
+    public void onWelcome(Channel welcomed, HandshakeInfo answer) {
         if (state != State.CONNECTING) {
             welcomed.close();
             return;
@@ -231,7 +231,7 @@ final class PeerConnector implements OutboundConnection.Owner {
         outageLogged = false;
         lastWorking = candidates.getFirst();
         candidates.clear();
-        local.tally().connectionsOpened.increment();
+        local.metrics().connectionsOpened.increment();
         if (tlsFailure != null) {
             LOG.warn("{}: {} did not accept TLS ({}); connected in plain TCP", local.name(), peer, tlsFailure);
         }
@@ -269,7 +269,7 @@ final class PeerConnector implements OutboundConnection.Owner {
         String unresolvedTlsFailure = tlsRejected ? reason : tlsFailure;
         if (unresolvedTlsFailure != null && state == State.CONNECTING) {
             warnings.warn(
-                    Complaints.Kind.REFUSED,
+                    RateLimitedLog.Kind.REFUSED,
                     local.name() + ": TLS with " + peer + " at " + address + " failed: " + unresolvedTlsFailure);
         }
         tlsFailure = null;

@@ -24,7 +24,7 @@ final class PeerWatchdog {
     private static final int CHECK_MILLIS_MAX = 1_000;
     private static final byte[] PROBE = ControlCodec.encode(new ControlFrame.Probe());
 
-    private final LocalNode local;
+    private final TransportContext local;
     private final NodeId peer;
     private final Channel channel;
     private final boolean peerReadsProbes;
@@ -32,7 +32,7 @@ final class PeerWatchdog {
     private boolean unconfirmed;
     private long unconfirmedSinceNanos;
 
-    PeerWatchdog(LocalNode local, NodeId peer, Channel channel, int frameVersion) {
+    PeerWatchdog(TransportContext local, NodeId peer, Channel channel, int frameVersion) {
         this.local = local;
         this.peer = peer;
         this.channel = channel;

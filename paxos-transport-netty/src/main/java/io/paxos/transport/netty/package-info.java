@@ -4,7 +4,7 @@
  * <pre>
  * sending:    core --> OutboundLink --> connection of PeerConnector --> peer
  * receiving:  peer --> TlsDetector --> InboundConnection --> Transport.Receiver
- * a hello:    InboundConnection --> MemberTls --> PeerRegister --> welcome or refusal
+ * a hello:    InboundConnection --> MemberTls --> PeerRegistry --> welcome or refusal
  * </pre>
  *
  * <p>The transport never allocates memory for an announced length, and never delivers a frame under another sender's

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.paxos.transport.netty.guard.Complaints;
-import io.paxos.transport.netty.guard.Complaints.Kind;
+import io.paxos.transport.netty.guard.RateLimitedLog;
+import io.paxos.transport.netty.guard.RateLimitedLog.Kind;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +24,7 @@ class ComplaintsTest {
     /** Close to the end of the range, since nanoTime may be anywhere in it. */
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - SECOND);
 
-    private final Complaints complaints = new Complaints(LoggerFactory.getLogger(ComplaintsTest.class), now::get);
+    private final RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(ComplaintsTest.class), now::get);
 
     @AfterEach
     void stop() {

@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 class ControlCodecTest {
-    private static final Greeting GREETING = new Greeting(
+    private static final HandshakeInfo GREETING = new HandshakeInfo(
             new ClusterId("orders"),
             new MemberId(new NodeId(2), new Incarnation(0x0123_4567_89AB_CDEFL)),
             3,

@@ -53,7 +53,7 @@ class DecoderFuzzTest {
             for (int i = 0; i < STREAMS; i++) {
                 Wire wire = run(seed + i);
                 whole += wire.received.size() == FRAMES.size() ? 1 : 0;
-                closed += wire.local.tally().counters().strangersClosed();
+                closed += wire.local.metrics().counters().strangersClosed();
                 silenced.list.clear();
             }
         } finally {

@@ -23,7 +23,7 @@ final class FakePeer implements AutoCloseable {
     private static final int RECEIVE_BUFFER_BYTES = 64 << 10;
 
     private final ServerSocket server;
-    private final Function<Greeting, byte @Nullable []> answer;
+    private final Function<HandshakeInfo, byte @Nullable []> answer;
     private final AtomicInteger hellos = new AtomicInteger();
     private final List<Socket> connections = new CopyOnWriteArrayList<>();
     private final Thread thread = new Thread(this::run, "fake-peer");
@@ -31,7 +31,7 @@ final class FakePeer implements AutoCloseable {
     /**
      * @param answer what to say to a hello, or null for nothing
      */
-    FakePeer(Function<Greeting, byte @Nullable []> answer) throws IOException {
+    FakePeer(Function<HandshakeInfo, byte @Nullable []> answer) throws IOException {
         this.server = new ServerSocket();
         this.answer = answer;
         server.setReceiveBufferSize(RECEIVE_BUFFER_BYTES); // what a slow link would not have taken yet

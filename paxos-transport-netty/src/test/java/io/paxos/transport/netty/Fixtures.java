@@ -20,7 +20,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.UnidentifiedConnections;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -53,21 +53,21 @@ final class Fixtures {
     }
 
     /** What a member says when it dials n1. */
-    static Greeting greeting(int number, long boot) {
-        return Greeting.of(introduction(number, boot), 1_000L * number + boot, N1, FRAME_BYTES_MAX);
+    static HandshakeInfo greeting(int number, long boot) {
+        return HandshakeInfo.of(introduction(number, boot), 1_000L * number + boot, N1, FRAME_BYTES_MAX);
     }
 
     /** Node n1 with the peers n2 and n3. */
-    static LocalNode local(Transport.Receiver receiver, Complaints complaints) {
-        Limits limits = new Limits(FRAME_BYTES_MAX, 1 << 20, 256 << 10, 2, 1, 1_000, 3_000, 1_000, 10, 100);
-        Greeting self = Greeting.of(introduction(1, 5), 1, NodeId.NONE, FRAME_BYTES_MAX);
-        return new LocalNode(
+    static TransportContext local(Transport.Receiver receiver, RateLimitedLog complaints) {
+        TransportLimits limits = new TransportLimits(FRAME_BYTES_MAX, 1 << 20, 256 << 10, 2, 1, 1_000, 3_000, 1_000, 10, 100);
+        HandshakeInfo self = HandshakeInfo.of(introduction(1, 5), 1, NodeId.NONE, FRAME_BYTES_MAX);
+        return new TransportContext(
                 self,
                 receiver,
                 limits,
-                new PeerRegister(self, new TreeSet<>(Set.of(N2, N3))),
+                new PeerRegistry(self, new TreeSet<>(Set.of(N2, N3))),
                 new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
-                new Tally(),
+                new TransportMetrics(),
                 complaints,
                 UnpooledByteBufAllocator.DEFAULT,
                 Sockets.NIO,
@@ -94,13 +94,13 @@ final class Fixtures {
         return new Frame(new FoundingId(7, 8), 0, member(from), boot, message);
     }
 
-    static byte[] hello(Greeting greeting) {
+    static byte[] hello(HandshakeInfo greeting) {
         return ControlCodec.encode(new ControlFrame.Hello(greeting));
     }
 
     /** The welcome for n1 of a member that reads frame versions 1 to {@code versionMax}. */
     static byte[] welcomeOf(int number, long boot, int versionMax, int frameBytesMax) {
-        Greeting greeting = new Greeting(CLUSTER, member(number), boot, 9, N1, 0, 1, versionMax, frameBytesMax);
+        HandshakeInfo greeting = new HandshakeInfo(CLUSTER, member(number), boot, 9, N1, 0, 1, versionMax, frameBytesMax);
         return ControlCodec.encode(new ControlFrame.Welcome(greeting));
     }
 

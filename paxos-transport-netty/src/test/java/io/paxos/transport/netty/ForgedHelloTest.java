@@ -118,7 +118,7 @@ class ForgedHelloTest {
     }
 
     private static byte[] helloOf(MemberId claimed, long boot) {
-        return hello(Greeting.of(new Introduction(CLUSTER, claimed, boot), 5, N1, FRAME_BYTES_MAX));
+        return hello(HandshakeInfo.of(new Introduction(CLUSTER, claimed, boot), 5, N1, FRAME_BYTES_MAX));
     }
 
     private static byte[] acceptOf(MemberId claimed, TlsCluster cluster) {

@@ -67,7 +67,7 @@ class InboundConnectionTest {
         }
         assertEquals(frames, wire.received);
         assertTrue(wire.channel.isActive());
-        assertEquals(3, wire.local.tally().counters().framesReceived());
+        assertEquals(3, wire.local.metrics().counters().framesReceived());
         assertEquals(0, wire.local.unidentified().size());
         assertEquals(List.of(), lines(warnings));
         wire.finish();
@@ -112,7 +112,7 @@ class InboundConnectionTest {
         wire.feed(hello(greeting(2, 3)));
         wire.feedByteByByte(concat(frameOf(1, 999), frameOf(2, 999), encoded(heartbeat(2, 3, 1))));
         assertEquals(List.of(heartbeat(2, 3, 1)), wire.received);
-        assertEquals(2, wire.local.tally().counters().framesSkipped());
+        assertEquals(2, wire.local.metrics().counters().framesSkipped());
         assertTrue(wire.channel.isActive());
 
         wire.feed(frameOf(FrameCodec.VERSION_MAX + 1, 999));
@@ -132,10 +132,10 @@ class InboundConnectionTest {
     void probeIsConfirmedAndASecondHelloCloses() {
         Wire wire = new Wire();
         wire.feed(hello(greeting(2, 3)));
-        wire.pass(Limits.RECEIPT_DELAY_MILLIS);
+        wire.pass(TransportLimits.RECEIPT_DELAY_MILLIS);
         wire.answers();
         wire.feedByteByByte(ControlCodec.encode(new ControlFrame.Probe()));
-        wire.pass(Limits.RECEIPT_DELAY_MILLIS);
+        wire.pass(TransportLimits.RECEIPT_DELAY_MILLIS);
         assertEquals(List.of(new ControlFrame.Receipt()), wire.answers());
         wire.feed(concat(encoded(heartbeat(2, 3, 1)), hello(greeting(3, 3))));
         assertEquals(List.of(heartbeat(2, 3, 1)), wire.received);
@@ -147,13 +147,13 @@ class InboundConnectionTest {
     void whatWasReadIsConfirmedOnceInAWhile() {
         Wire wire = new Wire();
         wire.feed(hello(greeting(2, 3)));
-        wire.pass(Limits.RECEIPT_DELAY_MILLIS);
+        wire.pass(TransportLimits.RECEIPT_DELAY_MILLIS);
         wire.answers();
         for (int i = 1; i <= 100; i++) {
             wire.feed(encoded(heartbeat(2, 3, i)));
         }
         assertEquals(List.of(), wire.answers());
-        wire.pass(Limits.RECEIPT_DELAY_MILLIS);
+        wire.pass(TransportLimits.RECEIPT_DELAY_MILLIS);
         assertEquals(List.of(new ControlFrame.Receipt()), wire.answers());
         wire.pass(60_000);
         assertEquals(List.of(), wire.answers(), "nothing was read since");
@@ -162,13 +162,13 @@ class InboundConnectionTest {
 
     @Test
     void aHelloThatDoesNotFitIsRefusedWithTheReasonAndNothingIsHeardAfterIt() {
-        Map<Greeting, Reason> table = new LinkedHashMap<>();
-        table.put(Greeting.of(new Introduction(new ClusterId("other"), member(2), 3), 1, N1, 1), Reason.OTHER_CLUSTER);
-        table.put(Greeting.of(introduction(2, 3), 1, N3, 1), Reason.WRONG_NODE);
+        Map<HandshakeInfo, Reason> table = new LinkedHashMap<>();
+        table.put(HandshakeInfo.of(new Introduction(new ClusterId("other"), member(2), 3), 1, N1, 1), Reason.OTHER_CLUSTER);
+        table.put(HandshakeInfo.of(introduction(2, 3), 1, N3, 1), Reason.WRONG_NODE);
         table.put(greeting(4, 3), Reason.UNKNOWN_NODE);
         table.put(greeting(1, 3), Reason.UNKNOWN_NODE);
-        table.put(new Greeting(Fixtures.CLUSTER, member(2), 3, 1, N1, 1, 1, 1, 1), Reason.OTHER_GROUP);
-        table.put(new Greeting(Fixtures.CLUSTER, member(2), 3, 1, N1, 0, 3, 4, 1), Reason.WIRE_VERSION);
+        table.put(new HandshakeInfo(Fixtures.CLUSTER, member(2), 3, 1, N1, 1, 1, 1, 1), Reason.OTHER_GROUP);
+        table.put(new HandshakeInfo(Fixtures.CLUSTER, member(2), 3, 1, N1, 0, 3, 4, 1), Reason.WIRE_VERSION);
         table.forEach((greeting, reason) -> {
             Wire wire = new Wire();
             wire.feedByteByByte(hello(greeting));
@@ -176,8 +176,8 @@ class InboundConnectionTest {
             assertEquals(1, answers.size());
             assertEquals(reason, ((Refusal) answers.get(0)).reason());
             assertFalse(wire.channel.isActive());
-            assertEquals(1, wire.local.tally().counters().hellosRefused());
-            assertEquals(0, wire.local.tally().counters().connectionsAccepted());
+            assertEquals(1, wire.local.metrics().counters().hellosRefused());
+            assertEquals(0, wire.local.metrics().counters().connectionsAccepted());
         });
         assertEquals(table.size(), lines(warnings).size());
         assertTrue(
@@ -259,7 +259,7 @@ class InboundConnectionTest {
         assertFalse(wire.channel.isActive());
         assertEquals(List.of(), wire.answers(), "a stranger gets no answer");
         assertEquals(List.of(), wire.received);
-        assertEquals(1, wire.local.tally().counters().strangersClosed());
+        assertEquals(1, wire.local.metrics().counters().strangersClosed());
         assertEquals(0, wire.local.unidentified().size());
         wire.finish();
     }

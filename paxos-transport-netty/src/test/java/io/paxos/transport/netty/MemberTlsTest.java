@@ -27,7 +27,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.connect.Address;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -163,7 +163,7 @@ class MemberTlsTest {
     @Test
     void silentConnectionsDoNotKeepAMemberOut() throws IOException {
         NettyTransport n1 = start(1, n1());
-        for (int i = 0; i < Limits.DEFAULT.unidentifiedConnectionsMax(); i++) {
+        for (int i = 0; i < TransportLimits.DEFAULT.unidentifiedConnectionsMax(); i++) {
             opened.add(RawConnection.to(n1Port, null));
         }
         NettyTransport n2 = start(2, builder().tls(issue(N2_URI, -1, 30)));
@@ -221,7 +221,7 @@ class MemberTlsTest {
         List<Boolean> rejections = new ArrayList<>();
         OutboundConnection.Owner owner = new OutboundConnection.Owner() {
             @Override
-            public void onWelcome(Channel channel, Greeting answer) {}
+            public void onWelcome(Channel channel, HandshakeInfo answer) {}
 
             @Override
             public void onReceipt() {}
@@ -231,7 +231,7 @@ class MemberTlsTest {
                 rejections.add(tlsRejected);
             }
         };
-        LocalNode local = Fixtures.local(frame -> {}, new Complaints(LoggerFactory.getLogger(getClass()), () -> 0));
+        TransportContext local = Fixtures.local(frame -> {}, new RateLimitedLog(LoggerFactory.getLogger(getClass()), () -> 0));
         SslHandler tls = new SslHandler(
                 TlsCredentials.load(issue(N2_URI, -1, 30), () -> now).newEngine(true));
         EmbeddedChannel channel = new EmbeddedChannel(tls);

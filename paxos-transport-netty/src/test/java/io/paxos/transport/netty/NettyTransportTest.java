@@ -46,7 +46,7 @@ class NettyTransportTest extends TransportContract {
 
             @Override
             public int frameBytesMax() {
-                return Limits.DEFAULT.frameBytesMax();
+                return TransportLimits.DEFAULT.frameBytesMax();
             }
 
             @Override

@@ -18,7 +18,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.paxos.message.Frame;
 import io.paxos.transport.netty.connect.Address;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
@@ -54,7 +54,7 @@ class OutboundLinkTest {
         peer.close();
     }
 
-    private void say(Frame frame) {
+    private void print(Frame frame) {
         node.send(N2, frame);
         node.flush();
     }
@@ -65,8 +65,8 @@ class OutboundLinkTest {
         CountDownLatch asked = new CountDownLatch(3);
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try {
-            Complaints complaints = new Complaints(LoggerFactory.getLogger(OutboundLinkTest.class), System::nanoTime);
-            LocalNode local = Fixtures.local(frame -> {}, complaints);
+            RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(OutboundLinkTest.class), System::nanoTime);
+            TransportContext local = Fixtures.local(frame -> {}, complaints);
             OutboundLink link = new OutboundLink(local, N2, new Address("127.0.0.1", 1), loops.next(), work -> {
                 asked.countDown();
                 throw new OutOfMemoryError("planted: no thread can be made");
@@ -83,7 +83,7 @@ class OutboundLinkTest {
     void whatTheLoopItselfSaysLeavesAtOnce() throws Exception {
         node.eventLoopGroup()
                 .submit(() -> {
-                    say(heartbeat(1, 1, 1));
+                    print(heartbeat(1, 1, 1));
                     assertEquals(1, node.counters().framesSent());
                 })
                 .get(30, TimeUnit.SECONDS);
@@ -97,11 +97,11 @@ class OutboundLinkTest {
         var said = node.eventLoopGroup().submit(() -> {
             onLoop.countDown();
             assertTrue(flushed.await(30, TimeUnit.SECONDS));
-            say(heartbeat(1, 1, 2));
+            print(heartbeat(1, 1, 2));
             return true;
         });
         assertTrue(onLoop.await(30, TimeUnit.SECONDS));
-        say(heartbeat(1, 1, 1));
+        print(heartbeat(1, 1, 1));
         flushed.countDown();
         assertTrue(said.get(30, TimeUnit.SECONDS));
         DataInputStream in = new DataInputStream(peer.connection());

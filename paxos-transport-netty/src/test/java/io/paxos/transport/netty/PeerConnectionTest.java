@@ -22,7 +22,7 @@ import io.paxos.message.SampleMessages;
 import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -97,7 +97,7 @@ class PeerConnectionTest {
         CompletableFuture<Channel> connected = new CompletableFuture<>();
         PeerConnector.Listener listener = new PeerConnector.Listener() {
             @Override
-            public void onConnected(Channel channel, Greeting answer) {
+            public void onConnected(Channel channel, HandshakeInfo answer) {
                 connected.complete(channel);
             }
 
@@ -109,7 +109,7 @@ class PeerConnectionTest {
         };
         InetAddress[] addresses = {InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), InetAddress.getLoopbackAddress()
         };
-        LocalNode local = Fixtures.local(frame -> {}, new Complaints(LoggerFactory.getLogger(getClass()), () -> 0));
+        TransportContext local = Fixtures.local(frame -> {}, new RateLimitedLog(LoggerFactory.getLogger(getClass()), () -> 0));
         var loops = EventLoops.of(1, "connector", Sockets.NIO.ioHandlers());
         try (FakePeer peer = peer(() -> 1)) {
             Address address = new Address("two-addresses", peer.port());

@@ -8,7 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.message.Frame;
 import io.paxos.transport.Transport;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.RecordingAllocator;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class Wire {
     final List<Frame> received = new ArrayList<>();
     final RecordingAllocator allocator = new RecordingAllocator();
-    final LocalNode local;
+    final TransportContext local;
     final EmbeddedChannel channel;
 
     Wire() {
@@ -32,7 +32,7 @@ final class Wire {
      * @param receiver who gets the frames, or null to keep them
      */
     Wire(Transport.Receiver receiver) {
-        Complaints complaints = new Complaints(LoggerFactory.getLogger(Wire.class), System::nanoTime);
+        RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(Wire.class), System::nanoTime);
         local = Fixtures.local(receiver == null ? received::add : receiver, complaints);
         channel = connect();
     }

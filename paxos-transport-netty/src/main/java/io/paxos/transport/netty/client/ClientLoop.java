@@ -13,7 +13,7 @@ import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
-import io.paxos.transport.netty.client.wire.FramePacking;
+import io.paxos.transport.netty.client.wire.FramePacker;
 import io.paxos.transport.netty.client.wire.HandshakeExecutor;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
@@ -38,12 +38,12 @@ import org.slf4j.LoggerFactory;
  * The event loop of a client, which owns its session, reads and connections. Each iteration handles received messages,
  * new requests and timers. It then flushes each connection once, and dispatches all completed futures together.
  */
-final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
+final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLoop.class);
 
     private static final long CLOSE_SECONDS_MAX = 5;
 
-    private static final int NONE = HomeChoice.NONE;
+    private static final int NONE = NodeSelector.NONE;
     private static final int BUSY_TICK_MILLIS = 10;
     private static final int IDLE_TICK_MILLIS = 50;
     private static final int RESOLVERS_MAX = 4;
@@ -59,8 +59,8 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     private final EventLoop loop;
     private final ThreadPoolExecutor resolver;
     private final HandshakeExecutor handshakes;
-    private final Told completer;
-    private final InFlightRoom room;
+    private final FutureCompleter completer;
+    private final InFlightLimiter limiter;
 
     // Shared with other threads.
     private final Queue<Object> submitted = new ConcurrentLinkedQueue<>();
@@ -70,9 +70,9 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
 
     // Used only by the event loop.
     private final ClientSession session;
-    private final OpenReads reads;
-    private final HomeChoice selector;
-    private final List<NodeLink> links = new ArrayList<>();
+    private final RemoteReads reads;
+    private final NodeSelector selector;
+    private final List<NodeConnection> links = new ArrayList<>();
     private final SessionRouter router;
     private final List<List<ReadRequest>> readsOut = new ArrayList<>();
     private final List<ReadyWaiter> readyWaiters = new ArrayList<>();
@@ -91,12 +91,12 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
                 new LinkedBlockingQueue<>(),
                 EventLoops.daemons(settings.name() + "-resolve"));
         resolver.allowCoreThreadTimeOut(true);
-        this.completer = new Told(settings.name(), settings.executor());
-        this.room = new InFlightRoom(settings);
+        this.completer = new FutureCompleter(settings.name(), settings.executor());
+        this.limiter = new InFlightLimiter(settings);
         this.handshakes = new HandshakeExecutor(settings.name());
-        this.reads = new OpenReads(
+        this.reads = new RemoteReads(
                 this, settings.budget(2 * settings.readsMax()), settings.answerMillis(), settings.retryMillisMin());
-        this.selector = new HomeChoice(settings.answerMillis(), ClientSettings::randomBelow);
+        this.selector = new NodeSelector(settings.answerMillis(), ClientSettings::randomBelow);
         this.router = new SessionRouter(settings, links, selector);
         this.session = router.session();
     }
@@ -109,7 +109,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     }
 
     private void addLink(Address address) {
-        links.add(new NodeLink(links.size(), address, settings, loop, resolver, handshakes, this));
+        links.add(new NodeConnection(links.size(), address, settings, loop, resolver, handshakes, this));
         readsOut.add(new ArrayList<>());
         selector.add();
         reads.addNode();
@@ -118,8 +118,8 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     // ---- any thread -------------------------------------------------------------------------------------------------
 
     /** Returns the limiter. A caller reserves capacity before it submits a request, and the loop releases it. */
-    InFlightRoom room() {
-        return room;
+    InFlightLimiter limiter() {
+        return limiter;
     }
 
     /** Queues a {@link PendingCommand}, {@link OutcomeQuery}, {@link PendingRead} or {@link ReadyWaiter}. */
@@ -135,7 +135,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
 
     /** Creates the callback for a command or outcome query, whose capacity the caller has reserved. */
     CommandCompletion newCompletion(int bytes) {
-        return new CommandCompletion(room, completer, bytes);
+        return new CommandCompletion(limiter, completer, bytes);
     }
 
     /** Returns whether too many callbacks are blocked to accept further requests. */
@@ -147,7 +147,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
         try {
             loop.execute(() -> {
                 drain();
-                turn();
+                runIteration();
             });
         } catch (RejectedExecutionException closing) {
             LOG.debug("{} is closed", settings.name());
@@ -183,7 +183,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
                 drain();
                 session.close();
                 closeByMillis = Math.min(closeByMillis, settings.nowMillis() + timeout.toMillis());
-                turn();
+                runIteration();
             });
         } catch (RejectedExecutionException closing) {
             closed.complete(null);
@@ -235,7 +235,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
             session.tick(now);
             reads.tick(now);
             drain(); // a failed iteration may have left requests in the queue
-            turn();
+            runIteration();
         } catch (Throwable thrown) { // even after an OutOfMemoryError, deadlines must still be checked
             LOG.warn("{}: unexpected error in the event loop; continuing", settings.name(), thrown);
         }
@@ -246,7 +246,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     }
 
     /** Sends all pending messages, and dispatches the completed futures. */
-    private void turn() {
+    private void runIteration() {
         if (ended) {
             refuseSubmitted();
             return;
@@ -274,7 +274,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
         completer.close();
         ended = true; // from here on, other threads use the completer too
         refuseSubmitted();
-        links.forEach(NodeLink::close);
+        links.forEach(NodeConnection::close);
         closed.complete(null);
     }
 
@@ -295,7 +295,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
             return;
         }
         readsOut.set(link, new ArrayList<>());
-        FramePacking.reads(all, links.get(link).limits().frameBytesMax(), links.get(link)::send);
+        FramePacker.reads(all, links.get(link).limits().frameBytesMax(), links.get(link)::send);
     }
 
     // ---- events of the connections ----------------------------------------------------------------------------------
@@ -303,8 +303,8 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
     @Override
     public void onOpened(int link, ClientMessage.Welcome welcome) {
         selector.opened(link, welcome.node(), welcome.leader().node());
-        reads.opened(link, welcome.readsMax(), FramePacking.queryBytesMax(welcome.frameBytesMax()));
-        learn(welcome.leader());
+        reads.opened(link, welcome.readsMax(), FramePacker.queryBytesMax(welcome.frameBytesMax()));
+        addAddress(welcome.leader());
     }
 
     @Override
@@ -323,7 +323,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
             answers.answers().forEach(answer -> reads.answered(answer, now));
         } else if (message instanceof ClientMessage.Leader changed) {
             selector.onLeaderReported(link, changed.leader().node());
-            learn(changed.leader());
+            addAddress(changed.leader());
             router.onLeaderChanged(link, changed.leader().node(), now);
         } else {
             router.onMessage(link, message, now);
@@ -337,10 +337,10 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
         woken.set(true);
         completer.flush();
         drain();
-        turn();
+        runIteration();
     }
 
-    private void learn(LeaderHint hint) {
+    private void addAddress(LeaderHint hint) {
         updateLeader();
         if (hint.host().isEmpty() || links.stream().anyMatch(link -> link.node().equals(hint.node()))) {
             return;
@@ -370,7 +370,7 @@ final class ClientLoop implements NodeLink.Owner, OpenReads.Port {
 
     @Override
     public void complete(PendingRead read, ReadAnswer answer) {
-        room.releaseRead();
+        limiter.releaseRead();
         completer.add(read.withAnswer(answer.equals(PendingRead.UNANSWERED) ? unanswered() : answer));
     }
 

@@ -5,9 +5,9 @@ import io.paxos.session.client.RetryBudget;
 import io.paxos.session.client.SessionSettings;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.wire.ClientCodec;
-import io.paxos.transport.netty.client.wire.Tls;
+import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
-import io.paxos.transport.netty.connect.Backoff;
+import io.paxos.transport.netty.connect.ReconnectBackoff;
 import io.paxos.transport.netty.connect.SettingRange;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -26,7 +26,7 @@ record ClientSettings(
         List<Address> addresses,
         String cluster,
         String name,
-        @Nullable Tls tls,
+        @Nullable TlsFactory tls,
         Sockets sockets,
         HostAddresses.Resolver resolver,
         @Nullable Executor executor,
@@ -70,8 +70,8 @@ record ClientSettings(
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    Backoff reconnectPause() {
-        return new Backoff(retryMillisMin, retryMillisMax, ClientSettings::randomBelow);
+    ReconnectBackoff reconnectPause() {
+        return new ReconnectBackoff(retryMillisMin, retryMillisMax, ClientSettings::randomBelow);
     }
 
     static long randomBelow(long bound) {

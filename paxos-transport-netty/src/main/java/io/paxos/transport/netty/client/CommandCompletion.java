@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives the outcome of a command, releases its capacity, and then completes its future on a callback thread. */
 final class CommandCompletion implements Consumer<CommandOutcome>, Runnable {
-    private final InFlightRoom limiter;
-    private final Told completer;
+    private final InFlightLimiter limiter;
+    private final FutureCompleter completer;
     private final int bytes;
     private final CompletableFuture<Outcome> future = new CompletableFuture<>();
     private @Nullable Outcome outcome;
 
-    CommandCompletion(InFlightRoom limiter, Told completer, int bytes) {
+    CommandCompletion(InFlightLimiter limiter, FutureCompleter completer, int bytes) {
         this.limiter = limiter;
         this.completer = completer;
         this.bytes = bytes;
@@ -28,7 +28,7 @@ final class CommandCompletion implements Consumer<CommandOutcome>, Runnable {
 
     @Override
     public void accept(CommandOutcome result) {
-        outcome = Outcomes.of(result);
+        outcome = RemoteOutcomes.of(result);
         limiter.releaseCommand(bytes);
         completer.add(this);
     }

@@ -16,16 +16,16 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.paxos.ClientGateway;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Sockets;
-import io.paxos.transport.netty.client.endpoint.ClientConnection;
+import io.paxos.transport.netty.client.endpoint.EndpointConnection;
 import io.paxos.transport.netty.client.endpoint.EndpointLimits;
-import io.paxos.transport.netty.client.endpoint.Served;
+import io.paxos.transport.netty.client.endpoint.EndpointContext;
 import io.paxos.transport.netty.client.wire.HandshakeExecutor;
-import io.paxos.transport.netty.client.wire.Tls;
+import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.connect.KeepAlive;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
     /** The endpoint stops reading from a connection above 4 MiB of unsent answers, and resumes below 1 MiB. */
     private static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(1 << 20, 4 << 20);
 
-    private final Served context;
+    private final EndpointContext context;
     private final @Nullable EventLoopGroup ownGroup;
     private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final HandshakeExecutor handshakes;
@@ -73,12 +73,12 @@ public final class NettyClientEndpoint implements AutoCloseable {
             ClientGateway gateway,
             EndpointLimits limits,
             Map<NodeId, Address> addresses,
-            @Nullable Tls tls,
+            @Nullable TlsFactory tls,
             Sockets sockets,
             @Nullable EventLoopGroup sharedGroup)
             throws IOException {
         String threadName = "paxos-" + gateway.node() + "-clients";
-        context = new Served(gateway, limits, new TreeMap<>(addresses), new Complaints(LOG, System::nanoTime));
+        context = new EndpointContext(gateway, limits, new TreeMap<>(addresses), new RateLimitedLog(LOG, System::nanoTime));
         handshakes = new HandshakeExecutor(threadName);
         EventLoopGroup group =
                 sharedGroup != null ? sharedGroup : EventLoops.of(limits.ioThreads(), threadName, sockets.ioHandlers());
@@ -109,7 +109,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         return new NettyClientEndpointBuilder(Address.checked("bind", host, port, 0));
     }
 
-    private Channel bind(Address address, Sockets sockets, EventLoopGroup group, @Nullable Tls tls) throws IOException {
+    private Channel bind(Address address, Sockets sockets, EventLoopGroup group, @Nullable TlsFactory tls) throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
                 .channelFactory(sockets.listening())
@@ -132,7 +132,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
                             channel.pipeline()
                                     .addLast(handshakes.newHandler(channel, tls.newEngine(channel.alloc(), "", 0)));
                         }
-                        channel.pipeline().addLast(new ClientConnection(context));
+                        channel.pipeline().addLast(new EndpointConnection(context));
                     }
                 })
                 .bind(address.resolveForBind());
@@ -146,7 +146,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         return bound.channel();
     }
 
-    private static void warnIfOpenToOthers(Served context, InetSocketAddress address, @Nullable Tls tls) {
+    private static void warnIfOpenToOthers(EndpointContext context, InetSocketAddress address, @Nullable TlsFactory tls) {
         if (tls == null && !address.getAddress().isLoopbackAddress()) {
             LOG.warn(
                     "{}: listening on {} without TLS: any host that reaches this port can read and change"
@@ -179,7 +179,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         stopWatchingLeader.run();
         stallChecks.cancel(false);
         server.close();
-        accepted.forEach(NettyClientEndpoint::farewell);
+        accepted.forEach(NettyClientEndpoint::sendClosing);
         EventLoops.awaitClosed(List.of(server), CLOSE_SECONDS_MAX);
         if (!EventLoops.awaitClosed(accepted, CLOSE_SECONDS_MAX)) {
             accepted.close();
@@ -195,14 +195,14 @@ public final class NettyClientEndpoint implements AutoCloseable {
     }
 
     /** Runs on the channel's event loop, because another thread could see the pipeline before it is initialized. */
-    private static void farewell(Channel channel) {
+    private static void sendClosing(Channel channel) {
         try {
             channel.eventLoop().execute(() -> {
-                ClientConnection connection = channel.pipeline().get(ClientConnection.class);
+                EndpointConnection connection = channel.pipeline().get(EndpointConnection.class);
                 if (connection == null) {
                     ChannelFuture unused = channel.close();
                 } else {
-                    connection.farewell();
+                    connection.sendClosing();
                 }
             });
         } catch (RejectedExecutionException shutDown) {

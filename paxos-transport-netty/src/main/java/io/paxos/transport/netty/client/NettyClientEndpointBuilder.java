@@ -6,7 +6,7 @@ import io.paxos.ClientGateway;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.endpoint.EndpointLimits;
-import io.paxos.transport.netty.client.wire.Tls;
+import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.SettingRange;
 import java.io.IOException;
@@ -25,7 +25,7 @@ public final class NettyClientEndpointBuilder {
     private final Address bind;
     private final Map<NodeId, Address> addresses = new TreeMap<>();
     private @Nullable ClientGateway gateway;
-    private @Nullable Tls tls;
+    private @Nullable TlsFactory tls;
     private int connectionsMax = EndpointLimits.DEFAULT.connectionsMax();
     private int sessionsMax = EndpointLimits.DEFAULT.sessionsMax();
     private int commandsMax = EndpointLimits.DEFAULT.commandsMax();
@@ -69,7 +69,7 @@ public final class NettyClientEndpointBuilder {
      * @throws IllegalArgumentException if a file is missing or invalid
      */
     public NettyClientEndpointBuilder tls(Path certificateChain, Path privateKey) {
-        tls = Tls.forServer(certificateChain, privateKey);
+        tls = TlsFactory.forServer(certificateChain, privateKey);
         return this;
     }
 
@@ -79,7 +79,7 @@ public final class NettyClientEndpointBuilder {
      * @param clientCertificates whether clients need a certificate that the context's trust managers accept
      */
     public NettyClientEndpointBuilder tls(SSLContext context, boolean clientCertificates) {
-        tls = Tls.forServer(context, clientCertificates);
+        tls = TlsFactory.forServer(context, clientCertificates);
         return this;
     }
 

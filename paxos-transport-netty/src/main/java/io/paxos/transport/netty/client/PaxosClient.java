@@ -107,8 +107,8 @@ public final class PaxosClient implements AutoCloseable {
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
-        if (!loop.room().reserveCommand(command.length)) {
-            return CompletableFuture.completedFuture(Outcomes.tooMany());
+        if (!loop.limiter().reserveCommand(command.length)) {
+            return CompletableFuture.completedFuture(RemoteOutcomes.tooMany());
         }
         return enqueue(command, loop.nowMillis() + timeoutMillis);
     }
@@ -125,8 +125,8 @@ public final class PaxosClient implements AutoCloseable {
             return refusal;
         }
         beforeWaiting();
-        if (!loop.room().reserveCommand(command.length, timeout.toNanos())) {
-            return Outcomes.tooMany();
+        if (!loop.limiter().reserveCommand(command.length, timeout.toNanos())) {
+            return RemoteOutcomes.tooMany();
         }
         try {
             return enqueue(command, deadlineMillis).get();
@@ -143,7 +143,7 @@ public final class PaxosClient implements AutoCloseable {
 
     private @Nullable Outcome immediateRefusal(byte[] command) {
         if (command.length > settings.commandBytesMax()) {
-            return Outcomes.tooLarge(command.length, settings.commandBytesMax());
+            return RemoteOutcomes.tooLarge(command.length, settings.commandBytesMax());
         }
         return loop.isSaturated() ? new Outcome.Refused(Outcome.Reason.OVERLOADED, SATURATED) : null;
     }
@@ -199,8 +199,8 @@ public final class PaxosClient implements AutoCloseable {
      */
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         long timeoutMillis = requireTimeout(timeout);
-        if (loop.isSaturated() || !loop.room().reserveCommand(0)) {
-            return CompletableFuture.completedFuture(Outcomes.unknown(token));
+        if (loop.isSaturated() || !loop.limiter().reserveCommand(0)) {
+            return CompletableFuture.completedFuture(RemoteOutcomes.unknown(token));
         }
         CommandCompletion completion = loop.newCompletion(0);
         long deadlineMillis = loop.nowMillis() + timeoutMillis;
@@ -237,7 +237,7 @@ public final class PaxosClient implements AutoCloseable {
      */
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
         long timeoutMillis = requireTimeout(timeout);
-        if (loop.isSaturated() || !loop.room().reserveRead()) {
+        if (loop.isSaturated() || !loop.limiter().reserveRead()) {
             return CompletableFuture.failedFuture(tooManyReads());
         }
         return enqueueRead(level, query, loop.nowMillis() + timeoutMillis);
@@ -257,7 +257,7 @@ public final class PaxosClient implements AutoCloseable {
             throw tooManyReads();
         }
         beforeWaiting();
-        if (!loop.room().reserveRead(timeout.toNanos())) {
+        if (!loop.limiter().reserveRead(timeout.toNanos())) {
             throw tooManyReads();
         }
         try {

@@ -4,7 +4,7 @@ package io.paxos.transport.netty.client;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.Sockets;
-import io.paxos.transport.netty.client.wire.Tls;
+import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.SettingRange;
 import java.net.InetAddress;
@@ -29,7 +29,7 @@ public final class PaxosClientBuilder {
     private final List<Address> addresses = new ArrayList<>();
     private String cluster = "";
     private String name = "paxos-client-" + CLIENTS.incrementAndGet();
-    private @Nullable Tls tls;
+    private @Nullable TlsFactory tls;
     private Sockets sockets = Sockets.NIO;
     private HostAddresses.Resolver resolver = InetAddress::getAllByName;
     private @Nullable Executor executor;
@@ -82,13 +82,13 @@ public final class PaxosClientBuilder {
      * @throws IllegalArgumentException if the file is missing or invalid
      */
     public PaxosClientBuilder tls(Path trustedCertificates) {
-        tls = Tls.forClient(trustedCertificates);
+        tls = TlsFactory.forClient(trustedCertificates);
         return this;
     }
 
     /** Enables TLS with a context. A node's certificate must match the host of its {@link #address}. */
     public PaxosClientBuilder tls(SSLContext context) {
-        tls = Tls.forClient(context);
+        tls = TlsFactory.forClient(context);
         return this;
     }
 

@@ -24,9 +24,9 @@ final class PendingRead implements Runnable {
     private final long deadlineMillis;
     private final CompletableFuture<ReadResult<byte[]>> future;
     private boolean sent;
-    private int node = HomeChoice.NONE;
+    private int node = NodeSelector.NONE;
     private long sentMillis;
-    private int lastFailed = HomeChoice.NONE;
+    private int lastFailed = NodeSelector.NONE;
     private ReadAnswer lastAnswer = UNANSWERED;
     private long notBeforeMillis = Long.MIN_VALUE;
 

@@ -7,7 +7,7 @@ import io.paxos.model.SessionId;
 import io.paxos.session.client.ClientSession;
 import io.paxos.session.client.RetryBackoff;
 import io.paxos.transport.netty.client.wire.ClientMessage;
-import io.paxos.transport.netty.client.wire.FramePacking;
+import io.paxos.transport.netty.client.wire.FramePacker;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +19,11 @@ import org.slf4j.LoggerFactory;
 final class SessionRouter implements ClientSession.Port {
     private static final Logger LOG = LoggerFactory.getLogger(SessionRouter.class);
 
-    private static final int NONE = HomeChoice.NONE;
+    private static final int NONE = NodeSelector.NONE;
 
     private final ClientSettings settings;
-    private final List<NodeLink> links;
-    private final HomeChoice selector;
+    private final List<NodeConnection> links;
+    private final NodeSelector selector;
     private final ClientSession session;
     private List<Command> unpacked = new ArrayList<>();
 
@@ -31,7 +31,7 @@ final class SessionRouter implements ClientSession.Port {
     private int home = NONE;
 
     /** Creates the session. The caller keeps the connections and the selector up to date. */
-    SessionRouter(ClientSettings settings, List<NodeLink> links, HomeChoice selector) {
+    SessionRouter(ClientSettings settings, List<NodeConnection> links, NodeSelector selector) {
         this.settings = settings;
         this.links = links;
         this.selector = selector;
@@ -68,7 +68,7 @@ final class SessionRouter implements ClientSession.Port {
         if (!unpacked.isEmpty()) {
             List<Command> commands = unpacked;
             unpacked = new ArrayList<>(commands.size());
-            FramePacking.commands(commands, links.get(home).limits().frameBytesMax(), links.get(home)::send);
+            FramePacker.commands(commands, links.get(home).limits().frameBytesMax(), links.get(home)::send);
         }
     }
 
@@ -117,7 +117,7 @@ final class SessionRouter implements ClientSession.Port {
 
     /** Describes each address with its state or last failure. */
     String describeAddresses() {
-        return links.stream().map(NodeLink::describe).collect(Collectors.joining(", "));
+        return links.stream().map(NodeConnection::describe).collect(Collectors.joining(", "));
     }
 
     @Override
@@ -140,7 +140,7 @@ final class SessionRouter implements ClientSession.Port {
     @Override
     public void leaveHome(String reason) {
         LOG.debug("{}: the session leaves {}: {}", settings.name(), links.get(home), reason);
-        selector.left(home, settings.nowMillis());
+        selector.avoid(home, settings.nowMillis());
         links.get(home).onSessionLeft(reason);
         disconnect();
     }
@@ -148,7 +148,7 @@ final class SessionRouter implements ClientSession.Port {
     @Override
     public String describeMissingHome() {
         String problem =
-                links.stream().anyMatch(NodeLink::isOpen) ? "no node accepted the command" : "no node could be reached";
+                links.stream().anyMatch(NodeConnection::isOpen) ? "no node accepted the command" : "no node could be reached";
         return problem + " within its deadline: " + describeAddresses();
     }
 }

@@ -180,7 +180,7 @@ class PaxosClientTest {
     @Test
     void everyRefusalOfTheSessionHasAPublicReason() {
         for (CommandOutcome.Reason reason : CommandOutcome.Reason.values()) {
-            Outcome outcome = Outcomes.of(new CommandOutcome.Refused(reason, "detail"));
+            Outcome outcome = RemoteOutcomes.of(new CommandOutcome.Refused(reason, "detail"));
             assertEquals(
                     reason.name(),
                     assertInstanceOf(Outcome.Refused.class, outcome).reason().name());

@@ -14,7 +14,7 @@ import io.paxos.ReadRefusal;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.transport.netty.client.endpoint.EndpointLimits;
-import io.paxos.transport.netty.client.wire.FramePacking;
+import io.paxos.transport.netty.client.wire.FramePacker;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -406,7 +406,7 @@ class RemoteClientTest {
         assertEquals("TOO_LARGE: query: 8192 bytes are outside the allowed range 0..8127", query.getMessage());
         Outcome.Refused command = assertInstanceOf(Outcome.Refused.class, client.executeAndWait(new byte[8_192], LONG));
         assertEquals(Outcome.Reason.TOO_LARGE, command.reason());
-        int longest = FramePacking.commandBytesMax(8_192);
+        int longest = FramePacker.commandBytesMax(8_192);
         assertInstanceOf(Outcome.Done.class, client.executeAndWait(new byte[longest], LONG));
         assertTrue(client.queryAndWait(ReadLevel.LOCAL, new byte[8_127], LONG).value().length > 8_127);
     }

@@ -52,7 +52,7 @@ final class CommandIntake {
      * @return false if the node is overloaded
      * @throws IllegalArgumentException if the batch contains a command that no client may send
      */
-    boolean offer(ServedSessions sessions) {
+    boolean offer(EndpointSessions sessions) {
         try {
             refused = !gateway.submit(batch);
         } catch (IllegalArgumentException invalid) {

@@ -3,7 +3,7 @@ package io.paxos.transport.netty.client.endpoint;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
-import io.paxos.transport.netty.client.wire.Frames;
+import io.paxos.transport.netty.client.wire.OutgoingFrames;
 
 /**
  * Detects a client that has stopped reading its answers. TCP keepalive cannot do that, because it probes only idle
@@ -14,7 +14,7 @@ final class StallDetector {
     private int stalledSeconds;
 
     /** Records one periodic check, and returns whether the client has reached the time limit. */
-    boolean check(Channel channel, Frames frames) {
+    boolean check(Channel channel, OutgoingFrames frames) {
         // A slow client can need more than the time limit for one large buffer, so a part of it counts too.
         ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
         long progress = frames.bytesSent() + (unsent == null ? 0 : unsent.currentProgress());

@@ -21,7 +21,7 @@ import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientCodecTest;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import io.paxos.transport.netty.client.wire.ClientSamples;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.RecordingAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -91,11 +91,11 @@ class ClientStreamFuzzTest {
         String replay = "replay with -Dpaxos.fuzz.seed=" + seed;
         try {
             EndpointLimits limits = new EndpointLimits(4, 2, 64, 4_096, 8, 1 << 16, 1 << 20, 3_000, 1);
-            Complaints complaints = new Complaints(LoggerFactory.getLogger(Recorder.class), System::nanoTime);
-            Served served = new Served(recorder, limits, Map.of(), complaints);
+            RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(Recorder.class), System::nanoTime);
+            EndpointContext served = new EndpointContext(recorder, limits, Map.of(), complaints);
             EmbeddedChannel channel = new EmbeddedChannel();
             channel.config().setAllocator(allocator);
-            channel.pipeline().addLast(new ClientConnection(served));
+            channel.pipeline().addLast(new EndpointConnection(served));
             channel.pipeline().fireChannelActive();
             int from = 0;
             while (from < stream.length) {

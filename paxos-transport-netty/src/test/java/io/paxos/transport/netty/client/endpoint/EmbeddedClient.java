@@ -12,7 +12,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.ClientGateway;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
-import io.paxos.transport.netty.guard.Complaints;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,17 +25,17 @@ final class EmbeddedClient implements AutoCloseable {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final ClientMessage.Welcome welcome;
-    private final Served context;
+    private final EndpointContext context;
 
     EmbeddedClient(ClientGateway node, EndpointLimits limits) {
         this(node, limits, ClientCodec.VERSION_MAX);
     }
 
     EmbeddedClient(ClientGateway node, EndpointLimits limits, int versionMax) {
-        Complaints complaints = new Complaints(LoggerFactory.getLogger(EmbeddedClient.class), System::nanoTime);
+        RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(EmbeddedClient.class), System::nanoTime);
         channel.freezeTime();
-        context = new Served(node, limits, Map.of(), complaints);
-        channel.pipeline().addLast(new ClientConnection(context));
+        context = new EndpointContext(node, limits, Map.of(), complaints);
+        channel.pipeline().addLast(new EndpointConnection(context));
         channel.pipeline().fireChannelActive();
         send(new ClientMessage.Hello(1, versionMax, 1 << 16, "", "test"));
         List<ClientMessage> said = received();

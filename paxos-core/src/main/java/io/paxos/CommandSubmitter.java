@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.runtime.NodeRuntime;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Checks and copies the commands of local callers, and creates their futures. */
+final class CommandSubmitter {
+
+    private final NodeConfiguration configuration;
+    private final NodeRuntime runtime;
+    private final OutcomeMapper settlement;
+    private final CommandValidator validator;
+
+    CommandSubmitter(NodeConfiguration configuration, NodeRuntime runtime, OutcomeMapper settlement) {
+        this.configuration = configuration;
+        this.runtime = runtime;
+        this.settlement = settlement;
+        this.validator = new CommandValidator(configuration.stateMachine());
+    }
+
+    CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
+        long timeoutMillis =
+                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        if (command.length > configuration.commandBytesMax()) {
+            return CompletableFuture.failedFuture(new CommandTooLargeException(tooLarge(command)));
+        }
+        byte[] copy = command.clone();
+        InvalidCommandException invalid = validator.check(copy);
+        if (invalid != null) {
+            return CompletableFuture.failedFuture(invalid);
+        }
+        CompletableFuture<byte[]> future = new CompletableFuture<>();
+        var refused = runtime.submit(copy, timeoutMillis, outcome -> settlement.complete(future, outcome));
+        return refused == null ? future : CompletableFuture.failedFuture(settlement.exceptionOf(refused, false));
+    }
+
+    CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
+        long timeoutMillis =
+                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        if (command.length > configuration.commandBytesMax()) {
+            return CompletableFuture.completedFuture(new Outcome.Refused(Outcome.Reason.TOO_LARGE, tooLarge(command)));
+        }
+        byte[] copy = command.clone();
+        InvalidCommandException invalid = validator.check(copy);
+        if (invalid != null) {
+            return CompletableFuture.completedFuture(
+                    new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(invalid.getMessage())));
+        }
+        CompletableFuture<Outcome> future = new CompletableFuture<>();
+        var refused =
+                runtime.submit(copy, timeoutMillis, outcome -> future.complete(settlement.outcomeOf(outcome, true)));
+        return refused == null ? future : CompletableFuture.completedFuture(settlement.outcomeOf(refused, false));
+    }
+
+    CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
+        long timeoutMillis =
+                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        CompletableFuture<Outcome> future = new CompletableFuture<>();
+        runtime.ask(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
+            Outcome answer = settlement.outcomeOf(outcome, true);
+            // If this node stops during the lookup, the command itself may still have been applied.
+            boolean unknown = answer instanceof Outcome.Unknown
+                    || (answer instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.LOST);
+            future.complete(
+                    unknown
+                            ? new Outcome.Unknown(
+                                    Optional.of(token), "this node does not know the outcome of the command")
+                            : answer);
+        });
+        return future;
+    }
+
+    private String tooLarge(byte[] command) {
+        return "command: " + command.length + " bytes is outside the allowed range 0.."
+                + configuration.commandBytesMax();
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.driver.ReadTask;
+import io.paxos.driver.ReadFailure;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One read of a local caller. Runs the reader and completes the future with its result. */
+final class LocalRead<R extends @Nullable Object> implements ReadTask.Reader {
+
+    private final Supplier<R> reader;
+    private final OutcomeMapper settlement;
+    private final CompletableFuture<ReadResult<R>> future = new CompletableFuture<>();
+    private @Nullable ReaderResult<R> latest;
+
+    /** The value that one run of the reader returned, or the exception that it threw. */
+    private record ReaderResult<R extends @Nullable Object>(
+            R value, @Nullable Exception thrown) {}
+
+    LocalRead(Supplier<R> reader, OutcomeMapper settlement) {
+        this.reader = reader;
+        this.settlement = settlement;
+    }
+
+    CompletableFuture<ReadResult<R>> future() {
+        return future;
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // After an exception, the null value is never used.
+    public void read() {
+        try {
+            latest = new ReaderResult<>(reader.get(), null);
+        } catch (Exception thrown) {
+            latest = new ReaderResult<>(null, thrown);
+        }
+    }
+
+    @Override
+    public void answered(long slot, long ageMillis) {
+        ReaderResult<R> last = latest;
+        if (last == null) {
+            throw new IllegalStateException("a read was answered before its reader ran");
+        }
+        if (last.thrown != null) {
+            future.completeExceptionally(last.thrown);
+        } else {
+            Optional<Duration> age = ageMillis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMillis));
+            future.complete(new ReadResult<>(last.value, slot, age));
+        }
+    }
+
+    @Override
+    public void failed(ReadFailure failure) {
+        future.completeExceptionally(exceptionOf(failure));
+    }
+
+    static ReadTask.Kind kindOf(ReadLevel level) {
+        return switch (level.kind()) {
+            case LINEARIZABLE -> ReadTask.Kind.LINEARIZABLE;
+            case LEASED -> ReadTask.Kind.LEASED;
+            case AT_LEAST -> ReadTask.Kind.AT_LEAST;
+            case LOCAL -> ReadTask.Kind.LOCAL;
+        };
+    }
+
+    static ReadRefusal refusalOf(ReadFailure failure) {
+        return switch (failure.kind()) {
+            case NO_LEADER -> ReadRefusal.NO_LEADER;
+            case TIMED_OUT -> ReadRefusal.TIMED_OUT;
+            case OVERLOADED -> ReadRefusal.OVERLOADED;
+            case CLOSED -> ReadRefusal.CLOSED;
+            case FAILED -> ReadRefusal.FAILED;
+        };
+    }
+
+    private PaxosException exceptionOf(ReadFailure failure) {
+        String detail = settlement.detailOf(failure);
+        return switch (failure.kind()) {
+            case NO_LEADER -> new NoLeaderException(detail);
+            case TIMED_OUT -> new ReadTimedOutException(detail);
+            case OVERLOADED -> new OverloadedException(detail);
+            case CLOSED -> new NodeClosedException(detail);
+            case FAILED -> new NodeFailedException(detail, failure.cause(), false);
+        };
+    }
+}

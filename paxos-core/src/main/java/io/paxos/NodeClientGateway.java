@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.model.ClusterId;
+import io.paxos.model.Command;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import io.paxos.runtime.ClientSessions;
+import io.paxos.session.SessionReceiver;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Implements {@link PaxosNode#clients()}. Checks the requests of remote clients and passes them to the runtime. */
+final class NodeClientGateway implements ClientGateway {
+
+    /** The boot number of every client. A client that restarts uses a new session instead of a higher number. */
+    private static final long CLIENT_BOOT = 1;
+
+    private final NodeConfiguration configuration;
+    private final ClientSessions sessions;
+    private final Reader reader;
+    private final CommandValidator validator;
+
+    /** Executes the queries of one call. */
+    @FunctionalInterface
+    interface Reader {
+        void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver);
+    }
+
+    NodeClientGateway(NodeConfiguration configuration, ClientSessions sessions, Reader reader) {
+        this.configuration = configuration;
+        this.sessions = sessions;
+        this.reader = reader;
+        this.validator = new CommandValidator(configuration.stateMachine());
+    }
+
+    @Override
+    public ClusterId cluster() {
+        return configuration.cluster();
+    }
+
+    @Override
+    public NodeId node() {
+        return configuration.node();
+    }
+
+    @Override
+    public int commandBytesMax() {
+        return configuration.commandBytesMax();
+    }
+
+    @Override
+    public void attach(SessionId session, long boot, SessionReceiver receiver) {
+        requireClient(session, boot);
+        sessions.attach(session, boot, receiver);
+    }
+
+    @Override
+    public void detach(SessionId session, SessionReceiver receiver) {
+        sessions.detach(session, receiver);
+    }
+
+    @Override
+    public boolean submit(List<Command> commands) {
+        for (Command command : commands) {
+            requireClient(command.session(), command.boot());
+            boolean known =
+                    switch (command.kind()) {
+                        case COMMAND, SESSION_OPEN, SESSION_CLOSE -> true;
+                        case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL -> false;
+                    };
+            if (!known) {
+                throw new IllegalArgumentException("kind: a client cannot send " + command);
+            }
+            if (command.payload().length > commandBytesMax()) {
+                throw new IllegalArgumentException("command: " + command.payload().length
+                        + " bytes is outside the allowed range 0.." + commandBytesMax());
+            }
+            InvalidCommandException invalid =
+                    command.kind() == Command.Kind.COMMAND ? validator.check(command.payload()) : null;
+            if (invalid != null) {
+                throw new IllegalArgumentException(invalid.getMessage(), invalid);
+            }
+        }
+        return commands.isEmpty() || sessions.submit(List.copyOf(commands));
+    }
+
+    @Override
+    public Optional<String> validate(byte[] command) {
+        return Optional.ofNullable(validator.check(command)).map(Throwable::getMessage);
+    }
+
+    private static void requireClient(SessionId session, long boot) {
+        if (session.owner() != 0 || session.isNone() || boot != CLIENT_BOOT) {
+            throw new IllegalArgumentException(
+                    "session: " + session + " at boot " + boot + " is invalid; a client needs owner 0 and boot 1");
+        }
+    }
+
+    @Override
+    public int readsMax() {
+        return configuration.readsMax();
+    }
+
+    @Override
+    public void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver) {
+        if (queries.isEmpty() || queries.size() > readsMax()) {
+            throw new IllegalArgumentException(
+                    "queries: " + queries.size() + " is outside the allowed range 1.." + readsMax());
+        }
+        reader.read(level, List.copyOf(queries), timeoutMillis, receiver);
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+        return optional(sessions.leader());
+    }
+
+    @Override
+    public Runnable watchLeader(Consumer<Optional<NodeId>> watcher) {
+        return sessions.watchLeader(leader -> watcher.accept(optional(leader)));
+    }
+
+    private static Optional<NodeId> optional(NodeId leader) {
+        return leader.isNone() ? Optional.empty() : Optional.of(leader);
+    }
+
+    @Override
+    public int sessionCount() {
+        return sessions.sessionCount();
+    }
+
+    @Override
+    public long agreedTimeMillis() {
+        return sessions.agreedTimeMillis();
+    }
+}

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.driver.DriverOptions;
+import io.paxos.journal.FileStorage;
+import io.paxos.journal.Journal;
+import io.paxos.journal.JournalDamage;
+import io.paxos.journal.JournalException;
+import io.paxos.journal.JournalOptions;
+import io.paxos.journal.SegmentedJournal;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Founding;
+import io.paxos.model.Incarnation;
+import io.paxos.model.NodeId;
+import io.paxos.runtime.NodeComponents;
+import io.paxos.runtime.NodeRuntime;
+import io.paxos.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a node: formats its directory if allowed, opens the journal and assembles the runtime. On failure, it closes
+ * the opened resources and throws {@link NodeStartException}.
+ */
+final class NodeStarter {
+
+    private NodeStarter() {}
+
+    /** Creates and starts the runtime. */
+    static NodeRuntime of(NodeConfiguration configuration) {
+        Journal journal = open(configuration);
+        NodeRuntime runtime = null;
+        try {
+            warnAboutMembers(configuration, journal.recovered().founding());
+            runtime = assembled(configuration, journal);
+            runtime.start();
+            return runtime;
+        } catch (IOException failed) {
+            throw new NodeStartException("the transport cannot be opened: " + messageOf(failed), failed);
+        } catch (UncheckedIOException failed) {
+            throw new NodeStartException("the node cannot start: " + failed.getMessage(), failed);
+        } finally {
+            if (runtime == null) {
+                closeQuietly(journal);
+            }
+        }
+    }
+
+    private static void warnAboutMembers(NodeConfiguration configuration, @Nullable Founding stored) {
+        for (String mistake : MemberChecks.of(configuration).mistakes(stored == null ? null : stored.membership())) {
+            LoggerFactory.getLogger(PaxosNode.class).warn("{}: {}", configuration.node(), mistake);
+        }
+    }
+
+    private static NodeRuntime assembled(NodeConfiguration configuration, Journal journal) {
+        try {
+            return assemble(configuration, journal);
+        } catch (IOException failed) {
+            throw new NodeStartException(
+                    "the state cannot be restored from directory " + configuration.directory() + ": "
+                            + messageOf(failed),
+                    failed);
+        }
+    }
+
+    private static NodeRuntime assemble(NodeConfiguration configuration, Journal journal) throws IOException {
+        return new NodeRuntime(new NodeComponents(
+                configuration.cluster(),
+                configuration.plan(),
+                journal,
+                SnapshotStore.open(new FileStorage(configuration.directory())),
+                configuration.transport(),
+                new StateMachineAdapter(configuration.stateMachine()),
+                DriverOptions.of(
+                                configuration.timing(),
+                                configuration.limits(),
+                                configuration.applyBacklogBytesMax(),
+                                configuration.journalBacklogBytesMax(),
+                                configuration.diskTimeouts())
+                        .with(configuration.snapshots())
+                        .with(configuration.leases()),
+                configuration.submittedCommandsMax(),
+                configuration.submittedBytesMax(),
+                configuration.readsMax(),
+                configuration.snapshotWritePercentMax(),
+                configuration.inboxBytesMax(),
+                configuration.completionExecutor(),
+                new ListenerAdapter(configuration.listener())));
+    }
+
+    /** Only logs a failure to close, so that it does not hide why the start failed. */
+    private static void closeQuietly(Journal journal) {
+        try {
+            journal.close();
+        } catch (IOException alsoFailed) {
+            LoggerFactory.getLogger(PaxosNode.class).warn("the journal cannot be closed", alsoFailed);
+        }
+    }
+
+    private static Journal open(NodeConfiguration configuration) {
+        Path directory = configuration.directory();
+        FileStorage storage = new FileStorage(directory, configuration.directWrites());
+        try {
+            boolean formatted = SegmentedJournal.isFormatted(storage);
+            if (configuration.rejoin() && formatted) {
+                SegmentedJournal.renounceVote(storage, configuration.cluster(), configuration.node());
+            } else if (configuration.rejoin()) {
+                SegmentedJournal.formatVoteless(
+                        storage, configuration.cluster(), configuration.node(), freshIncarnation());
+            } else if (!formatted) {
+                if (!configuration.formatIfEmpty()) {
+                    throw new NodeStartException("directory " + directory + " holds no log of a node. If this member is"
+                            + " new, call formatIfEmpty(true) on the builder, or PaxosNode.format once; if it ran"
+                            + " before, its disk is lost or not mounted, and must not be formatted: mount it, or call"
+                            + " rejoin(true) to follow without a vote");
+                }
+                format(directory, configuration.cluster(), configuration.node());
+            }
+            Journal journal = SegmentedJournal.open(
+                    storage, configuration.cluster(), configuration.node(), JournalOptions.DEFAULT);
+            for (JournalDamage each : journal.damage()) {
+                LoggerFactory.getLogger(PaxosNode.class).warn("damage in {}: {}", directory, each);
+            }
+            return journal;
+        } catch (IOException failed) {
+            throw new NodeStartException("directory " + directory + " cannot be opened: " + messageOf(failed), failed);
+        }
+    }
+
+    /** Implements {@link PaxosNode#format}. */
+    static void format(Path directory, ClusterId cluster, NodeId node) {
+        FileStorage storage = new FileStorage(directory);
+        try {
+            SegmentedJournal.format(storage, cluster, node, freshIncarnation());
+        } catch (IOException failed) {
+            throw new NodeStartException(
+                    "directory " + directory + " cannot be formatted: " + messageOf(failed), failed);
+        }
+    }
+
+    private static Incarnation freshIncarnation() {
+        SecureRandom random = new SecureRandom();
+        long bits = random.nextLong();
+        while (bits == 0) {
+            bits = random.nextLong();
+        }
+        return new Incarnation(bits);
+    }
+
+    /** Adds the exception's type where needed, because a file system's message is often only a file name. */
+    private static String messageOf(IOException failed) {
+        if (failed.getMessage() == null) {
+            return failed.getClass().getSimpleName();
+        }
+        return failed instanceof JournalException || failed.getClass() == IOException.class
+                ? failed.getMessage()
+                : failed.getClass().getSimpleName() + ": " + failed.getMessage();
+    }
+}

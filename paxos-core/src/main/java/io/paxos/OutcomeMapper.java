@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.Outcome.Reason;
+import io.paxos.driver.NodeOutcomes;
+import io.paxos.driver.ReadFailure;
+import io.paxos.session.client.CommandOutcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Converts internal outcomes to public outcomes and exceptions. Timeouts get the node's health as their reason. */
+final class OutcomeMapper {
+
+    private final Supplier<NodeHealth> health;
+
+    OutcomeMapper(Supplier<NodeHealth> health) {
+        this.health = health;
+    }
+
+    /** Completes the future of a command that the node accepted. */
+    void complete(CompletableFuture<byte[]> future, CommandOutcome outcome) {
+        if (outcome instanceof CommandOutcome.Applied applied) {
+            future.complete(applied.result().clone()); // The session table keeps the original.
+        } else {
+            future.completeExceptionally(exceptionOf(outcome, true));
+        }
+    }
+
+    /**
+     * Returns the exception for an outcome other than {@link CommandOutcome.Applied}.
+     *
+     * @param accepted whether the node had accepted the command
+     */
+    PaxosException exceptionOf(CommandOutcome outcome, boolean accepted) {
+        if (outcome instanceof CommandOutcome.Refused refused) {
+            return switch (refused.reason()) {
+                case NO_LEADER -> new NoLeaderException(detailOf(refused));
+                case OVERLOADED -> new OverloadedException(detailOf(refused));
+                case CLOSED -> new NodeClosedException(detailOf(refused));
+                case TOO_LARGE, SESSION_EXPIRED, LOST, INVALID ->
+                    throw new IllegalStateException("a node's session cannot refuse a submission with " + refused);
+            };
+        }
+        if (outcome instanceof CommandOutcome.ResultGone) {
+            return new ResultGoneException();
+        }
+        if (outcome instanceof CommandOutcome.Unknown unknown) {
+            String sent = "the command was sent as " + unknown.session() + ", boot " + unknown.boot() + ", sequence "
+                    + unknown.sequence() + ", and " + unknown.detail();
+            return new UnknownOutcomeException(
+                    unknown.detail().equals(NodeOutcomes.DEADLINE_PASSED) ? withHealth(sent) : sent,
+                    unknown.session(),
+                    unknown.boot(),
+                    unknown.sequence());
+        }
+        if (outcome instanceof CommandOutcome.Failed failed) {
+            return failureOf(failed, accepted);
+        }
+        throw new IllegalStateException("the outcome " + outcome + " has no exception");
+    }
+
+    /**
+     * Returns the public form of an outcome.
+     *
+     * @param accepted whether the node had accepted the command
+     */
+    Outcome outcomeOf(CommandOutcome outcome, boolean accepted) {
+        if (outcome instanceof CommandOutcome.Applied applied) {
+            return new Outcome.Done(applied.result().clone(), applied.position());
+        }
+        if (outcome instanceof CommandOutcome.ResultGone gone) {
+            return new Outcome.DoneResultGone(Optional.ofNullable(gone.position()));
+        }
+        if (outcome instanceof CommandOutcome.Refused refused) {
+            return new Outcome.Refused(Reason.valueOf(refused.reason().name()), detailOf(refused));
+        }
+        PaxosException exception = exceptionOf(outcome, accepted);
+        String detail = String.valueOf(exception.getMessage());
+        if (outcome instanceof CommandOutcome.Unknown unknown) {
+            CommandToken token = new CommandToken(unknown.session(), unknown.boot(), unknown.sequence());
+            return new Outcome.Unknown(Optional.of(token), detail);
+        }
+        if (exception.mayHaveBeenApplied()) {
+            return new Outcome.Unknown(Optional.empty(), detail);
+        }
+        return new Outcome.Refused(Reason.FAILED, detail);
+    }
+
+    private String detailOf(CommandOutcome.Refused refused) {
+        return refused.reason() == CommandOutcome.Reason.NO_LEADER ? withHealth(refused.detail()) : refused.detail();
+    }
+
+    /** Returns the message for a failed read. */
+    String detailOf(ReadFailure failure) {
+        return switch (failure.kind()) {
+            case NO_LEADER, TIMED_OUT -> withHealth(failure.detail());
+            case OVERLOADED, CLOSED, FAILED -> failure.detail();
+        };
+    }
+
+    /** Appends the node's current problems to a message. */
+    String withHealth(String message) {
+        List<String> reasons = health.get().reasons();
+        return reasons.isEmpty() ? message : message + ": " + String.join("; ", reasons);
+    }
+
+    /** Returns the exception that describes a stopped node without reference to a command. */
+    static PaxosException stoppedBy(CommandOutcome end) {
+        return end instanceof CommandOutcome.Failed failed
+                ? failureOf(failed, false)
+                : new NodeClosedException("the node was closed");
+    }
+
+    private static NodeFailedException failureOf(CommandOutcome.Failed failed, boolean accepted) {
+        return new NodeFailedException("the node stopped permanently: " + failed.reason(), failed.cause(), accepted);
+    }
+}

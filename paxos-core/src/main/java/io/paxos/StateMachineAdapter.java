@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.driver.Application;
+import io.paxos.driver.CapturedState;
+import io.paxos.model.Entry;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adapts the application's {@link StateMachine} to the driver. */
+final class StateMachineAdapter implements Application {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
+
+    private final StateMachine machine;
+    private long digestFailures;
+
+    StateMachineAdapter(StateMachine machine) {
+        this.machine = machine;
+    }
+
+    @Override
+    public byte[] apply(Entry entry) {
+        return machine.apply(entry);
+    }
+
+    @Override
+    public boolean isQuick() {
+        return machine.appliesQuickly();
+    }
+
+    @Override
+    public void validate(byte[] command) {
+        machine.validate(command);
+    }
+
+    @Override
+    public int release() {
+        int release = machine.release();
+        if (release < 0) {
+            throw new NodeStartException("the state machine's release() returned " + release + "; use 0 or more");
+        }
+        return release;
+    }
+
+    /** All members compute a digest at the same slot, so an exception from here would stop the whole cluster. */
+    @Override
+    public OptionalLong digest() {
+        try {
+            return Objects.requireNonNull(machine.digest(), "digest() returned null");
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError thrown) {
+            digestFailures++;
+            if (Long.bitCount(digestFailures) == 1) { // logs failures 1, 2, 4, 8 and so on
+                LOG.warn(
+                        "{}.digest() failed (failure {}). The node continues without comparing this digest",
+                        machine.getClass().getName(),
+                        digestFailures,
+                        thrown);
+            }
+            return OptionalLong.empty();
+        }
+    }
+
+    @Override
+    public CapturedState capture() {
+        Snapshot snapshot = machine.snapshot();
+        if (snapshot == null) {
+            throw new IllegalStateException("the state machine's snapshot() returned null");
+        }
+        return snapshot::writeTo;
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        machine.restore(in);
+    }
+}

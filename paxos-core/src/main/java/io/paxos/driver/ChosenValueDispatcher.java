@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Message;
+import io.paxos.model.Proposal;
+import io.paxos.model.SlotRange;
+import io.paxos.protocol.Notice;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Delivers chosen values to the state machine and to members that catch up. The state machine gets them from the core,
+ * or from the journal if its backlog was full. Other members always get them from the journal.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class ChosenValueDispatcher {
+
+    private final ApplyFeed feed;
+    private final SnapshotCoordinator snapshots;
+    private final FrameSender outbox;
+    private final DriverPorts ports;
+    private final PauseAwareClock clock;
+    private final long retryMillis;
+    private final int pageBytesMax;
+    private final int pageSlotsMax;
+
+    /** Catch-up requests with a journal read in progress, by read id. */
+    private final Map<Long, Notice.CatchUpRead> catchUpReads = new TreeMap<>();
+
+    private long lastReadId;
+
+    /** Id of the latest journal read for the state machine, or 0. */
+    private long feedReadId;
+
+    ChosenValueDispatcher(
+            DriverOptions options,
+            DriverPorts ports,
+            PauseAwareClock clock,
+            ApplyFeed feed,
+            SnapshotCoordinator snapshots,
+            FrameSender outbox) {
+        this.feed = feed;
+        this.snapshots = snapshots;
+        this.outbox = outbox;
+        this.ports = ports;
+        this.clock = clock;
+        this.retryMillis = options.timing().heartbeatMillis();
+        this.pageBytesMax = options.limits().pageBytesMax();
+        this.pageSlotsMax = options.limits().pageSlotsMax();
+    }
+
+    /** Delivers newly chosen slots, which must continue the previous ones. */
+    void chosen(List<Proposal> chosen) {
+        apply(feed.chosen(chosen));
+    }
+
+    private void apply(List<Proposal> chosen) {
+        if (!chosen.isEmpty()) {
+            ports.apply(chosen);
+        }
+    }
+
+    /** Reads the next page for the state machine, if it lags and its backlog has capacity. */
+    void readForApply() {
+        JournalRead read = feed.nextRead(lastReadId + 1, clock.iterationMillis());
+        if (read != null) {
+            feedReadId = ++lastReadId;
+            ports.readChosen(read);
+        }
+    }
+
+    /**
+     * Reads a page for another member.
+     *
+     * @return false if a read for that member is in progress; its earlier request will still be answered
+     */
+    boolean readFor(Notice.CatchUpRead request) {
+        for (Notice.CatchUpRead running : catchUpReads.values()) {
+            if (running.to().equals(request.to())) {
+                return false;
+            }
+        }
+        long first = request.slots().first();
+        long last = Math.min(request.slots().last(), first + pageSlotsMax - 1);
+        snapshots.onCatchUpRead(first);
+        lastReadId++;
+        catchUpReads.put(lastReadId, request);
+        ports.readChosen(new JournalRead(lastReadId, new SlotRange(first, last), pageBytesMax));
+        return true;
+    }
+
+    /** Delivers the result of a journal read to the state machine or to the requesting member. */
+    void read(JournalRead read, List<Proposal> chosen) {
+        if (read.id() == feedReadId) {
+            apply(feed.read(chosen, clock.iterationMillis() + retryMillis));
+            return;
+        }
+        Notice.CatchUpRead request = catchUpReads.remove(read.id());
+        if (request != null) {
+            long first = request.slots().first();
+            outbox.send(
+                    request.to(),
+                    new Message.CatchUpPage(request.nonce(), first, chosen, snapshots.floor(), feed.knownChosen()));
+        }
+    }
+
+    /** Discards the state machine's read in progress after a snapshot was installed. */
+    void replaced() {
+        feedReadId = 0;
+    }
+}

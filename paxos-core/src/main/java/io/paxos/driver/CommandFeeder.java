@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Message.RefusalReason;
+import io.paxos.model.Command;
+import io.paxos.protocol.Event;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Passes commands of the node's session and of attached clients to the core at the end of each iteration. Splits them
+ * into chunks that fit into the leader's queue.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class CommandFeeder {
+
+    private final EffectExecutor core;
+    private final NodeSession session;
+    private final PauseAwareClock clock;
+    private final int chunkBytesMax;
+
+    /** Client commands that arrived in this iteration. */
+    private final List<Command> ofClients = new ArrayList<>();
+
+    CommandFeeder(EffectExecutor core, NodeSession session, PauseAwareClock clock, int chunkBytesMax) {
+        this.core = core;
+        this.session = session;
+        this.clock = clock;
+        this.chunkBytesMax = chunkBytesMax;
+    }
+
+    void ofClients(List<Command> commands) {
+        ofClients.addAll(commands);
+    }
+
+    void endIteration() {
+        feedOwnCommands();
+        feedClientCommands();
+    }
+
+    private void feedOwnCommands() {
+        List<Command> chunk = session.nextChunk(clock.iterationMillis());
+        while (!chunk.isEmpty() && !core.isStopped()) {
+            RefusalReason refusal = core.submit(session.id(), chunk);
+            if (refusal == null) {
+                session.chunkAccepted(chunk, clock.iterationMillis());
+            } else {
+                session.chunkRejected(chunk, refusal, clock.iterationMillis());
+            }
+            core.deliverToSelf();
+            chunk = session.nextChunk(clock.iterationMillis());
+        }
+    }
+
+    private void feedClientCommands() {
+        int from = 0;
+        while (from < ofClients.size() && !core.isStopped()) {
+            int to = from;
+            long bytes = 0;
+            while (to < ofClients.size()
+                    && (to == from || bytes + ofClients.get(to).encodedLength() <= chunkBytesMax)) {
+                bytes += ofClients.get(to).encodedLength();
+                to++;
+            }
+            core.stepAndDrain(new Event.CommandsSubmitted(ofClients.subList(from, to)));
+            from = to;
+        }
+        ofClients.clear();
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.model.DurableRecord;
+import io.paxos.protocol.Event;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks unforced writes, and decides whether this member may lead, vote, accept more values, or must stop. Driver
+ * thread only.
+ */
+final class DiskMonitor {
+
+    private final UnforcedWrites unforced = new UnforcedWrites();
+    private final DiskHealth health;
+    private final PauseAwareClock clock;
+    private final long backlogBytesMax;
+    private final long stopAfterMillis;
+
+    /** The state that the core last received. */
+    private boolean reportedFit = true;
+
+    private boolean reportedMayVote = true;
+
+    private boolean reportedKeepsUp = true;
+
+    DiskMonitor(DriverOptions options, PauseAwareClock clock) {
+        this.health = new DiskHealth(options.disk());
+        this.clock = clock;
+        this.backlogBytesMax = options.journalBacklogBytesMax();
+        this.stopAfterMillis = options.disk().stopAfterMillis();
+    }
+
+    void onWrite(long writeSequence, List<DurableRecord> records) {
+        unforced.onWrite(writeSequence, records, clock.coreMillis());
+    }
+
+    /** Records that all writes up to this one are durable. */
+    void forced(long writeSequence) {
+        health.observe(unforced.oldestMillis(clock.coreMillis()), clock.coreMillis());
+        unforced.forced(writeSequence);
+    }
+
+    /** Implements {@link Driver#journalSpace}. */
+    void space(boolean hasNextSegment, String detail) {
+        health.space(hasNextSegment, detail);
+    }
+
+    /**
+     * Returns whether a write has waited for space longer than a slow disk may take. The driver then drops all frames,
+     * because their replies would queue up after that write without a bound.
+     */
+    boolean isBlocked() {
+        return !health.mayVote() && oldestMillis() > stopAfterMillis;
+    }
+
+    /** Rates the disk by its oldest unforced write. */
+    void observe() {
+        health.observe(oldestMillis(), clock.coreMillis());
+    }
+
+    /** Returns the event for the core, or null if nothing has changed since the last one. */
+    Event.@Nullable HealthChanged takeChange() {
+        if (health.isFitToLead() == reportedFit && health.mayVote() == reportedMayVote && isBehind() != reportedKeepsUp) {
+            return null;
+        }
+        reportedFit = health.isFitToLead();
+        reportedMayVote = health.mayVote();
+        reportedKeepsUp = !isBehind();
+        return new Event.HealthChanged(reportedFit, reportedMayVote, reportedKeepsUp);
+    }
+
+    /** Returns why the node must stop, or null. */
+    @Nullable
+    String reasonToStop() {
+        long oldest = health.delayMillis(oldestMillis(), clock.coreMillis());
+        return oldest <= stopAfterMillis
+                ? null
+                : "the disk has not forced a write for " + oldest + " ms; allowed are " + stopAfterMillis;
+    }
+
+    /** Returns whether the backlog of unforced writes is too large to accept more values. */
+    boolean isBehind() {
+        return unforced.bytes() > backlogBytesMax;
+    }
+
+    boolean mayVote() {
+        return health.mayVote();
+    }
+
+    /** Returns the age of the oldest unforced write in the core's time, or 0. */
+    long oldestMillis() {
+        return unforced.oldestMillis(clock.coreMillis());
+    }
+
+    DiskStatus report() {
+        return health.report();
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.protocol.Timing;
+
+/**
+ * Limits on the latency of the disk.
+ *
+ * @param resignAfterMillis age of an unforced write at which the node gives up leadership and starts no election
+ * @param healthyAfterMillis how long all writes must take under half of that before the node may lead again
+ * @param stopAfterMillis age of an unforced write at which the node stops; at least {@code resignAfterMillis}
+ */
+public record DiskTimeouts(long resignAfterMillis, long healthyAfterMillis, long stopAfterMillis) {
+
+    /** Longer than the occasional stall of a healthy disk. Meanwhile the followers can form a quorum. */
+    private static final long RESIGN_AFTER_MILLIS_MIN = 500;
+
+    /** Recovery time in election timeouts. After all disks have stalled, no election starts for this long. */
+    private static final int HEALTHY_AFTER_ELECTIONS = 4;
+
+    private static final long DAY_MILLIS = 86_400_000;
+
+    public DiskTimeouts {
+        require("stopAfterMillis", stopAfterMillis, 1, DAY_MILLIS);
+        require("resignAfterMillis", resignAfterMillis, 1, stopAfterMillis);
+        require("wellAfterMillis", healthyAfterMillis, 1, DAY_MILLIS);
+    }
+
+    /** Returns the default limits for the given timing. */
+    public static DiskTimeouts of(Timing timing, long stopAfterMillis) {
+        long resignAfter = Math.min(stopAfterMillis, resignAfterMillis(timing));
+        return new DiskTimeouts(resignAfter, healthyAfterMillis(timing, resignAfter), stopAfterMillis);
+    }
+
+    /** Returns the default of {@link #resignAfterMillis()}: one election timeout, and at least 500 ms. */
+    public static long resignAfterMillis(Timing timing) {
+        return Math.max(RESIGN_AFTER_MILLIS_MIN, timing.electionTimeoutMaxMillis());
+    }
+
+    /**
+     * Returns the default of {@link #healthyAfterMillis()}: four election timeouts, and at least twice the resign limit.
+     */
+    public static long healthyAfterMillis(Timing timing, long resignAfterMillis) {
+        long elections = HEALTHY_AFTER_ELECTIONS * timing.electionTimeoutMaxMillis();
+        return Math.min(DAY_MILLIS, Math.max(elections, 2 * resignAfterMillis));
+    }
+
+    private static void require(String field, long value, long min, long max) {
+        if (value < min || value > max) {
+            throw new IllegalArgumentException(
+                    field + ": " + value + " is outside the allowed range " + min + ".." + max);
+        }
+    }
+}

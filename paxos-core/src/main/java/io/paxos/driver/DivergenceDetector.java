@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Message;
+import io.paxos.message.Message.StateHashes;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges {@link StateDigest}s with the voters, and passes those of equal slots to the {@link HashComparison}.
+ *
+ * <p>A hash covers only one interval, so the next hash does not make up for a lost one. A member therefore asks again
+ * for missing hashes: a few times after it applied the slot, and a few times after a voter returns.
+ *
+ * <p>A member neither repeats nor answers for slots that its log no longer contains. This lets an operator repair a
+ * diverged node. That node applies its own log again at its start, and must keep running until it has a new snapshot.
+ *
+ * <p>Members that read only frame version 1 get no hashes. Owned by the driver's thread.
+ */
+final class DivergenceDetector {
+
+    /** Maximum number of comparison slots that are remembered per member. */
+    static final int REMEMBERED_MAX = 256;
+
+    /** Maximum number of times in a row that a request is repeated. */
+    static final int REPEATS_MAX = 4;
+
+    private static final class OwnHashes {
+        private final StateDigest digest;
+        private int repeatsLeft = REPEATS_MAX;
+
+        OwnHashes(StateDigest digest) {
+            this.digest = digest;
+        }
+    }
+
+    private final MemberId self;
+    private final long repeatMillis;
+    private final BiConsumer<NodeId, Message> send;
+    private final HashComparison comparison;
+    private final TreeMap<Long, OwnHashes> own = new TreeMap<>();
+    private final Map<MemberId, TreeMap<Long, StateDigest>> received = new TreeMap<>();
+    private @Nullable Membership membership;
+    private long repeatAtMillis = Long.MIN_VALUE;
+    private long floor;
+
+    /** {@link #own} contains every applied comparison slot above this slot. */
+    private long completeAbove;
+
+    /** @param send drops a message that the receiver cannot read */
+    DivergenceDetector(MemberId self, long repeatMillis, BiConsumer<NodeId, Message> send, HashComparison comparison) {
+        this.self = self;
+        this.repeatMillis = repeatMillis;
+        this.send = send;
+        this.comparison = comparison;
+    }
+
+    /** Sets the voters, whose hashes count. */
+    void members(Membership inForce) {
+        membership = inForce;
+        received.keySet().removeIf(member -> !inForce.isVoter(member));
+    }
+
+    /** A snapshot of this slot has replaced the state, so earlier comparisons no longer apply. */
+    void onRestored(long slot) {
+        own.clear();
+        completeAbove = slot;
+        received.keySet().forEach(member -> comparison.forget(member.node()));
+    }
+
+    /** The first frame of a process of this member has arrived. */
+    void onPeerStarted(MemberId peer) {
+        received.keySet().removeIf(member -> member.node().equals(peer.node()));
+        comparison.forget(peer.node());
+        if (membership != null && membership.isVoter(peer)) {
+            own.values().forEach(hashes -> hashes.repeatsLeft = REPEATS_MAX);
+        }
+    }
+
+    /** This member has applied a comparison slot. */
+    void onApplied(StateDigest digest) {
+        own.put(digest.slot(), new OwnHashes(digest));
+        if (own.size() > REMEMBERED_MAX) {
+            completeAbove = Math.max(completeAbove, own.pollFirstEntry().getKey());
+        }
+        sendToVoters(digest, false);
+        compare(digest);
+    }
+
+    /** A member without a vote gets a reply, but its hashes do not count. */
+    void onHashes(MemberId from, StateHashes message) {
+        OwnHashes here = own.get(message.slot());
+        if (here != null && message.wantsReply() && message.slot() > floor) {
+            send.accept(from.node(), here.digest.toMessage(false));
+        }
+        if (membership == null || !membership.isVoter(from)) {
+            return;
+        }
+        TreeMap<Long, StateDigest> ofSender = received.computeIfAbsent(from, member -> new TreeMap<>());
+        ofSender.put(message.slot(), StateDigest.of(message));
+        if (ofSender.size() > REMEMBERED_MAX) {
+            ofSender.pollFirstEntry();
+        }
+        if (here != null) {
+            compare(here.digest);
+        }
+    }
+
+    /** This member's log begins after the slot. */
+    void onFloor(long slot) {
+        floor = slot;
+    }
+
+    /** @param applied {@link #onApplied} was called for every comparison slot up to this slot */
+    void onTime(long nowMillis, long applied) {
+        if (nowMillis < repeatAtMillis) {
+            return;
+        }
+        repeatAtMillis = nowMillis + repeatMillis;
+        for (OwnHashes hashes : own.tailMap(floor, false).values()) {
+            if (hashes.repeatsLeft > 0) {
+                hashes.repeatsLeft--;
+                sendToVoters(hashes.digest, true);
+            }
+        }
+        contradictUnexpectedSlots(applied);
+    }
+
+    /**
+     * If A has a comparison slot where B has an ordinary slot, their logs differ. Such a cluster may never choose
+     * another value, so B cannot wait for a common comparison slot.
+     */
+    private void contradictUnexpectedSlots(long applied) {
+        for (TreeMap<Long, StateDigest> ofVoter : received.values()) {
+            for (Long slot : ofVoter.keySet()) {
+                if (slot > Math.max(completeAbove, floor) && slot <= applied && !own.containsKey(slot)) {
+                    onApplied(StateDigest.ofOrdinarySlot(slot));
+                }
+            }
+        }
+    }
+
+    private void sendToVoters(StateDigest digest, boolean onlyIfMissing) {
+        if (membership == null) {
+            return;
+        }
+        for (MemberId voter : membership.voters()) {
+            TreeMap<Long, StateDigest> ofVoter = received.get(voter);
+            boolean missing = ofVoter == null || !ofVoter.containsKey(digest.slot());
+            if (!voter.node().equals(self.node()) && (missing || !onlyIfMissing)) {
+                send.accept(voter.node(), digest.toMessage(missing));
+            }
+        }
+    }
+
+    private void compare(StateDigest here) {
+        Map<MemberId, StateDigest> others = new TreeMap<>();
+        received.forEach((voter, digests) -> {
+            StateDigest there = digests.get(here.slot());
+            if (there != null) {
+                others.put(voter, there);
+            }
+        });
+        if (membership != null) {
+            comparison.compare(membership, here, others);
+        }
+    }
+
+    /** Returns the difference that the node currently reports, or null. */
+    @Nullable
+    Divergence divergence() {
+        return comparison.divergence();
+    }
+}

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Message;
+import io.paxos.message.Message.Heartbeat;
+import io.paxos.message.Message.RefusalReason;
+import io.paxos.model.Command;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.Founding;
+import io.paxos.model.MemberId;
+import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
+import io.paxos.protocol.Effects;
+import io.paxos.protocol.Event;
+import io.paxos.protocol.Notice;
+import io.paxos.protocol.Replica;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Steps the core and executes its effects in a safe order. A message that reveals a write waits until that write and
+ * all earlier ones are forced. The core's messages to itself follow the same rule and return as events. So a leader's
+ * own vote counts only when it is durable.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class EffectExecutor {
+
+    /** Callbacks to the driver. They must not step the core, but {@link #noticed} may stop it. */
+    interface Host {
+        /** Called before the adoption of a founding is written. */
+        void adopts(Founding founding);
+
+        /** Called for each heartbeat that this node sends as leader. */
+        void leads(Heartbeat heartbeat);
+
+        void chosen(List<Proposal> chosen);
+
+        void noticed(Notice notice);
+    }
+
+    private final Replica replica;
+    private final MemberId self;
+    private final FrameSender outbox;
+    private final DiskMonitor disk;
+    private final DriverPorts ports;
+    private final Host host;
+
+    private final ReleaseQueue release = new ReleaseQueue();
+    private final ArrayDeque<Message> toSelf = new ArrayDeque<>();
+    private boolean stopped;
+
+    EffectExecutor(Replica replica, MemberId self, FrameSender outbox, DiskMonitor disk, DriverPorts ports, Host host) {
+        this.replica = replica;
+        this.self = self;
+        this.outbox = outbox;
+        this.disk = disk;
+        this.ports = ports;
+        this.host = host;
+    }
+
+    /** Processes the event, and then the core's messages to itself. */
+    void stepAndDrain(Event event) {
+        step(event);
+        deliverToSelf();
+    }
+
+    /** Processes only the event. Does nothing if the node has stopped. */
+    void step(Event event) {
+        List<Notice> notices = execute(event);
+        for (int i = 0; i < notices.size(); i++) {
+            host.noticed(notices.get(i));
+        }
+    }
+
+    /**
+     * Steps with commands of one session.
+     *
+     * @return the reason if this step refused them, so that they never left this node; otherwise null
+     */
+    @Nullable
+    RefusalReason submit(SessionId session, List<Command> commands) {
+        RefusalReason refusal = null;
+        List<Notice> notices = execute(new Event.CommandsSubmitted(commands));
+        for (int i = 0; i < notices.size(); i++) {
+            if (notices.get(i) instanceof Notice.CommandsRefused refused
+                    && refused.session().equals(session)) {
+                refusal = refused.reason();
+            } else {
+                host.noticed(notices.get(i));
+            }
+        }
+        return refusal;
+    }
+
+    /** Steps the core and executes its effects, except for the notices, which it returns. */
+    private List<Notice> execute(Event event) {
+        if (stopped) {
+            return List.of();
+        }
+        Effects effects = replica.step(event);
+        if (!effects.writes().isEmpty()) {
+            write(effects.writes());
+        }
+        // Indexed loops avoid allocating an iterator for each list of each step.
+        for (int i = 0; i < effects.sendNow().size(); i++) {
+            Effects.Envelope envelope = effects.sendNow().get(i);
+            if (envelope.message() instanceof Heartbeat heartbeat) {
+                host.leads(heartbeat);
+            }
+            dispatch(envelope);
+        }
+        if (!effects.sendAfterWrites().isEmpty()) {
+            release.hold(effects.sendAfterWrites());
+            releaseHeld();
+        }
+        if (!effects.chosen().isEmpty()) {
+            host.chosen(effects.chosen());
+        }
+        return effects.notices();
+    }
+
+    void deliverToSelf() {
+        for (Message message = toSelf.pollFirst(); message != null; message = toSelf.pollFirst()) {
+            step(new Event.MessageArrived(self, message));
+        }
+    }
+
+    private void write(List<DurableRecord> records) {
+        long sequence = release.nextWrite();
+        for (int i = 0; i < records.size(); i++) {
+            if (records.get(i) instanceof DurableRecord.FoundingAdopted adopted) {
+                outbox.adopts(adopted.founding(), sequence);
+                host.adopts(adopted.founding());
+            }
+        }
+        disk.onWrite(sequence, records);
+        ports.append(sequence, records);
+    }
+
+    /** Releases the messages that waited for writes up to this sequence number. */
+    void forced(long writeSequence) {
+        release.forced(writeSequence);
+        disk.forced(writeSequence);
+        outbox.forced(writeSequence);
+        releaseHeld();
+        deliverToSelf();
+    }
+
+    private void releaseHeld() {
+        for (List<Effects.Envelope> free = release.poll(); free != null; free = release.poll()) {
+            for (int i = 0; i < free.size(); i++) {
+                dispatch(free.get(i));
+            }
+        }
+    }
+
+    private void dispatch(Effects.Envelope envelope) {
+        if (envelope.to().equals(self.node())) {
+            toSelf.addLast(envelope.message());
+        } else {
+            outbox.send(envelope.to(), envelope.message());
+        }
+    }
+
+    /** Stops the node because continuing would be unsafe. */
+    void stop(String reason) {
+        if (!stopped) {
+            stopped = true;
+            ports.mustStop(reason);
+        }
+    }
+
+    /** Ignores all further events, without reporting a failure. */
+    void close() {
+        stopped = true;
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends messages in frames that carry this member's id, boot and founding. Frames name a founding only once its
+ * adoption is durable, because a crash could otherwise undo it.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class FrameSender {
+
+    private final MemberId self;
+    private final long boot;
+    private final DriverPorts ports;
+
+    private @Nullable Founding founding;
+    private @Nullable Founding pendingFounding;
+    private long foundingWrite;
+
+    FrameSender(DurableState remembered, DriverPorts ports) {
+        this.self = remembered.self();
+        this.boot = remembered.boot();
+        this.founding = remembered.founding();
+        this.ports = ports;
+    }
+
+    void send(NodeId to, Message message) {
+        Founding held = founding;
+        FoundingId id = held == null ? FoundingId.NONE : held.id();
+        ports.send(to, new Frame(id, 0, self, boot, message));
+    }
+
+    /** Sends a message of a frame version above 1, unless the receiver cannot read it. */
+    void sendIfReadable(NodeId to, Message message) {
+        if (ports.frameVersion(to) >= FrameCodec.versionOf(message)) {
+            send(to, message);
+        }
+    }
+
+    /** Records the write that adopts a founding. */
+    void adopts(Founding by, long writeSequence) {
+        pendingFounding = by;
+        foundingWrite = writeSequence;
+    }
+
+    /** Starts using the adopted founding once its write is durable. */
+    void forced(long writeSequence) {
+        if (pendingFounding != null && writeSequence >= foundingWrite) {
+            founding = pendingFounding;
+            pendingFounding = null;
+        }
+    }
+
+    /** The founding that this member holds durably, or null. */
+    @Nullable
+    Founding founding() {
+        return founding;
+    }
+}

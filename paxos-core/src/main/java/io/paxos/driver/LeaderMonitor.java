@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Message.Heartbeat;
+import io.paxos.model.MemberId;
+import io.paxos.protocol.Notice;
+
+/**
+ * Tracks the current leader, the regularity of its heartbeats, and the staleness of the local state.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class LeaderMonitor {
+
+    private final MemberId self;
+    private final PauseAwareClock clock;
+    private final HeartbeatGaps gaps;
+    private final StalenessTracker freshness = new StalenessTracker();
+
+    private boolean known;
+    private boolean electedHere;
+    private boolean leadsHere;
+
+    /** @param heartbeatMillis how often a leader sends a heartbeat */
+    LeaderMonitor(MemberId self, PauseAwareClock clock, long heartbeatMillis) {
+        this.self = self;
+        this.clock = clock;
+        this.gaps = new HeartbeatGaps(heartbeatMillis);
+    }
+
+    void changed(Notice.LeaderChanged changed) {
+        known = !changed.leader().isNone();
+        electedHere = changed.leader().owner().equals(self);
+        leadsHere = electedHere && changed.leadsHere();
+        gaps.leader(changed.leader(), clock.iterationMillis());
+    }
+
+    /**
+     * Records a received heartbeat. For staleness it counts from the previous iteration, as it may have been queued.
+     */
+    void onLeaderContact(Heartbeat heartbeat) {
+        gaps.onHeartbeat(heartbeat.ballot(), clock.iterationMillis());
+        if (heartbeat.hasQuorum()) {
+            freshness.record(heartbeat.knownChosen(), clock.lastIterationMillis());
+        }
+    }
+
+    /** Records a heartbeat that this node sends as leader. */
+    void sent(Heartbeat heartbeat) {
+        if (heartbeat.hasQuorum()) {
+            freshness.record(heartbeat.knownChosen(), clock.iterationMillis());
+        }
+    }
+
+    /** Records the prefix of a sole voter, which has no other voter to send heartbeats to. */
+    void leadsAlone(long knownChosen) {
+        freshness.record(knownChosen, clock.iterationMillis());
+    }
+
+    boolean isKnown() {
+        return known;
+    }
+
+    boolean isHere() {
+        return leadsHere;
+    }
+
+    /** Whether a leader is known and takes commands. This node takes none while it transfers leadership. */
+    boolean takesCommands() {
+        return known && (!electedHere || leadsHere);
+    }
+
+    /** Returns when the applied state was last known to be current, or -1. See {@link StalenessTracker}. */
+    long freshMillis(long applied) {
+        return freshness.freshAsOfMillis(applied);
+    }
+
+    long longestGapMillis() {
+        return gaps.longestMillis(clock.iterationMillis());
+    }
+
+    long lateHeartbeats() {
+        return gaps.late();
+    }
+}

@@ -1,0 +1,426 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Message.RefusalReason;
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionResult;
+import io.paxos.session.client.CommandOutcome;
+import io.paxos.session.client.RetryBackoff;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node's own session. Numbers locally submitted commands, passes them to the core in order, resends them until they
+ * are applied, and reports their outcomes.
+ * <pre>
+ *   waiting ── passed to the core ──▶ sent ── applied here ──▶ done: Applied or ResultGone
+ *      │  ▲                             │
+ *      │  └── refused here at once ─────┤
+ *      │                                └── deadline ──▶ Unknown for the caller; still resent until applied,
+ *      └── deadline ──▶ NoLeader or Overloaded           because later commands cannot be applied before it
+ * </pre>
+ *
+ * <p>After a leader change, a gap or a refusal, the session resends all commands from the first that may be lost. After
+ * a mere timeout it resends only the oldest chunk, as a <em>probe</em>. This keeps retries from overloading a slow
+ * cluster.
+ */
+final class NodeSession {
+
+    private static final int LATE_OUTCOMES_MAX = 1_024;
+
+    private final SessionId id;
+    private final long boot;
+    private final long processId;
+    private final int chunkBytesMax;
+    private final SubmissionLimiter window;
+    private final RetryBackoff backoff;
+
+    /** Commands not yet passed to the core, in submission order. */
+    private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
+
+    /** Commands passed to the core but not yet applied. Their sequence numbers are consecutive. */
+    private final ArrayDeque<Pending> sent = new ArrayDeque<>();
+
+    private long nextSequence = 1;
+
+    /** The next sequence number to pass to the core; at most {@link #nextSequence}. */
+    private long cursor = 1;
+
+    /** Where the cursor resumes after a probe; 0 if no probe is in progress. */
+    private long cursorAfterProbe;
+
+    private boolean leaderTakes;
+    private boolean leaderWasFull;
+    private long notBeforeMillis = Long.MIN_VALUE;
+    private long probeAtMillis = Long.MAX_VALUE;
+    private long nextDeadlineMillis = Long.MAX_VALUE;
+
+    /** The last gap that caused a resend. Every command after a gap reports it, and one resend is enough. */
+    private long gapSentFor;
+
+    private boolean open;
+
+    /** Bounded cache of the final outcomes of commands that were reported as unknown, by sequence number. */
+    private final TreeMap<Long, CommandOutcome> lateOutcomes = new TreeMap<>();
+
+    NodeSession(
+            SessionId id, long boot, long processId, int chunkBytesMax, SubmissionLimiter window, RetryBackoff backoff) {
+        this.id = id;
+        this.boot = boot;
+        this.processId = processId;
+        this.chunkBytesMax = chunkBytesMax;
+        this.window = window;
+        this.backoff = backoff;
+        waiting.add(new Pending(Command.Kind.SESSION_OPEN, NodeProcesses.openingOf(processId), null, Long.MAX_VALUE));
+    }
+
+    void submit(SubmittedCommand submission, long nowMillis) {
+        long deadline = nowMillis + submission.timeoutMillis();
+        waiting.addLast(new Pending(Command.Kind.COMMAND, submission.payload(), submission.completion(), deadline));
+        nextDeadlineMillis = Math.min(nextDeadlineMillis, deadline);
+    }
+
+    // ---- sending --------------------------------------------------------------------------------------------
+
+    /**
+     * Handles a change or loss of the leader.
+     *
+     * @param takesCommands whether a leader is known and takes commands
+     */
+    void leaderChanged(boolean takesCommands) {
+        leaderTakes = takesCommands;
+        if (takesCommands) {
+            // The old leader may have lost any command. The session table skips duplicates of chosen ones.
+            sendAgainFrom(head());
+            backoff.reset();
+            notBeforeMillis = Long.MIN_VALUE;
+            leaderWasFull = false;
+        }
+    }
+
+    /**
+     * Returns the next chunk of commands for the core, or an empty list if nothing can be sent. The caller must report
+     * the result with {@link #chunkAccepted} or {@link #chunkRejected} before it asks again.
+     */
+    List<Command> nextChunk(long nowMillis) {
+        if (!leaderTakes || nowMillis < notBeforeMillis) {
+            return List.of();
+        }
+        if (nowMillis >= probeAtMillis && cursor == nextSequence && !sent.isEmpty()) {
+            cursorAfterProbe = cursor;
+            cursor = head();
+            probeAtMillis = nowMillis + backoff.nextMillis();
+        }
+        List<Command> chunk = new ArrayList<>();
+        long bytes = 0;
+        if (cursor < nextSequence) {
+            long skip = cursor - head();
+            for (Pending pending : sent) {
+                if (skip-- > 0) {
+                    continue;
+                }
+                Command command = commandOf(pending);
+                if (!chunk.isEmpty() && bytes + command.encodedLength() > chunkBytesMax) {
+                    return chunk;
+                }
+                chunk.add(command);
+                bytes += command.encodedLength();
+            }
+        }
+        if (cursorAfterProbe != 0) {
+            return chunk;
+        }
+        while (!waiting.isEmpty()) {
+            Pending pending = waiting.getFirst();
+            int length = Command.OVERHEAD_BYTES + pending.payload.length;
+            if (!chunk.isEmpty() && bytes + length > chunkBytesMax) {
+                return chunk;
+            }
+            pending.sequence = nextSequence++;
+            sent.addLast(waiting.removeFirst());
+            chunk.add(commandOf(pending));
+            bytes += length;
+        }
+        return chunk;
+    }
+
+    private Command commandOf(Pending pending) {
+        Command command = pending.command;
+        if (command == null) {
+            command = new Command(pending.kind, id, boot, pending.sequence, head(), pending.payload);
+            pending.command = command;
+        }
+        return command;
+    }
+
+    /** Records that the core accepted the chunk. The chunk can still be lost in transit. */
+    void chunkAccepted(List<Command> chunk, long nowMillis) {
+        long last = chunk.get(chunk.size() - 1).sequence();
+        for (Iterator<Pending> newest = sent.descendingIterator(); newest.hasNext(); ) {
+            Pending pending = newest.next();
+            if (pending.handedOn) {
+                break;
+            }
+            pending.handedOn = true;
+        }
+        cursor = Math.max(last + 1, cursorAfterProbe);
+        cursorAfterProbe = 0;
+        leaderWasFull = false;
+        if (probeAtMillis == Long.MAX_VALUE) {
+            probeAtMillis = nowMillis + backoff.nextMillis();
+        }
+    }
+
+    /**
+     * Records that the core refused the chunk immediately. Commands on their first attempt have not left this node.
+     * They return to waiting, so their callers can still get a definite failure.
+     */
+    void chunkRejected(List<Command> chunk, RefusalReason reason, long nowMillis) {
+        cursor = chunk.get(0).sequence();
+        cursorAfterProbe = 0;
+        Pending newest = sent.peekLast();
+        while (newest != null && !newest.handedOn) {
+            sent.removeLast();
+            newest.command = null;
+            waiting.addFirst(newest);
+            nextSequence--;
+            newest = sent.peekLast();
+        }
+        cursor = Math.min(cursor, nextSequence);
+        pause(reason, nowMillis);
+    }
+
+    /** Handles a refusal by another member. The commands stay sent, because another copy may have been accepted. */
+    void rejectedRemotely(long firstSequence, RefusalReason reason, long nowMillis) {
+        if (firstSequence >= head() && firstSequence < nextSequence) {
+            sendAgainFrom(firstSequence);
+            pause(reason, nowMillis);
+        }
+    }
+
+    private void pause(RefusalReason reason, long nowMillis) {
+        leaderWasFull = reason == RefusalReason.OVERLOADED;
+        if (nowMillis >= notBeforeMillis) { // back off once per burst, although each chunk is refused separately
+            notBeforeMillis = nowMillis + backoff.nextMillis();
+        }
+    }
+
+    private void sendAgainFrom(long sequence) {
+        cursor = Math.min(cursor, sequence);
+        cursorAfterProbe = 0;
+    }
+
+    // ---- outcomes -------------------------------------------------------------------------------------------
+
+    /** Whether the log shows another process of this member. The results in the report are then not this session's. */
+    boolean showsAnotherProcess(AppliedReport report) {
+        return report.superseded() || isAnotherProcess(report.ownProcessId());
+    }
+
+    /** The same for a snapshot. One without process ids can still contain commands that this process never sent. */
+    boolean showsAnotherProcess(InstallResult report) {
+        return report.superseded() || isAnotherProcess(report.ownProcessId()) || report.ownDue() > nextSequence;
+    }
+
+    private boolean isAnotherProcess(long opener) {
+        return opener != NodeProcesses.UNKNOWN && opener != processId;
+    }
+
+    /** The message of a node that stops because of another process. */
+    String copyReason() {
+        return "another process of this member has used boot " + boot
+                + " or a later one: this process runs on a copy of"
+                + " its directory, and may have lost promises and votes. Do not start it again."
+                + " Move this directory away, and start with an empty one and rejoin(true)";
+    }
+
+    /** Completes the applied commands, and resends after a gap. */
+    void applied(AppliedReport report, long nowMillis) {
+        for (SessionResult result : report.results()) {
+            Pending pending = sent.pollFirst();
+            if (pending == null || pending.sequence != result.sequence()) {
+                throw new IllegalStateException("own command " + result.sequence() + " of boot " + boot
+                        + " was applied, where " + (pending == null ? "none" : pending.sequence) + " was due");
+            }
+            open = true;
+            release(pending);
+            finish(pending, CommandOutcome.of(result));
+        }
+        if (!report.results().isEmpty()) {
+            cursor = Math.max(cursor, head());
+            backoff.reset();
+            if (notBeforeMillis > nowMillis) {
+                notBeforeMillis = Math.min(notBeforeMillis, nowMillis + backoff.nextMillis());
+            }
+            probeAtMillis = sent.isEmpty() ? Long.MAX_VALUE : nowMillis + backoff.nextMillis();
+        }
+        long gap = report.gapExpected();
+        if (gap >= head() && gap < nextSequence && gap != gapSentFor) {
+            gapSentFor = gap;
+            sendAgainFrom(gap);
+        }
+    }
+
+    /**
+     * Completes the commands that an installed snapshot includes, using its session table.
+     *
+     * @param due the next sequence number in the restored table
+     * @param kept the table's cached results in sequence order, all below {@code due}
+     */
+    void restored(long due, List<SessionResult> kept, long nowMillis) {
+        Iterator<SessionResult> results = kept.iterator();
+        SessionResult next = results.hasNext() ? results.next() : null;
+        while (!sent.isEmpty() && head() < due) {
+            Pending pending = sent.removeFirst();
+            while (next != null && next.sequence() < pending.sequence) {
+                next = results.hasNext() ? results.next() : null;
+            }
+            release(pending);
+            finish(
+                    pending,
+                    next != null && next.sequence() == pending.sequence
+                            ? CommandOutcome.of(next)
+                            : new CommandOutcome.ResultGone(null));
+        }
+        open = due > 1;
+        cursor = Math.max(cursor, head());
+        cursorAfterProbe = 0;
+        gapSentFor = 0;
+        probeAtMillis = sent.isEmpty() ? Long.MAX_VALUE : nowMillis + backoff.nextMillis();
+    }
+
+    /** Completes the commands whose deadline has passed. Scans them only when a deadline may have passed. */
+    void expire(long nowMillis) {
+        if (nowMillis < nextDeadlineMillis) {
+            return;
+        }
+        nextDeadlineMillis = Long.MAX_VALUE;
+        for (Pending pending : sent) {
+            if (pending.completion != null && nowMillis >= pending.deadlineMillis) {
+                finish(pending, NodeOutcomes.timedOut(id, boot, pending.sequence));
+            }
+            noteDeadline(pending);
+        }
+        for (Iterator<Pending> all = waiting.iterator(); all.hasNext(); ) {
+            Pending pending = all.next();
+            if (nowMillis >= pending.deadlineMillis) {
+                all.remove();
+                release(pending);
+                finish(pending, leaderWasFull ? NodeOutcomes.OVERLOADED : NodeOutcomes.NO_LEADER);
+            } else {
+                noteDeadline(pending);
+            }
+        }
+    }
+
+    private void noteDeadline(Pending pending) {
+        if (pending.completion != null) {
+            nextDeadlineMillis = Math.min(nextDeadlineMillis, pending.deadlineMillis);
+        }
+    }
+
+    /** Completes all pending commands as unknown or closed. The session must not be used afterwards. */
+    void close() {
+        for (Pending pending : sent) {
+            finish(pending, NodeOutcomes.closedInFlight(id, boot, pending.sequence));
+        }
+        for (Pending pending : waiting) {
+            finish(pending, NodeOutcomes.CLOSED);
+        }
+        sent.clear();
+        waiting.clear();
+    }
+
+    private void release(Pending pending) {
+        if (pending.kind == Command.Kind.COMMAND) {
+            window.release(pending.payload.length);
+        }
+    }
+
+    private void finish(Pending pending, CommandOutcome outcome) {
+        SubmittedCommand.Completion completion = pending.completion;
+        pending.completion = null;
+        if (completion != null) {
+            completion.complete(outcome);
+        }
+        if (pending.reportedUnknown && !(outcome instanceof CommandOutcome.Unknown)) {
+            lateOutcomes.put(pending.sequence, outcome);
+            if (lateOutcomes.size() > LATE_OUTCOMES_MAX) {
+                lateOutcomes.pollFirstEntry();
+            }
+        }
+        pending.reportedUnknown |= outcome instanceof CommandOutcome.Unknown;
+    }
+
+    // ---- outcome queries ------------------------------------------------------------------------------------
+
+    /**
+     * Requests the final outcome of a command of this boot that was reported as unknown.
+     *
+     * @return whether the completion is called, at the deadline at the latest; false if the command is not tracked or
+     *     another caller waits for it
+     */
+    boolean ask(long sequence, long deadlineMillis, SubmittedCommand.Completion completion) {
+        CommandOutcome known = lateOutcomes.get(sequence);
+        if (known != null) {
+            completion.complete(known);
+            return true;
+        }
+        if (sequence < head() || sequence >= nextSequence) {
+            return false;
+        }
+        for (Pending pending : sent) {
+            if (pending.sequence == sequence) {
+                if (pending.completion != null) {
+                    return false; // another caller is still waiting
+                }
+                pending.completion = completion;
+                pending.deadlineMillis = deadlineMillis;
+                noteDeadline(pending);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    SessionId id() {
+        return id;
+    }
+
+    /** Whether the session's opening was applied here. */
+    boolean isOpen() {
+        return open;
+    }
+
+    /** The lowest sequence that is not applied yet. */
+    private long head() {
+        return nextSequence - sent.size();
+    }
+
+    private static final class Pending {
+        private final Command.Kind kind;
+        private final byte[] payload;
+        private long deadlineMillis;
+        /** Null once the caller has an outcome, and for the opening of the session. */
+        private SubmittedCommand.@Nullable Completion completion;
+
+        /** Whether the caller received an unknown outcome and may ask again. */
+        private boolean reportedUnknown;
+
+        private long sequence;
+        private @Nullable Command command;
+        private boolean handedOn;
+
+        Pending(Command.Kind kind, byte[] payload, SubmittedCommand.@Nullable Completion completion, long deadlineMillis) {
+            this.kind = kind;
+            this.payload = payload;
+            this.completion = completion;
+            this.deadlineMillis = deadlineMillis;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.session.client.CommandOutcome;
+import java.util.Iterator;
+import java.util.TreeMap;
+
+/**
+ * Enforces deadlines for outcome lookups, because the applying thread that runs them may be stalled. Each caller gets
+ * the result, or a fallback outcome at its deadline.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class OutcomeQueries {
+
+    /** @param otherwise the outcome if the deadline passes */
+    private record Waiting(long deadlineMillis, SubmittedCommand.Completion completion, CommandOutcome otherwise) {}
+
+    private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
+    private long lastId;
+    private long nextDeadlineMillis = Long.MAX_VALUE;
+
+    /** Registers a caller and returns the id for {@link #found}. */
+    long begin(long deadlineMillis, SubmittedCommand.Completion completion, CommandOutcome otherwise) {
+        waiting.put(++lastId, new Waiting(deadlineMillis, completion, otherwise));
+        nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
+        return lastId;
+    }
+
+    /** Completes a lookup, unless it has expired. */
+    void found(long id, CommandOutcome outcome) {
+        Waiting lookup = waiting.remove(id);
+        if (lookup != null) {
+            lookup.completion.complete(outcome);
+        }
+    }
+
+    /** Completes the expired lookups. Scans them only when a deadline may have passed. */
+    void expire(long nowMillis) {
+        if (nowMillis < nextDeadlineMillis) {
+            return;
+        }
+        nextDeadlineMillis = Long.MAX_VALUE;
+        for (Iterator<Waiting> all = waiting.values().iterator(); all.hasNext(); ) {
+            Waiting each = all.next();
+            if (nowMillis >= each.deadlineMillis) {
+                all.remove();
+                each.completion.complete(each.otherwise);
+            } else {
+                nextDeadlineMillis = Math.min(nextDeadlineMillis, each.deadlineMillis);
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+/**
+ * Derives the core's time from the start times of the driver's iterations. A pause longer than an election timeout
+ * counts as only one heartbeat. Otherwise the core would mistake its own pause for silence of the other members.
+ */
+final class PauseAwareClock {
+
+    private final long pauseMillis;
+    private final long countedMillis;
+    private long iterationMillis;
+    private long lastIterationMillis;
+    private long coreMillis;
+    private boolean started;
+    private boolean paused;
+
+    /**
+     * @param pauseMillis a longer time between two iterations is a pause
+     * @param countedMillis how far the core's time advances for a pause
+     */
+    PauseAwareClock(long pauseMillis, long countedMillis) {
+        this.pauseMillis = pauseMillis;
+        this.countedMillis = countedMillis;
+    }
+
+    /**
+     * Begins an iteration.
+     *
+     * @return whether the core's time advanced
+     * @throws IllegalArgumentException if time went backwards
+     */
+    boolean advance(long nowMillis) {
+        if (!started) {
+            started = true;
+            lastIterationMillis = nowMillis;
+            iterationMillis = nowMillis;
+            coreMillis = nowMillis;
+            return true;
+        }
+        long passed = nowMillis - iterationMillis;
+        if (passed < 0) {
+            throw new IllegalArgumentException("time went back by " + -passed + " ms");
+        }
+        paused = passed > pauseMillis;
+        lastIterationMillis = iterationMillis;
+        iterationMillis = nowMillis;
+        coreMillis += paused ? countedMillis : passed;
+        return passed > 0;
+    }
+
+    /** Whether a pause preceded this iteration. */
+    boolean wasPaused() {
+        return paused;
+    }
+
+    /** Returns when this iteration began. */
+    long iterationMillis() {
+        return iterationMillis;
+    }
+
+    /** Returns when the previous iteration began. */
+    long lastIterationMillis() {
+        return lastIterationMillis;
+    }
+
+    long coreMillis() {
+        return coreMillis;
+    }
+}

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.protocol.Event;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Holds this node's reads until they may run, and dispatches them to the applying thread.
+ * <pre>
+ *   LINEARIZABLE ──▶ arrived ── no request in flight ──▶ asking ── the leader's read point ──▶ parked at that slot
+ *                       ▲                                                                         │
+ *                       │ no lease                                                                │ slot is fed
+ *   LEASED ──▶ by lease ┴── this node leads and holds a lease ──▶ parked at its prefix ───────────┤
+ *   AT_LEAST ──▶ parked at its slot ──────────────────────────────────────────────────────────────┤
+ *   LOCAL ────────────────────────────────────────────────────────────────────────────────────────▼
+ *                                                                   dispatched: runs after the slot is applied
+ * </pre>
+ *
+ * <p>Reads that arrive while a request is in flight share the next request. A request is retried with a new nonce until
+ * one attempt is answered. Any attempt's answer is valid, because every attempt was sent after its reads arrived.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class ReadScheduler {
+
+    private static final class Waiting {
+        private final ReadTask read;
+        private final long deadlineMillis;
+        private long leaseEndMillis;
+
+        Waiting(ReadTask read, long deadlineMillis) {
+            this.read = read;
+            this.deadlineMillis = deadlineMillis;
+        }
+    }
+
+    /** Maximum number of dispatched, unfinished groups. Bounds the queue while the state machine is stalled. */
+    static final int DISPATCHED_MAX = 16;
+
+    /** Steps the core, which may call {@link #ready} during the step. */
+    private final Consumer<Event.ReadPointWanted> step;
+
+    /** Passes reads to the apply side. */
+    private final Consumer<ApplyTask.Reads> execute;
+
+    private final long retryMillis;
+
+    private List<Waiting> byLease = new ArrayList<>();
+    private List<Waiting> arrived = new ArrayList<>();
+    private List<Waiting> asking = new ArrayList<>();
+    private final TreeMap<Long, List<Waiting>> parked = new TreeMap<>();
+    private final TreeMap<Long, List<Waiting>> dispatched = new TreeMap<>();
+
+    private long lastNonce;
+    private long firstNonce;
+    private long leaseNonce;
+    private long retryAtMillis;
+    private long lastId;
+    private long nextDeadlineMillis = Long.MAX_VALUE;
+
+    /**
+     * @param retryMillis delay before an unanswered request is retried
+     * @param nonce the start of the nonce sequence, which must not overlap that of another boot
+     */
+    ReadScheduler(Consumer<Event.ReadPointWanted> step, Consumer<ApplyTask.Reads> execute, long retryMillis, long nonce) {
+        this.step = step;
+        this.execute = execute;
+        this.retryMillis = retryMillis;
+        this.lastNonce = nonce;
+    }
+
+    // ---- input -----------------------------------------------------------------------------------------------
+
+    /** Adds a read. */
+    void add(ReadTask read, long nowMillis) {
+        Waiting waiting = new Waiting(read, nowMillis + read.timeoutMillis());
+        nextDeadlineMillis = Math.min(nextDeadlineMillis, waiting.deadlineMillis);
+        switch (read.kind()) {
+            case LINEARIZABLE -> arrived.add(waiting);
+            case LEASED -> byLease.add(waiting);
+            case AT_LEAST -> park(read.slot(), waiting);
+            case LOCAL -> park(0, waiting);
+        }
+    }
+
+    private void park(long slot, Waiting waiting) {
+        parked.computeIfAbsent(slot, none -> new ArrayList<>()).add(waiting);
+    }
+
+    /** Retries the current request at once, because the previous leader may have dropped it. */
+    void leaderChanged(long nowMillis) {
+        retryAtMillis = nowMillis;
+    }
+
+    /**
+     * Parks the reads that waited for this read point.
+     *
+     * @param leaseEnd when the lease that justifies the point ends, by the driver's clock; 0 without a lease
+     */
+    void ready(long nonce, long point, long leaseEnd) {
+        if (nonce == leaseNonce) {
+            leaseNonce = 0;
+            for (Waiting each : byLease) {
+                each.leaseEndMillis = leaseEnd;
+                park(point, each);
+            }
+            byLease = new ArrayList<>();
+        } else if (nonce >= firstNonce && nonce <= lastNonce) {
+            for (Waiting each : asking) {
+                park(point, each);
+            }
+            asking = new ArrayList<>();
+        }
+    }
+
+    /** Removes a finished group. Reads whose lease has ended start again as linearizable reads. */
+    void done(ReadBatchResult report) {
+        List<Waiting> group = dispatched.remove(report.id());
+        if (group == null || report.again().isEmpty()) {
+            return;
+        }
+        Set<ReadTask> again = Collections.newSetFromMap(new IdentityHashMap<>());
+        again.addAll(report.again());
+        for (Waiting each : group) {
+            if (again.contains(each.read)) {
+                each.leaseEndMillis = 0;
+                arrived.add(each);
+                nextDeadlineMillis = Math.min(nextDeadlineMillis, each.deadlineMillis);
+            }
+        }
+    }
+
+    // ---- end of an iteration ---------------------------------------------------------------------------------
+
+    /**
+     * Requests read points, and dispatches the reads that are ready.
+     *
+     * @param leaderKnown whether there is a leader to ask
+     * @param fedSlot the last slot that was fed to the state machine
+     * @param freshMillis when the applied state was last known to be current
+     */
+    void endIteration(long nowMillis, boolean leaderKnown, long fedSlot, long freshMillis) {
+        if (nowMillis >= nextDeadlineMillis) {
+            expire(nowMillis);
+        }
+        if (!byLease.isEmpty()) {
+            wantByLease();
+        }
+        if (leaderKnown) {
+            ask(nowMillis);
+        }
+        dispatch(fedSlot, freshMillis);
+    }
+
+    private void wantByLease() {
+        leaseNonce = ++lastNonce;
+        step.accept(new Event.ReadPointWanted(leaseNonce, true));
+        leaseNonce = 0;
+        arrived.addAll(byLease);
+        byLease.clear();
+    }
+
+    private void ask(long nowMillis) {
+        if (asking.isEmpty() && !arrived.isEmpty()) {
+            asking = arrived;
+            arrived = new ArrayList<>();
+            firstNonce = lastNonce + 1;
+            retryAtMillis = nowMillis;
+        }
+        if (!asking.isEmpty() && nowMillis >= retryAtMillis) {
+            retryAtMillis = nowMillis + retryMillis;
+            step.accept(new Event.ReadPointWanted(++lastNonce, false));
+        }
+    }
+
+    private void dispatch(long fedSlot, long freshMillis) {
+        if (parked.isEmpty() || parked.firstKey() > fedSlot || dispatched.size() >= DISPATCHED_MAX) {
+            return;
+        }
+        List<Waiting> group = new ArrayList<>();
+        while (!parked.isEmpty() && parked.firstKey() <= fedSlot) {
+            group.addAll(parked.pollFirstEntry().getValue());
+        }
+        List<ApplyTask.Reads.Ready> ready = new ArrayList<>(group.size());
+        for (Waiting each : group) {
+            ready.add(new ApplyTask.Reads.Ready(each.read, each.leaseEndMillis, freshMillis));
+        }
+        dispatched.put(++lastId, group);
+        execute.accept(new ApplyTask.Reads(lastId, ready));
+    }
+
+    // ---- failures --------------------------------------------------------------------------------------------
+
+    private void expire(long nowMillis) {
+        nextDeadlineMillis = Long.MAX_VALUE;
+        String unconfirmed = "no leader confirmed the read within the deadline";
+        ReadFailure noLeader = ReadFailure.of(ReadFailure.Kind.NO_LEADER, unconfirmed);
+        expire(byLease, noLeader, nowMillis);
+        expire(arrived, noLeader, nowMillis);
+        expire(asking, noLeader, nowMillis);
+        parked.forEach((slot, waiting) -> expire(
+                waiting,
+                ReadFailure.of(
+                        ReadFailure.Kind.TIMED_OUT,
+                        "the state machine did not reach slot " + slot + " within the deadline"),
+                nowMillis));
+        parked.values().removeIf(List::isEmpty);
+        ReadFailure busy = ReadFailure.of(
+                ReadFailure.Kind.TIMED_OUT, "the state machine did not run the read within the deadline");
+        dispatched.values().forEach(waiting -> expire(waiting, busy, nowMillis));
+    }
+
+    private void expire(List<Waiting> waiting, ReadFailure failure, long nowMillis) {
+        for (Iterator<Waiting> all = waiting.iterator(); all.hasNext(); ) {
+            Waiting each = all.next();
+            if (nowMillis >= each.deadlineMillis) {
+                all.remove();
+                each.read.reader().failed(failure);
+            } else {
+                nextDeadlineMillis = Math.min(nextDeadlineMillis, each.deadlineMillis);
+            }
+        }
+    }
+
+    /** Fails all pending reads. This object must not be used afterwards. */
+    void close() {
+        ReadFailure closed = ReadFailure.of(ReadFailure.Kind.CLOSED, "the node was closed");
+        List<Waiting> all = new ArrayList<>(byLease);
+        all.addAll(arrived);
+        all.addAll(asking);
+        parked.values().forEach(all::addAll);
+        dispatched.values().forEach(all::addAll);
+        all.forEach(each -> each.read.reader().failed(closed));
+        byLease.clear();
+        arrived.clear();
+        asking.clear();
+        parked.clear();
+        dispatched.clear();
+    }
+}

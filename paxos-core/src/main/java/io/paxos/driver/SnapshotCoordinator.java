@@ -1,0 +1,295 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Message.SnapshotPiece;
+import io.paxos.message.Message.SnapshotRequest;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+import io.paxos.protocol.Event;
+import io.paxos.protocol.Notice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coordinates the snapshots of a driver. It takes them when they are due, trims the log, and serves them to other
+ * members. It fetches one if the others have trimmed the log that this member needs.
+ *
+ * <p>The core learns only two facts: that snapshots cover the log up to a slot, and that the state was replaced.
+ *
+ * <p>Not thread-safe. Call the public methods during an iteration of the driver, unless they state otherwise.
+ */
+public final class SnapshotCoordinator {
+
+    private final MemberId self;
+    private final RestorePoint restored;
+    private final SnapshotPorts ports;
+    private final EffectExecutor core;
+    private final FrameSender outbox;
+
+    /** Called when a received snapshot has replaced the state. */
+    private final Consumer<InstallResult> onInstalled;
+
+    private final ApplyFeed feed;
+    private final NodeSession session;
+    private final SnapshotSchedule schedule;
+    private final SnapshotServer serving;
+    private final SnapshotFetch fetch;
+    private final long coreBeganAt;
+
+    /** The last slot that was trimmed from the journal and exists only in snapshots. */
+    private long floor;
+
+    private SnapshotId held = SnapshotId.NONE;
+    private @Nullable Founding founding;
+    private long nowMillis;
+
+    SnapshotCoordinator(
+            DurableState remembered,
+            RestorePoint restored,
+            DriverOptions options,
+            SnapshotPorts ports,
+            EffectExecutor core,
+            FrameSender outbox,
+            Consumer<InstallResult> onInstalled,
+            ApplyFeed feed,
+            NodeSession session,
+            long seed) {
+        this.self = remembered.self();
+        this.restored = restored;
+        this.ports = ports;
+        this.core = core;
+        this.outbox = outbox;
+        this.onInstalled = onInstalled;
+        this.feed = feed;
+        this.session = session;
+        this.floor = remembered.floor();
+        this.coreBeganAt = Math.max(remembered.floor(), remembered.knownChosen());
+        this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
+        this.serving = new SnapshotServer(options.snapshots().pieceBytes());
+        this.fetch = new SnapshotFetch(
+                options.snapshots(), options.timing().electionTimeoutMaxMillis(), ports, outbox::send, seed + 2);
+        if (restored.slot() > 0) {
+            schedule.installed(restored.slot(), restored.bytes());
+        }
+        if (restored.slot() < floor) {
+            feed.suspend(); // The log cannot be applied until a snapshot provides the earlier state.
+        }
+        Founding adopted = remembered.founding();
+        if (adopted != null) {
+            adopted(adopted);
+        }
+    }
+
+    /**
+     * Records a partial snapshot from an earlier start, so that a fetch can resume it. Call before the first iteration.
+     */
+    public void resumeFrom(SnapshotId id) {
+        fetch.resumeFrom(id);
+    }
+
+    // ---- iterations -----------------------------------------------------------------------------------------
+
+    void timeIs(long millis) {
+        nowMillis = millis;
+    }
+
+    /** Reports the restored state to the core, in the first iteration. */
+    void begin() {
+        boolean knowsMore = restored.slot() > coreBeganAt;
+        boolean knowsTheTime = restored.slot() > 0 && restored.slot() == floor; // The log may have no timestamp left.
+        if (knowsMore || knowsTheTime) {
+            replaced(restored);
+        } else if (restored.slot() < floor) {
+            fetch.needed(NodeId.NONE, floor, restored.slot(), nowMillis);
+        }
+    }
+
+    void endIteration() {
+        fetch.onTime(nowMillis);
+        if (schedule.begin()) {
+            take();
+        }
+        retainServed();
+    }
+
+    /** Records the founding, whose members can provide snapshots. */
+    void adopted(Founding by) {
+        founding = by;
+        List<NodeId> others = new ArrayList<>();
+        by.membership().voters().forEach(voter -> others.add(voter.node()));
+        others.addAll(by.membership().learners());
+        others.remove(self.node());
+        fetch.members(others);
+    }
+
+    void leader(NodeId leader) {
+        fetch.leader(leader);
+    }
+
+    /** Counts applied slots. Call it before the feed receives the same report. */
+    void applied(AppliedReport report) {
+        schedule.applied(report.slot() - feed.applied(), report.bytes());
+        fetch.applied(report.slot());
+    }
+
+    void needed(Notice.SnapshotNeeded needed) {
+        fetch.needed(needed.from(), needed.floor(), feed.applied(), nowMillis);
+    }
+
+    // ---- taking ---------------------------------------------------------------------------------------------
+
+    /**
+     * Begins a snapshot on request, unless one is in progress.
+     *
+     * @return false if the founding is incomplete or snapshots are disabled
+     */
+    public boolean takeNow() {
+        if (founding != null && schedule.beginNow()) {
+            take();
+        }
+        return schedule.isTaking();
+    }
+
+    private void take() {
+        Founding of = founding;
+        if (of == null) {
+            throw new IllegalStateException("slots were applied before there was a founding");
+        }
+        ports.take(of);
+    }
+
+    /**
+     * Records a durable, verified snapshot and trims the log.
+     *
+     * @param allowedFloor the slot of the oldest retained snapshot, or 0 if the whole log is still needed
+     */
+    public void taken(SnapshotId id, long allowedFloor) {
+        schedule.taken(id.slot(), id.bytes());
+        long now = schedule.floorWithin(allowedFloor, nowMillis);
+        if (now > floor) {
+            floor = now;
+            core.stepAndDrain(new Event.SnapshotTaken(floor));
+        }
+    }
+
+    /**
+     * Records an attempt that produced no snapshot. The log is kept.
+     *
+     * @param supported true to try again when the next snapshot is due, false to disable snapshots
+     */
+    public void notTaken(boolean supported) {
+        schedule.notTaken(supported);
+    }
+
+    // ---- serving --------------------------------------------------------------------------------------------
+
+    /** Starts a read for the request. Returns false if the request is dropped, so that its sender must retry. */
+    boolean onRequest(NodeId from, SnapshotRequest request) {
+        SnapshotReadRequest read = serving.read(from, request);
+        if (read != null) {
+            ports.read(read);
+        }
+        return read != null;
+    }
+
+    /**
+     * Sends a piece that was read for another member.
+     *
+     * @param id the snapshot, or {@link SnapshotId#NONE} if it does not exist
+     */
+    public void read(SnapshotReadRequest read, SnapshotId id, Value piece) {
+        SnapshotServer.Answer answer = serving.answer(read, id, piece);
+        if (answer != null) {
+            if (!id.isNone()) {
+                schedule.serves(id, nowMillis);
+                retainServed();
+            }
+            outbox.send(answer.to(), answer.piece());
+        }
+    }
+
+    /** Records that another member reads the log from the given slot. */
+    void onCatchUpRead(long first) {
+        schedule.catchesUp(first, nowMillis);
+    }
+
+    /** Retains the snapshot that a member is fetching, even if newer ones replace it. */
+    private void retainServed() {
+        SnapshotId now = schedule.held(nowMillis);
+        if (!now.equals(held)) {
+            held = now;
+            ports.hold(now);
+        }
+    }
+
+    // ---- fetching -------------------------------------------------------------------------------------------
+
+    void onPiece(NodeId from, SnapshotPiece piece) {
+        fetch.onPiece(from, piece, nowMillis);
+    }
+
+    /** Records that the incoming snapshot is stored up to the offset. */
+    public void stored(SnapshotId id, long offset) {
+        fetch.stored(id, offset, nowMillis);
+        if (fetch.isInstalling()) {
+            feed.suspend();
+        }
+    }
+
+    /** Records that the incoming snapshot could not be stored or failed verification. */
+    public void notStored(SnapshotId id) {
+        if (fetch.isInstalling() && feed.applied() >= floor) {
+            feed.resume();
+        }
+        fetch.notStored(id, nowMillis);
+    }
+
+    /** Continues after the apply thread has installed or skipped a received snapshot. */
+    public void installed(InstallResult report) {
+        fetch.installed(report.id());
+        if (report.older()) {
+            feed.resume();
+            return;
+        }
+        if (session.showsAnotherProcess(report)) {
+            core.stop(session.copyReason());
+            return;
+        }
+        onInstalled.accept(report);
+        feed.installed(report.restored().slot());
+        schedule.installed(report.restored().slot(), report.restored().bytes());
+        session.restored(report.ownDue(), report.ownResults(), nowMillis);
+        if (report.restored().slot() >= floor) {
+            replaced(report.restored());
+        }
+    }
+
+    private void replaced(RestorePoint by) {
+        floor = Math.max(floor, by.slot());
+        core.stepAndDrain(new Event.SnapshotInstalled(by.slot(), by.agreedTimeMillis()));
+    }
+
+    // ---- status ---------------------------------------------------------------------------------------------
+
+    long floor() {
+        return floor;
+    }
+
+    SnapshotStatus report() {
+        return new SnapshotStatus(
+                schedule.newest(),
+                schedule.newestBytes(),
+                schedule.isTaking(),
+                fetch.fetching(),
+                fetch.source(),
+                fetch.storedBytes(),
+                fetch.bytesPerSecond(nowMillis),
+                fetch.bufferedBytes());
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Message.SnapshotPiece;
+import io.paxos.message.Message.SnapshotRequest;
+import io.paxos.model.NodeId;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves a bounded number of concurrent requests for snapshot pieces. Keeps no state per transfer, because the receiver
+ * chooses the pieces and the rate.
+ */
+final class SnapshotServer {
+
+    /** Maximum number of reads in progress, across all members. */
+    private static final int READS_MAX = 64;
+
+    private final int pieceBytesMax;
+    private final TreeMap<Long, Asked> asked = new TreeMap<>();
+    private long lastId;
+
+    private record Asked(NodeId by, long nonce) {}
+
+    /** @param to the requesting node */
+    record Answer(NodeId to, SnapshotPiece piece) {}
+
+    SnapshotServer(int pieceBytesMax) {
+        this.pieceBytesMax = pieceBytesMax;
+    }
+
+    /** Returns the read for a request, or null if too many are in progress. The requester then retries. */
+    @Nullable
+    SnapshotReadRequest read(NodeId by, SnapshotRequest request) {
+        if (asked.size() >= READS_MAX) {
+            return null;
+        }
+        lastId++;
+        asked.put(lastId, new Asked(by, request.nonce()));
+        return new SnapshotReadRequest(lastId, request.wanted(), request.offset(), Math.min(request.length(), pieceBytesMax));
+    }
+
+    /** Returns the answer for a finished read, or null if the read is unknown. */
+    @Nullable
+    Answer answer(SnapshotReadRequest read, SnapshotId id, Value piece) {
+        Asked by = asked.remove(read.id());
+        if (by == null) {
+            return null;
+        }
+        return new Answer(by.by(), new SnapshotPiece(by.nonce(), id, id.isNone() ? 0 : read.offset(), piece));
+    }
+}

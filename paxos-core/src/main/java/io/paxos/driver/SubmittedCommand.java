@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.session.client.CommandOutcome;
+
+/**
+ * A locally submitted command, with capacity reserved in the {@link SubmissionLimiter}.
+ *
+ * @param payload the command; the driver takes ownership of the array
+ * @param timeoutMillis how long the caller waits, from the iteration that accepts the command
+ * @param completion receives the outcome once
+ */
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
+public record SubmittedCommand(byte[] payload, long timeoutMillis, Completion completion) {
+
+    /** Receives the outcome of a command. */
+    @FunctionalInterface
+    public interface Completion {
+
+        /** Called once, on the driver's thread; must return at once. */
+        void complete(CommandOutcome outcome);
+    }
+}

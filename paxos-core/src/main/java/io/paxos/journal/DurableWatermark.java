@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.journal;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.Slots;
+import java.nio.ByteBuffer;
+
+/**
+ * The last record that was known to be forced at some moment. Segment headers and the identity file store it, so the
+ * proof survives damage to the records.
+ *
+ * @param record sequence of that record, or 0
+ * @param promised the promise in force after it
+ * @param highestSlot the highest slot of any vote or chosen value up to it
+ */
+record DurableWatermark(long record, Ballot promised, long highestSlot) {
+
+    static final DurableWatermark NOTHING = new DurableWatermark(0, Ballot.NONE, 0);
+
+    DurableWatermark {
+        if (record < 0 || record > RecordHeader.SEQUENCE_MAX) {
+            throw new IllegalArgumentException("forced: record " + record + " is out of range");
+        }
+        Slots.requirePrefix(highestSlot);
+    }
+
+    void encode(ByteBuffer out) {
+        out.putLong(record);
+        RecordHeader.encode(promised, out);
+        out.putLong(highestSlot);
+    }
+
+    /** Throws {@link IllegalArgumentException} if a field is out of range. */
+    static DurableWatermark decode(ByteBuffer in) {
+        long record = in.getLong();
+        Ballot promised = RecordHeader.decodeBallot(in);
+        return new DurableWatermark(record, promised, in.getLong());
+    }
+}

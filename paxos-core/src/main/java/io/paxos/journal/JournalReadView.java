@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.journal;
+
+import io.paxos.model.Batch;
+import io.paxos.model.CorruptValueException;
+import io.paxos.model.Proposal;
+import io.paxos.model.SlotRange;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * The view that other threads have of the journal: the readable slots and the known damage. The readable range grows
+ * only after a force.
+ */
+final class JournalReadView {
+
+    private static final int DAMAGE_DESCRIBED_MAX = 1_000;
+
+    private final ChosenValueReader reader;
+    private final UnknownSlots unknownSlots;
+    private final CopyOnWriteArrayList<JournalDamage> damage;
+    private volatile Bounds readable = new Bounds(0, 0);
+
+    /** Slots above the floor and up to the known-chosen mark are readable. */
+    private record Bounds(long floor, long knownChosen) {}
+
+    /**
+     * Creates a view without readable slots.
+     *
+     * @param found the damage that recovery found
+     */
+    JournalReadView(ChosenValueReader reader, UnknownSlots unknownSlots, List<JournalDamage> found) {
+        this.reader = reader;
+        this.unknownSlots = unknownSlots;
+        this.damage = new CopyOnWriteArrayList<>(found);
+    }
+
+    /** Publishes the marks. The appending thread calls this after it has forced their records. */
+    void raiseTo(LogSummary marks) {
+        readable = new Bounds(marks.floor(), marks.knownChosen());
+    }
+
+    List<JournalDamage> damage() {
+        return List.copyOf(damage);
+    }
+
+    /** Implements {@link Journal#readChosen}. */
+    List<Proposal> read(SlotRange slots, int bytesMax) throws IOException {
+        Bounds now = readable;
+        long last = Math.min(slots.last(), now.knownChosen);
+        if (slots.first() <= now.floor || slots.first() > last) {
+            // At or below the floor, the log may hold outdated votes for slots that a snapshot supplied.
+            return List.of();
+        }
+        return readKnown(slots.first(), last, bytesMax);
+    }
+
+    private List<Proposal> readKnown(long first, long last, int bytesMax) throws IOException {
+        try {
+            return reader.read(first, last, bytesMax, unknownSlots);
+        } catch (ChosenValueReader.DamagedValueException found) {
+            if (first <= readable.floor()) {
+                return List.of(); // trimmed during the read
+            }
+            if (found.isCertain()) {
+                unknownSlots.valueLost(first, found.ballot());
+            }
+            if (damage.size() < DAMAGE_DESCRIBED_MAX) {
+                damage.add(found.damage());
+            }
+            throw new UnknownSlotsException(
+                    new SlotRange(first, first), found.damage().toString());
+        }
+    }
+
+    /** Returns the agreed time of the last known-chosen slot, or 0 if the log does not hold it. */
+    static long lastAgreedTime(Storage storage, ChosenValueReader reader, long slot, DurableStateBuilder fold) throws IOException {
+        if (slot <= fold.marks().floor()) {
+            return 0;
+        }
+        List<Proposal> last = reader.read(slot, slot, 0, fold.unknownSlots());
+        try {
+            return last.isEmpty() ? 0 : Batch.agreedTimeMillisOf(last.get(0).value());
+        } catch (CorruptValueException noBatch) {
+            throw new JournalException(
+                    JournalException.Kind.DAMAGED,
+                    "journal directory " + storage + ": the value of slot " + slot + " is not a valid batch: "
+                            + noBatch.getMessage(),
+                    noBatch);
+        }
+    }
+}

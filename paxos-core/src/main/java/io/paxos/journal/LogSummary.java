@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.journal;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.DurableRecord;
+
+/** The promise, slot marks and boot number that result from a sequence of records. */
+final class LogSummary {
+
+    private Ballot promised = Ballot.NONE;
+    private long attempt;
+    private long floor;
+    private long knownChosen;
+    private long boot;
+    private long highestSlot;
+
+    /** Applies a record. No record lowers the promise, a mark or the boot number. */
+    void apply(DurableRecord record) {
+        if (record instanceof DurableRecord.Promised promise) {
+            if (!promised.isAbove(promise.ballot())) {
+                promised = promise.ballot();
+                attempt = promise.attempt();
+            }
+        } else if (record instanceof DurableRecord.Accepted accepted) {
+            // A vote raises the promise without a separate record.
+            raiseTo(accepted.proposal().ballot(), accepted.proposal().slot());
+        } else if (record instanceof DurableRecord.Chosen chosen) {
+            highestSlot = Math.max(highestSlot, chosen.proposal().slot());
+        } else if (record instanceof DurableRecord.KnownChosen mark) {
+            knownChosen = Math.max(knownChosen, mark.slot());
+        } else if (record instanceof DurableRecord.Trimmed trimmed) {
+            raiseFloorTo(trimmed.floor());
+        } else if (record instanceof DurableRecord.Booted booted) {
+            boot = Math.max(boot, booted.boot());
+        }
+    }
+
+    /** Slots in a snapshot are chosen, even if their known-chosen mark is lost or was never written. */
+    private void raiseFloorTo(long slot) {
+        floor = Math.max(floor, slot);
+        knownChosen = Math.max(knownChosen, floor);
+    }
+
+    /** Raises the promise and the highest slot. The election attempt of a promise raised in this way is unknown. */
+    void raiseTo(Ballot ballot, long slot) {
+        if (ballot.isAbove(promised)) {
+            promised = ballot;
+            attempt = 0;
+        }
+        highestSlot = Math.max(highestSlot, slot);
+    }
+
+    /** Merges the state of earlier records. */
+    void raiseTo(Checkpoint before) {
+        if (before.promised().isAbove(promised)) {
+            promised = before.promised();
+            attempt = before.attempt();
+        }
+        knownChosen = Math.max(knownChosen, before.knownChosen());
+        raiseFloorTo(before.floor());
+        highestSlot = Math.max(highestSlot, before.highestSlot());
+    }
+
+    Checkpoint checkpoint() {
+        return new Checkpoint(promised, attempt, floor, knownChosen, highestSlot);
+    }
+
+    /** Returns the current state as a watermark for the given record. */
+    DurableWatermark forcedUpTo(long record) {
+        return new DurableWatermark(record, promised, highestSlot);
+    }
+
+    Ballot promised() {
+        return promised;
+    }
+
+    long attempt() {
+        return attempt;
+    }
+
+    long floor() {
+        return floor;
+    }
+
+    long knownChosen() {
+        return knownChosen;
+    }
+
+    long boot() {
+        return boot;
+    }
+
+    long highestSlot() {
+        return highestSlot;
+    }
+}

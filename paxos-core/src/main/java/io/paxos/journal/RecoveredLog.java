@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.journal;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The part of the log that {@link Recovery} has read: its state, its index and its tail. The tail consists of the last
+ * records, which startup writes again because they may not be forced. Not thread-safe.
+ */
+final class RecoveredLog {
+
+    private final DurableStateBuilder fold = new DurableStateBuilder();
+    private final SlotIndex index = new SlotIndex();
+    private final NavigableMap<Long, Long> segments = new TreeMap<>();
+    private final Deque<Located> tail = new ArrayDeque<>();
+    private long segment;
+    private long lastRecord;
+    private long provenRecord;
+
+    /**
+     * Creates an empty log.
+     *
+     * @param proof the last forced record according to the identity file
+     */
+    RecoveredLog(DurableWatermark proof) {
+        this.provenRecord = proof.record();
+    }
+
+    /**
+     * The location of a record.
+     *
+     * @param valueSlot the slot of its value, or 0
+     * @param before the state that results from all earlier records
+     */
+    record Located(long sequence, long offset, long length, long valueSlot, Checkpoint before) {}
+
+    /** Moves to the next segment. Its existence proves that all earlier records were forced. */
+    void enter(long next) {
+        prove(lastRecord);
+        indexProven();
+        segment = next;
+    }
+
+    /** Marks a segment as needed, and notes its first record. */
+    void addSegment(long sequence, long firstRecord) {
+        segments.put(sequence, firstRecord);
+    }
+
+    /** Adds an intact record of the current segment. */
+    void addRecord(Located record) {
+        lastRecord = record.sequence();
+        tail.add(record);
+    }
+
+    /** Skips lost or trimmed records, up to and including this one. */
+    void skipTo(long record) {
+        lastRecord = record;
+    }
+
+    /** Notes that all records up to this one were forced. */
+    void prove(long record) {
+        provenRecord = Math.max(provenRecord, record);
+    }
+
+    /** Moves the records that are proven forced from the tail to the index. */
+    void indexProven() {
+        while (!tail.isEmpty() && tail.getFirst().sequence() <= provenRecord) {
+            Located record = tail.removeFirst();
+            index.add(segment, record.offset(), record.length(), record.valueSlot());
+        }
+    }
+
+    boolean isProven(long record) {
+        return record <= provenRecord;
+    }
+
+    DurableStateBuilder fold() {
+        return fold;
+    }
+
+    SlotIndex index() {
+        return index;
+    }
+
+    /** Maps the sequence of each needed segment to its first record. */
+    NavigableMap<Long, Long> segments() {
+        return segments;
+    }
+
+    List<Located> tail() {
+        return List.copyOf(tail);
+    }
+
+    /** Returns the segment that holds the tail. */
+    long tailSegment() {
+        return segment;
+    }
+
+    long lastRecord() {
+        return lastRecord;
+    }
+
+    long provenRecord() {
+        return provenRecord;
+    }
+}

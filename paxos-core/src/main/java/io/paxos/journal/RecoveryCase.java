@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.journal;
+
+/**
+ * The input of the {@link RecoveryTable}. The segment matters only in a usable directory, and the record only in a
+ * usable segment.
+ *
+ * @param directory the state of the directory
+ * @param segment the state of the segment file
+ * @param place whether the segment is the last one
+ * @param record the content where a record is expected
+ * @param proof whether that record is known to have been forced
+ */
+record RecoveryCase(DirectoryState directory, SegmentState segment, Place place, RecordState record, Proof proof) {
+
+    /** Returns the case for a whole segment in a usable directory. */
+    static RecoveryCase inSegment(SegmentState look, Place place) {
+        return new RecoveryCase(DirectoryState.ACTIVATED, look, place, RecordState.WHOLE, Proof.NONE);
+    }
+
+    /** The state of the directory. */
+    enum DirectoryState {
+        EMPTY("no identity, no segment"),
+        IDENTITY_MISSING("segments, but no identity"),
+        LOCKED("locked by a process"),
+        IDENTITY_DAMAGED("identity damaged"),
+        IDENTITY_NEWER("identity of a newer format"),
+        OTHER_OWNER("another cluster's or node's"),
+        NOT_ACTIVATED("founding not activated"),
+        ACTIVATED("founding activated");
+
+        final String words;
+
+        DirectoryState(String words) {
+            this.words = words;
+        }
+    }
+
+    /** The state of a segment file. */
+    enum SegmentState {
+        WHOLE("whole"),
+        HEADER_DAMAGED("header damaged"),
+        NEWER("newer format"),
+        MISNAMED("name of another sequence"),
+        FOREIGN("other cluster, node, incarnation or founding"),
+        MISSING("missing");
+
+        final String words;
+
+        SegmentState(String words) {
+            this.words = words;
+        }
+
+        /** Classifies a segment by the failure to decode its header. */
+        static SegmentState ofUnreadable(JournalException unreadable) {
+            return switch (unreadable.kind()) {
+                case UNSUPPORTED -> NEWER;
+                case FOREIGN -> MISNAMED;
+                default -> HEADER_DAMAGED;
+            };
+        }
+    }
+
+    /** The position of a segment in the log. */
+    enum Place {
+        FOLLOWED("not last"),
+        LAST("last");
+
+        final String words;
+
+        Place(String words) {
+            this.words = words;
+        }
+    }
+
+    /** The content where the next record is expected. */
+    enum RecordState {
+        WHOLE("whole"),
+        END_OF_FILE("end of the file"),
+        ZEROS("zeros"),
+        OLD_BYTES("bytes of an older generation"),
+        HEADER_CUT("header truncated"),
+        HEADER_DAMAGED("header damaged"),
+        OUT_OF_SEQUENCE("wrong sequence"),
+        PAYLOAD_CUT("payload truncated"),
+        PAYLOAD_DAMAGED("payload damaged"),
+        NEWER("newer format"),
+        IMPOSSIBLE("contradicts earlier records");
+
+        final String words;
+
+        RecordState(String words) {
+            this.words = words;
+        }
+    }
+
+    /** Whether a later record, a segment header or the identity proves that the record was forced. */
+    enum Proof {
+        NONE("unproven"),
+        FORCED("proven forced");
+
+        final String words;
+
+        Proof(String words) {
+            this.words = words;
+        }
+    }
+}

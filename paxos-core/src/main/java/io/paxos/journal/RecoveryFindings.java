@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.journal;
+
+import io.paxos.model.SlotRange;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Looks up each finding of a recovery in the {@link RecoveryTable}, and collects the tolerated damage. */
+final class RecoveryFindings {
+
+    /** Maximum number of damage reports that are kept. */
+    private static final int DAMAGE_DESCRIBED_MAX = 1_000;
+
+    private final RecoveryObserver observer;
+    private final List<JournalDamage> damage = new ArrayList<>();
+
+    RecoveryFindings(RecoveryObserver observer) {
+        this.observer = observer;
+    }
+
+    RecoveryObserver observer() {
+        return observer;
+    }
+
+    /** Returns the damage in log order. */
+    List<JournalDamage> damage() {
+        return damage;
+    }
+
+    /** Returns the matching row, or throws if that row refuses the start. */
+    RecoveryTable decide(RecoveryCase situation, String file, long offset, String detail) throws JournalException {
+        RecoveryTable row = RecoveryTable.rowFor(situation);
+        return switch (row.decision()) {
+            case BEGIN, TAKE, STOP, UNKNOWN_SLOT, UNKNOWN_SLOTS -> row;
+            case REFUSE_NOT_FORMATTED,
+                    REFUSE_LOCKED,
+                    REFUSE_FOREIGN,
+                    REFUSE_DAMAGED,
+                    REFUSE_UNSUPPORTED,
+                    REFUSE_PROMISE_LOST -> throw refusal(row, file, offset, detail);
+        };
+    }
+
+    JournalException refusal(RecoveryTable row, String file, long offset, String detail) {
+        observer.refused(row);
+        return new JournalException(
+                row.decision().kind(),
+                "journal file " + file + " at offset " + offset + ": " + detail + " (" + row.label() + ": "
+                        + row.reason() + ")");
+    }
+
+    void report(RecoveryTable row, String file, long offset, @Nullable SlotRange slots, String reason) {
+        // A damaged segment header has no row of its own. It matches the row of an intact record.
+        String kind = row.decision() == RecoveryTable.Decision.TAKE
+                ? RecoveryCase.SegmentState.HEADER_DAMAGED.words
+                : row.label();
+        JournalDamage each = new JournalDamage(file, offset, kind, slots, reason);
+        observer.damage(each, row);
+        if (damage.size() < DAMAGE_DESCRIBED_MAX) {
+            damage.add(each);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.journal;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.Proposal;
+import io.paxos.model.SlotRange;
+import io.paxos.model.SlotSet;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * The slots whose vote or chosen value is unknown because of damage. Callers report records in log order, during
+ * recovery and afterwards. Thread-safe.
+ * <pre>
+ * unknown ── a chosen record of the slot ──▶ known
+ *         ── a vote above the known-chosen mark, at or above the damaged ballot ──▶ known
+ *         ── the floor reaches the slot ──▶ forgotten
+ * </pre>
+ *
+ * <p>At or below the mark, a vote is not enough. Suppose B and C chose x at ballot 5, and A fetched x and lost it. A
+ * late accept at ballot 3 can still get A's vote for y. The mark would then present y as chosen.
+ */
+final class UnknownSlots {
+
+    /** Maximum number of ranges. Beyond it, ranges are merged: the set may be too large, but never too small. */
+    private static final int RANGES_MAX = 1_024;
+
+    private final SlotSet slots = new SlotSet();
+    private final TreeMap<Long, Ballot> damagedBallots = new TreeMap<>();
+
+    /** Records a damaged value whose header is intact. */
+    synchronized void valueLost(long slot, Ballot ballot) {
+        slots.add(new SlotRange(slot, slot));
+        slots.fillGapsBeyond(RANGES_MAX);
+        damagedBallots.merge(slot, ballot, Ballot::max);
+    }
+
+    /** Records the loss of records that may have concerned any of these slots. */
+    synchronized void recordsLost(SlotRange range) {
+        slots.add(range);
+        slots.fillGapsBeyond(RANGES_MAX);
+    }
+
+    synchronized void voted(Proposal vote, long knownChosen) {
+        Ballot damaged = damagedBallots.get(vote.slot());
+        if (vote.slot() > knownChosen && (damaged == null || !damaged.isAbove(vote.ballot()))) {
+            known(vote.slot());
+        }
+    }
+
+    synchronized void known(long slot) {
+        slots.remove(slot);
+        slots.fillGapsBeyond(RANGES_MAX);
+        damagedBallots.remove(slot);
+    }
+
+    synchronized void trimmed(long floor) {
+        slots.removeUpTo(floor);
+        damagedBallots.headMap(floor, true).clear();
+    }
+
+    synchronized boolean isEmpty() {
+        return slots.isEmpty();
+    }
+
+    synchronized boolean contains(long slot) {
+        return slots.contains(slot);
+    }
+
+    /** Returns the unknown range that contains the slot, limited to the given bounds. */
+    synchronized SlotRange around(long slot, long least, long most) {
+        return slots.around(slot, least, most);
+    }
+
+    /** Returns all unknown ranges in ascending order. */
+    synchronized List<SlotRange> ranges() {
+        return slots.ranges();
+    }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.message.Message.ClientRefused;
+import io.paxos.message.Message.Forward;
+import io.paxos.message.Message.ForwardRefused;
+import io.paxos.message.Message.RefusalReason;
+import io.paxos.model.Ballot;
+import io.paxos.model.Command;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Routes commands to the leader. A leader queues them, and a follower forwards them through at most one relay. This
+ * class neither stores nor retries commands, because sessions resend lost ones.
+ */
+final class CommandForwarder {
+
+    private final Memberships memberships;
+    private final Proposer proposer;
+    private final PendingCommands pending;
+    private final FollowedLeader followed;
+    private final Learner learner;
+
+    CommandForwarder(
+            Memberships memberships,
+            Proposer proposer,
+            PendingCommands pending,
+            FollowedLeader followed,
+            Learner learner) {
+        this.memberships = memberships;
+        this.proposer = proposer;
+        this.pending = pending;
+        this.followed = followed;
+        this.learner = learner;
+    }
+
+    /** Handles commands of sessions that are attached to this node. */
+    void onSubmitted(List<Command> commands, EffectsBuilder out) {
+        if (proposer.takesCommands()) {
+            refuseHere(pending.offer(commands), RefusalReason.OVERLOADED, out);
+        } else if (!proposer.isIdle() || followed.ballot().isNone()) {
+            refuseHere(firstOfEach(commands), RefusalReason.NO_LEADER, out);
+        } else {
+            out.sendNow(followed.via(), new Forward(1, commands));
+        }
+    }
+
+    /** Returns the first command of each session. */
+    static List<Command> firstOfEach(List<Command> commands) {
+        Map<SessionId, Command> first = new LinkedHashMap<>();
+        commands.forEach(command -> first.putIfAbsent(command.session(), command));
+        return List.copyOf(first.values());
+    }
+
+    static void refuseHere(List<Command> firsts, RefusalReason reason, EffectsBuilder out) {
+        for (Command first : firsts) {
+            out.notice(new Notice.CommandsRefused(first.session(), first.sequence(), reason));
+        }
+    }
+
+    /** Handles commands that another member forwarded. */
+    void onForward(MemberId from, Forward forward, EffectsBuilder out) {
+        if (proposer.takesCommands()) {
+            proposer.announcePromptly(out);
+            refuse(from.node(), RefusalReason.OVERLOADED, pending.offer(forward.commands()), out);
+            return;
+        }
+        NodeId leader = followed.ballot().owner().node();
+        boolean mayRelay = forward.relays() > 0 && followed.hasDirectContact() && !leader.equals(from.node());
+        if (proposer.isIdle() && mayRelay) {
+            out.sendNow(leader, new Forward(0, forward.commands()));
+        } else {
+            refuse(from.node(), RefusalReason.NO_LEADER, firstOfEach(forward.commands()), out);
+        }
+    }
+
+    /** Returns the ballot of the current leader, or {@link Ballot#NONE} if no live leader is known. */
+    Ballot leader(EffectsBuilder out) {
+        return proposer.isElected() ? proposer.ballot() : followed.liveBallot(out.nowMillis());
+    }
+
+    private void refuse(NodeId to, RefusalReason reason, List<Command> firsts, EffectsBuilder out) {
+        for (Command first : firsts) {
+            Ballot leader = leader(out);
+            out.sendNow(
+                    to,
+                    first.session().owner() == 0
+                            ? new ClientRefused(
+                                    reason, first.session(), first.sequence(), leader, learner.knownChosen())
+                            : new ForwardRefused(
+                                    reason,
+                                    first.sequence(),
+                                    originOf(first.session()),
+                                    leader,
+                                    learner.knownChosen()));
+        }
+    }
+
+    private MemberId originOf(SessionId session) {
+        boolean node = session.owner() > 0 && session.owner() <= NodeId.NUMBER_MAX && session.tag() != 0;
+        return node
+                ? new MemberId(new NodeId((int) session.owner()), new Incarnation(session.tag()))
+                : memberships.self();
+    }
+
+    /** Reports a refusal of a client's commands to the driver. A relay does not pass such a refusal on. */
+    static void onRefused(ClientRefused refused, EffectsBuilder out) {
+        out.notice(new Notice.CommandsRefused(refused.session(), refused.firstSequence(), refused.reason()));
+    }
+
+    /** Reports a refusal for this node's session, or relays it to the member that owns the session. */
+    void onRefused(MemberId from, ForwardRefused refused, EffectsBuilder out) {
+        if (refused.origin().equals(memberships.self())) {
+            out.notice(new Notice.CommandsRefused(
+                    SessionId.ofNode(memberships.self()), refused.firstSequence(), refused.reason()));
+        } else if ((memberships.isVoter(refused.origin()) || memberships.mayFollow(refused.origin()))
+                && !refused.origin().node().equals(from.node())) {
+            out.sendNow(refused.origin().node(), refused);
+        }
+    }
+}

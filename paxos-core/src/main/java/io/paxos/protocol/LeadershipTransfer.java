@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.message.Message.LeadershipOffer;
+import io.paxos.model.Ballot;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.Notice.TransferFinished.Result;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Transfers leadership in about two round trips and one force, without waiting for an election timeout. A transfer
+ * starts when the leader's disk is slow or full, when the application requests it, or when the node closes.
+ * <pre>
+ *         unable to lead, or on request               window empty, or half a timeout elapsed
+ *   NONE ───────────────────────────────────▶ DRAINING ─────────────────────────────────────▶ OFFERED
+ *    ▲      takes no commands, opens no slot     │      repeats the offer each heartbeat, to      │
+ *    │                                           │      another member if the target is silent    │
+ *    │                                           │                                                │
+ *    ├── no successor: continues to lead ────────┘                                                │
+ *    ├── any member promises a higher ballot: transferred ────────────────────────────────────────┤
+ *    └── an election timeout since the start: resigns ────────────────────────────────────────────┘
+ * </pre>
+ *
+ * <p>An offer is only a hint. Its receiver prepares a ballot of its own, which acceptors treat like any higher ballot.
+ * A late, duplicated or forged offer costs an election at worst.
+ *
+ * <p>An offer cannot be withdrawn: B may have accepted it and received C's promise before leader A notices. So A does
+ * not answer a rejection with a higher ballot, as a leader normally does. Its successor probably caused the rejection.
+ *
+ * <p>A slow leader transfers only to a member that reported good health, and continues to lead while there is none. All
+ * disks may be slow at once, and a slow leader is better than none. A leader that may not vote always resigns.
+ */
+final class LeadershipTransfer {
+
+    private enum State {
+        NONE,
+        DRAINING,
+        OFFERED
+    }
+
+    private final Timing timing;
+    private final MemberHealth health;
+    private final LostValues lostValues;
+    private final Learner learner;
+    private final FollowedLeader followed;
+    private final CatchUp catchUp;
+    private final Proposer proposer;
+    private final ReadRounds readRounds;
+    private final LeaseGrants grants;
+    private final SplittableRandom random;
+
+    private State state = State.NONE;
+    private Ballot ballot = Ballot.NONE;
+    private long nonce;
+    private long beganMillis;
+    private long repeatMillis;
+    private @Nullable NodeId wanted;
+    private NodeId target = NodeId.NONE;
+
+    /** Nonce of the last accepted offer. Repetitions of that offer are ignored. */
+    private long takenNonce;
+
+    LeadershipTransfer(
+            Timing timing,
+            MemberHealth health,
+            LostValues lostValues,
+            Learner learner,
+            FollowedLeader followed,
+            CatchUp catchUp,
+            Proposer proposer,
+            ReadRounds readRounds,
+            LeaseGrants grants,
+            SplittableRandom random) {
+        this.timing = timing;
+        this.health = health;
+        this.lostValues = lostValues;
+        this.learner = learner;
+        this.followed = followed;
+        this.catchUp = catchUp;
+        this.proposer = proposer;
+        this.readRounds = readRounds;
+        this.grants = grants;
+        this.random = random;
+    }
+
+    // ---- the leader's side -----------------------------------------------------------------------------------
+
+    /**
+     * Starts a transfer that the application requested.
+     *
+     * @param to the new leader, or null for the best successor
+     */
+    void onRequest(@Nullable NodeId to, EffectsBuilder out) {
+        if (state != State.NONE) {
+            return; // the transfer in progress reports its outcome
+        }
+        if (!proposer.isElected()) {
+            out.notice(new Notice.TransferFinished(NodeId.NONE, Result.NOT_LEADING));
+        } else if (successor(to, out) == null) {
+            out.notice(new Notice.TransferFinished(to == null ? NodeId.NONE : to, Result.NOBODY_FIT));
+        } else {
+            begin(to, out);
+        }
+    }
+
+    /** Starts a transfer if the leader is unhealthy. Also repeats the offer and enforces the timeout. */
+    void onTime(EffectsBuilder out) {
+        if (state == State.NONE) {
+            boolean unfit = proposer.isElected() && !health.canLead();
+            if (unfit && (!health.mayVote() || successor(null, out) != null)) {
+                begin(null, out);
+            }
+        } else if (!stillLeads()) {
+            return; // finishStep ends the transfer
+        } else if (out.nowMillis() - beganMillis >= timing.electionTimeoutMaxMillis()) {
+            end(Result.NOT_TAKEN, out);
+            proposer.stepDown();
+        } else if (state == State.OFFERED && out.nowMillis() >= repeatMillis) {
+            if (responsiveSuccessor(target, out) == null) {
+                MemberId instead = responsiveSuccessor(wanted, out);
+                target = instead == null ? target : instead.node();
+            }
+            offer(out);
+        }
+    }
+
+    /**
+     * Selects the successor, preferring members that answered the latest heartbeats. The others may have just closed,
+     * for example because the application shuts down all its nodes.
+     */
+    private @Nullable MemberId successor(@Nullable NodeId only, EffectsBuilder out) {
+        MemberId best = responsiveSuccessor(only, out);
+        return best != null ? best : proposer.successor(only, timing.electionTimeoutMinMillis(), out.nowMillis());
+    }
+
+    private @Nullable MemberId responsiveSuccessor(@Nullable NodeId only, EffectsBuilder out) {
+        return proposer.successor(only, 2 * timing.heartbeatMillis(), out.nowMillis());
+    }
+
+    private void begin(@Nullable NodeId to, EffectsBuilder out) {
+        state = State.DRAINING;
+        ballot = proposer.ballot();
+        nonce = random.nextLong(1, Long.MAX_VALUE);
+        beganMillis = out.nowMillis();
+        wanted = to;
+        target = NodeId.NONE;
+        proposer.drain(true);
+        out.notice(new Notice.TransferStarted(ballot));
+    }
+
+    /** Ends the transfer if leadership is lost, or sends the offer once the window has drained. */
+    void finishStep(EffectsBuilder out) {
+        if (state == State.NONE) {
+            return;
+        }
+        if (!stillLeads()) {
+            end(proposer.highestSeen().isAbove(ballot) ? Result.TAKEN : Result.NOT_TAKEN, out);
+        } else if (state == State.DRAINING) {
+            boolean drainTimedOut = 2 * (out.nowMillis() - beganMillis) >= timing.electionTimeoutMaxMillis();
+            if (proposer.openSlots() == 0 || drainTimedOut) {
+                chooseTarget(drainTimedOut, out);
+            }
+        }
+    }
+
+    private void chooseTarget(boolean drainTimedOut, EffectsBuilder out) {
+        MemberId best = successor(wanted, out);
+        if (best != null) {
+            state = State.OFFERED;
+            target = best.node();
+            offer(out);
+        } else if (drainTimedOut) {
+            end(Result.NOBODY_FIT, out);
+            if (health.mayVote()) {
+                proposer.drain(false);
+            } else {
+                proposer.stepDown();
+            }
+        }
+    }
+
+    /** Surrenders the lease before sending the offer, because the successor may then choose values at any time. */
+    private void offer(EffectsBuilder out) {
+        readRounds.surrender(out);
+        long needed = lostValues.servablePrefix(1, learner.knownChosen()); // this member can serve only this prefix
+        out.sendNow(target, new LeadershipOffer(ballot, nonce, needed));
+        repeatMillis = out.nowMillis() + timing.heartbeatMillis();
+    }
+
+    private boolean stillLeads() {
+        return proposer.isElected() && proposer.ballot().equals(ballot);
+    }
+
+    private void end(Result result, EffectsBuilder out) {
+        state = State.NONE;
+        out.notice(new Notice.TransferFinished(target, result));
+    }
+
+    boolean isActive() {
+        return state != State.NONE;
+    }
+
+    // ---- the successor's side --------------------------------------------------------------------------------
+
+    /**
+     * Starts phase 1 if the offer comes from the directly followed leader at its current ballot. This replica first
+     * catches up with that leader, because the cluster would otherwise wait while it fetches.
+     */
+    void onOffer(MemberId from, LeadershipOffer offer, EffectsBuilder out) {
+        boolean ofOwnLeader = offer.ballot().equals(followed.ballot())
+                && offer.ballot().owner().equals(from)
+                && followed.hasDirectContact();
+        if (!ofOwnLeader || !proposer.isIdle() || !health.canLead() || offer.nonce() == takenNonce) {
+            return;
+        }
+        if (learner.knownChosen() < offer.knownChosen()) {
+            catchUp.requestSoon(offer.knownChosen());
+            return; // the offer is repeated
+        }
+        readRounds.surrenderedBy(offer.ballot(), out);
+        if (grants.isBound(out.nowMillis())) {
+            return; // after a restart, a forgotten lease may still be valid
+        }
+        takenNonce = offer.nonce();
+        proposer.begin(out);
+    }
+}

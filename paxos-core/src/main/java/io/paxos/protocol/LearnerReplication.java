@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.message.Message.ChosenValues;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Pushes chosen values to learners and tracks their progress. Every voter tracks progress, but only the leader pushes.
+ * <pre>
+ *   silent ── reports its prefix ─────▶ pushed to ── a page is in flight ──▶ must pull
+ *      ▲                                  │    ▲                              │
+ *      └── silent for an election timeout ┴────┼──────────────────────────────┤
+ *                                              └── acknowledges the values ───┘
+ * </pre>
+ *
+ * <p>At most one page per learner is unacknowledged. Further values are skipped, and the learner fetches them from any
+ * voter ({@link CatchUp}). So a slow or unavailable learner costs one page of memory and never delays the leader.
+ */
+final class LearnerReplication {
+
+    private static final class PushState {
+        private long knownChosen;
+        private long lastContactMillis = -1;
+        private final TreeMap<Long, Integer> inFlight = new TreeMap<>();
+        private long bytes;
+    }
+
+    private final Timing timing;
+    private final ProtocolLimits limits;
+    private final TreeMap<NodeId, PushState> learners = new TreeMap<>();
+
+    LearnerReplication(Timing timing, ProtocolLimits limits, Memberships memberships) {
+        this.timing = timing;
+        this.limits = limits;
+        for (NodeId learner : memberships.learners()) {
+            learners.put(learner, new PushState());
+        }
+    }
+
+    /** Records a learner's prefix. The prefix can shrink if the learner has lost its directory. */
+    void onProgress(NodeId learner, long knownChosen, long nowMillis) {
+        PushState reached = learners.get(learner);
+        if (reached == null) {
+            return;
+        }
+        reached.knownChosen = knownChosen;
+        reached.lastContactMillis = nowMillis;
+        while (!reached.inFlight.isEmpty() && reached.inFlight.firstKey() <= knownChosen) {
+            reached.bytes -= reached.inFlight.pollFirstEntry().getValue();
+        }
+    }
+
+    /**
+     * Sends newly chosen values to each live learner, within its in-flight limit.
+     *
+     * @param chosen the values in ascending slot order
+     */
+    void push(List<Proposal> chosen, long knownChosen, EffectsBuilder out) {
+        if (chosen.isEmpty()) {
+            return;
+        }
+        learners.forEach((learner, reached) -> {
+            boolean live = reached.lastContactMillis >= 0
+                    && out.nowMillis() - reached.lastContactMillis < timing.electionTimeoutMinMillis();
+            List<Proposal> sent = live ? takenBy(reached, chosen) : List.of();
+            if (!sent.isEmpty()) {
+                out.sendNow(learner, new ChosenValues(sent, knownChosen));
+            }
+        });
+    }
+
+    private List<Proposal> takenBy(PushState reached, List<Proposal> chosen) {
+        List<Proposal> sent = new ArrayList<>();
+        for (Proposal each : chosen) {
+            int length = each.value().length();
+            boolean fits = reached.inFlight.isEmpty()
+                    || (reached.inFlight.size() < limits.pageSlotsMax()
+                            && reached.bytes + length <= limits.pageBytesMax());
+            if (fits && each.slot() > reached.knownChosen && reached.inFlight.put(each.slot(), length) == null) {
+                reached.bytes += length;
+                sent.add(each);
+            }
+        }
+        return sent;
+    }
+
+    List<ReplicaStatus.LearnerProgress> progress(long nowMillis) {
+        List<ReplicaStatus.LearnerProgress> progress = new ArrayList<>();
+        learners.forEach((learner, reached) -> progress.add(new ReplicaStatus.LearnerProgress(
+                learner,
+                reached.knownChosen,
+                reached.lastContactMillis < 0 ? -1 : Math.max(0, nowMillis - reached.lastContactMillis))));
+        return progress;
+    }
+}

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.message.Message.CatchUpPage;
+import io.paxos.message.Message.CatchUpRequest;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.DurableState;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.model.SlotRange;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repairs values in the known-chosen prefix that the journal can no longer read. Requests them from other members, as
+ * {@link CatchUp} does, and writes them again.
+ * <pre>
+ *   intact ── the journal finds lost values, at startup or in a read ──▶ requesting the lowest lost range
+ *      ▲                                                                   │ page with the nonce of the request
+ *      ├── all values are repaired ────────────────────────────────────────┤
+ *      │        some are repaired: ask the same member for more ───────────┤
+ *      │        empty page or no answer: wait, then ask another member ────┘
+ * </pre>
+ *
+ * <p>The prefix does not shrink, because the slots stay chosen. If A has lost slot 5 and B slot 9, they repair each
+ * other. If all members have lost a slot, those that have not applied it stall there. No substitute value is ever used.
+ *
+ * <p><b>The others may not know that the slot is chosen.</b> Leader A knew that 5 was chosen, and lost the value. B and
+ * C voted for it but never received the notice. While A leads, B and C request slot 5 indefinitely, and A has no
+ * source. But phase 1 at B or C would recover the value from their votes.
+ *
+ * <p>So a member transfers leadership when a lagging member requests one of its lost values. It starts no election
+ * until the requests stop. Its promises claim no prefix beyond the lost value ({@link LostValues}).
+ */
+final class LostValueRepair {
+
+    private final Timing timing;
+    private final ProtocolLimits limits;
+    private final Learner learner;
+    private final CatchUp catchUp;
+    private final PageRequests requests;
+    private final MemberHealth health;
+    private final LostValues lostValues;
+    private NodeId source = NodeId.NONE;
+    private long notBeforeMillis;
+    private long neededUntilMillis;
+
+    LostValueRepair(
+            DurableState remembered,
+            Timing timing,
+            ProtocolLimits limits,
+            Learner learner,
+            CatchUp catchUp,
+            MemberHealth health,
+            LostValues lostValues,
+            SplittableRandom random) {
+        this.timing = timing;
+        this.limits = limits;
+        this.learner = learner;
+        this.catchUp = catchUp;
+        this.health = health;
+        this.lostValues = lostValues;
+        this.requests = new PageRequests(timing.electionTimeoutMinMillis(), random);
+        remembered.unknown().forEach(this::addLost);
+    }
+
+    /** Records lost values within the prefix. Normal catch-up or new votes replace those above it. */
+    void addLost(SlotRange slots) {
+        long last = Math.min(slots.last(), learner.knownChosen());
+        if (last >= slots.first()) {
+            lostValues.add(new SlotRange(slots.first(), last));
+        }
+    }
+
+    /** Marks this member as unable to lead if the requester is stalled on a value that is lost here. */
+    void onRequest(CatchUpRequest request, EffectsBuilder out) {
+        if (request.knownChosen() < request.slots().first()
+                && lostValues.contains(request.slots().first())) {
+            neededUntilMillis = out.nowMillis() + 2 * timing.electionTimeoutMaxMillis();
+            health.setBlocksOthers(true);
+        }
+    }
+
+    /** Returns the lowest slot with a lost value, or 0. */
+    long lowest() {
+        return lostValues.lowestFrom(1);
+    }
+
+    void onTime(EffectsBuilder out) {
+        if (lostValues.isEmpty() || out.nowMillis() >= neededUntilMillis) {
+            health.setBlocksOthers(false);
+        }
+    }
+
+    /** Stops repairing the slots that a local snapshot covers. */
+    void trimmed(long floor) {
+        lostValues.removeUpTo(floor);
+    }
+
+    /** Sends a request if one is due. Called at the end of each step. */
+    void requestIfNeeded(EffectsBuilder out) {
+        long now = out.nowMillis();
+        boolean due = requests.isInFlight() ? requests.isOverdue(now) : now >= notBeforeMillis;
+        if (!lostValues.isEmpty() && due) {
+            SlotRange lost = lostValues.lowest();
+            ask(lost == null ? null : catchUp.sourceFor(lost.first(), source), out);
+        }
+    }
+
+    private void ask(@Nullable NodeId from, EffectsBuilder out) {
+        SlotRange lost = lostValues.lowest();
+        if (from == null || lost == null) {
+            requests.end();
+            notBeforeMillis = out.nowMillis() + timing.heartbeatMillis();
+            return;
+        }
+        source = from;
+        long nonce = requests.begin(out.nowMillis());
+        long last = Math.min(lost.last(), lost.first() + limits.pageSlotsMax() - 1);
+        out.sendNow(from, new CatchUpRequest(nonce, new SlotRange(lost.first(), last), learner.knownChosen()));
+    }
+
+    void onPage(MemberId from, CatchUpPage page, EffectsBuilder out) {
+        PageRequests.Answer answer = requests.answered(page.nonce(), out.nowMillis());
+        if (answer == PageRequests.Answer.UNKNOWN) {
+            return;
+        }
+        List<Proposal> values = page.chosen();
+        for (Proposal value : values) {
+            if (lostValues.remove(value.slot())) {
+                out.write(new DurableRecord.Chosen(value));
+                out.notice(new Notice.ValueRepaired(value.slot(), from));
+            }
+        }
+        if (page.floor() >= page.from()) {
+            out.notice(new Notice.SnapshotNeeded(from.node(), page.floor()));
+        }
+        if (answer == PageRequests.Answer.LATE) {
+            return; // a newer request is in flight
+        }
+        if (values.isEmpty()) {
+            notBeforeMillis = out.nowMillis() + timing.heartbeatMillis();
+        } else if (!lostValues.isEmpty()) {
+            ask(from.node(), out);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+/**
+ * Decides what this replica may do, based on its disk health and its lost values.
+ * <pre>
+ *                        leads, canvasses,   promises, votes,
+ *                        accepts offers      catches up
+ *   healthy                    yes                yes
+ *   slow disk                  no                 yes        its answers are late
+ *   full disk                  no                 no         earlier promises and votes stay valid
+ *   write backlog              yes                yes        but opens no slots
+ *   lost a needed value        no                 yes        another leader must recover the value
+ * </pre>
+ */
+final class MemberHealth {
+
+    private boolean fitToLead = true;
+    private boolean mayVote = true;
+    private boolean keepsUp = true;
+    private boolean blocksOthers;
+
+    void changed(Event.HealthChanged now) {
+        fitToLead = now.fitToLead();
+        mayVote = now.mayVote();
+        keepsUp = now.keepsUp();
+    }
+
+    /** Sets whether other members are stalled because this one lost a value. See {@link LostValueRepair}. */
+    void setBlocksOthers(boolean now) {
+        blocksOthers = now;
+    }
+
+    /** Whether this replica may start an election or continue to lead. */
+    boolean canLead() {
+        return fitToLead && mayVote && !blocksOthers;
+    }
+
+    /**
+     * Whether a leader may open slots. The followers can form a quorum without the leader's disk. So a slow leader that
+     * has no successor would otherwise queue writes without bound.
+     */
+    boolean mayOpenSlots() {
+        return keepsUp;
+    }
+
+    /** Whether this replica may write promises, votes and values. */
+    boolean mayVote() {
+        return mayVote;
+    }
+}

@@ -1,0 +1,307 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.message.Message;
+import io.paxos.message.Message.CatchUpPage;
+import io.paxos.message.Message.CatchUpRequest;
+import io.paxos.message.Message.ChosenNotice;
+import io.paxos.message.Message.ChosenValues;
+import io.paxos.message.Message.ClientRefused;
+import io.paxos.message.Message.FollowAnswer;
+import io.paxos.message.Message.FollowRequest;
+import io.paxos.message.Message.Forward;
+import io.paxos.message.Message.ForwardRefused;
+import io.paxos.message.Message.FoundingActivation;
+import io.paxos.message.Message.Heartbeat;
+import io.paxos.message.Message.Learned;
+import io.paxos.message.Message.ReadPointAnswer;
+import io.paxos.message.Message.ReadPointRequest;
+import io.paxos.message.Message.RefusalReason;
+import io.paxos.model.Ballot;
+import io.paxos.model.Command;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
+import io.paxos.model.SlotRange;
+import io.paxos.protocol.Event.ReadPointWanted;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica without a vote: a learner, or a node whose directory replaces a lost one. The latter must not vote, because
+ * the promises and votes in the lost directory are unknown. Neither ever promises, proposes, canvasses or counts in a
+ * quorum. The replica polls one voter at a time, fetches the chosen values and emits them.
+ * <pre>
+ *   fresh ── a voter answers: its founding is adopted and activated in one write ── forced ──▶ following
+ *
+ *   following   polls the same voter each heartbeat; polls the next if that one is silent or knows no leader
+ *   learner     while it receives the leader's heartbeats, polls the voters in rotation and less often
+ * </pre>
+ *
+ * <p>Voters address nodes, not incarnations. So heartbeats, prepares and accepts for the lost incarnation arrive here,
+ * and get no answer. Heartbeats and chosen notices reveal the sender's prefix, which triggers a fetch before the next
+ * poll. A notice proves no value here, because this replica has no votes.
+ *
+ * <p>The leader also pushes chosen values to a learner ({@link LearnerReplication}). The learner acknowledges them once they are
+ * durable, and fetches any that it missed. It reports its prefix to all voters each heartbeat, so they can fetch from
+ * it.
+ *
+ * <p>{@link CatchUp} requests one page at a time, which bounds the load on the voters. Commands go to the leader, or
+ * through the voter that last named the leader.
+ */
+final class NonVotingReplica {
+
+    private final MemberId self;
+    private final FoundingPlan plan;
+    private final Timing timing;
+    private final List<NodeId> others;
+    private final Learner learner;
+    private final CatchUp catchUp;
+    private final LostValueRepair repair;
+    private @Nullable Founding founding;
+    private boolean activated;
+
+    /** Whether the activation is durable, so that the journal accepts values. */
+    private boolean active;
+
+    /** The voter being polled. */
+    private NodeId source = NodeId.NONE;
+
+    private boolean answered;
+    private boolean asked;
+    private long askedMillis;
+
+    private final FollowedLeader followed;
+    private long reportedMillis = -1;
+    private Ballot reportedLeader = Ballot.NONE;
+    private long lastKnownChosen;
+
+    NonVotingReplica(
+            DurableState remembered, FoundingPlan plan, Timing timing, ProtocolLimits limits, MemberHealth fitness, long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        this.self = remembered.self();
+        this.plan = plan;
+        this.timing = timing;
+        this.founding = remembered.founding();
+        this.activated = remembered.activated();
+        this.active = remembered.activated();
+        FoundingPlan inForce = founding == null ? plan : FoundingPlan.of(founding.membership());
+        this.others = inForce.voters().stream()
+                .filter(node -> !node.equals(self.node()))
+                .toList();
+        followed = new FollowedLeader(timing);
+        learner = new Learner(remembered, new OpenVotes(List.of()), limits.openVotesMax(), fitness);
+        catchUp = new CatchUp(timing, limits, self, learner, random.split());
+        repair = new LostValueRepair(remembered, timing, limits, learner, catchUp, fitness, new LostValues(), random.split());
+        lastKnownChosen = learner.knownChosen();
+    }
+
+    void onTime(EffectsBuilder out) {
+        long now = out.nowMillis();
+        followed.forgetIfSilent(now);
+        boolean leaderIsLive = followed.isLive(now);
+        long pollIntervalMillis =
+                answered && !leaderIsLive ? timing.heartbeatMillis() : timing.electionTimeoutMinMillis();
+        if (!asked || now - askedMillis >= pollIntervalMillis) {
+            if (!answered || leaderIsLive || followed.ballot().isNone()) {
+                source = next();
+            }
+            asked = true;
+            answered = false;
+            askedMillis = now;
+            if (!source.isNone()) {
+                out.sendNow(source, new FollowRequest(adoptedId()));
+            }
+        }
+        if (active && isLearner() && (reportedMillis < 0 || now - reportedMillis >= timing.heartbeatMillis())) {
+            reportedMillis = now;
+            for (NodeId other : others) {
+                out.sendAfterWrites(other, new Learned(learner.knownChosen()));
+            }
+        }
+    }
+
+    /** The next node after the one asked last, in cyclic order. */
+    private NodeId next() {
+        for (NodeId node : others) {
+            if (node.compareTo(source) > 0) {
+                return node;
+            }
+        }
+        return others.isEmpty() ? NodeId.NONE : others.get(0);
+    }
+
+    void onMessage(MemberId from, Message message, EffectsBuilder out) {
+        if (message instanceof FollowAnswer answer) {
+            onAnswer(from, answer, out);
+        } else if (message instanceof FoundingActivation activation && from.equals(self)) {
+            if (!active && activation.id().equals(adoptedId())) {
+                active = true;
+                out.notice(isLearner() ? new Notice.FollowsAsLearner(activation.id()) : new Notice.FollowsWithoutVote(activation.id()));
+            }
+        } else if (active && isLearner() && message instanceof CatchUpRequest request) {
+            catchUp.onRequest(from, request, out);
+        } else if (!active || !isVoter(from)) {
+            return;
+        } else if (message instanceof CatchUpPage page) {
+            catchUp.onPeerPrefix(from, page.knownChosen());
+            catchUp.onPage(from, page, out);
+            repair.onPage(from, page, out);
+        } else if (message instanceof ChosenNotice notice) {
+            onPeerPrefix(from, notice.knownChosen());
+        } else if (message instanceof ChosenValues values && isLearner()) {
+            onValues(from, values, out);
+        } else if (message instanceof Heartbeat heartbeat) {
+            if (isLearner() && heartbeat.ballot().owner().equals(from)) {
+                followed.onHeartbeat(heartbeat.ballot(), heartbeat.hasQuorum(), out.nowMillis());
+            }
+            onPeerPrefix(from, heartbeat.knownChosen());
+        } else if (message instanceof ReadPointAnswer answer && answer.origin().equals(self.node())) {
+            out.notice(new Notice.ReadPointReady(answer.nonce(), answer.point(), 0));
+        } else if (message instanceof ForwardRefused refused && refused.origin().equals(self)) {
+            out.notice(new Notice.CommandsRefused(SessionId.ofNode(self), refused.firstSequence(), refused.reason()));
+        } else if (message instanceof ClientRefused refused) {
+            CommandForwarder.onRefused(refused, out);
+        }
+    }
+
+    /** Learns and acknowledges the values that the leader pushed. */
+    private void onValues(MemberId from, ChosenValues values, EffectsBuilder out) {
+        for (Proposal chosen : values.chosen()) {
+            learner.learn(chosen, out);
+        }
+        out.sendAfterWrites(from.node(), new Learned(learner.knownChosen()));
+        onPeerPrefix(from, values.knownChosen());
+    }
+
+    /** Whether the adopted membership lists this node as a learner. */
+    private boolean isLearner() {
+        Founding mine = founding;
+        return mine != null && mine.membership().isLearner(self.node());
+    }
+
+    private boolean isVoter(MemberId from) {
+        Founding mine = founding;
+        return mine != null && mine.membership().isVoter(from);
+    }
+
+    private void onAnswer(MemberId from, FollowAnswer answer, EffectsBuilder out) {
+        Founding theirs = answer.founding();
+        Founding mine = founding;
+        if (!theirs.membership().isVoter(from)) {
+            return;
+        }
+        if (mine != null && !mine.id().equals(theirs.id())) {
+            out.notice(new Notice.MustStop(from + " belongs to founding " + theirs.id() + " but this node follows "
+                    + mine.id() + ": the cluster was founded again; reformat this node's directory"));
+            return;
+        }
+        if (mine == null && !plan.matches(theirs.membership())) {
+            out.notice(new Notice.MustStop(PlanMismatch.ofNewNode(self.node(), from.node(), theirs.membership())));
+            return;
+        }
+        adopt(theirs, out);
+        answered |= from.node().equals(source);
+        if (!answer.leader().isNone()) {
+            followed.onLeaderNamed(from.node(), answer.leader(), out.nowMillis());
+        } else if (from.node().equals(followed.via())) {
+            followed.forget();
+        }
+        onPeerPrefix(from, answer.knownChosen());
+    }
+
+    /** Records a voter's prefix and schedules an immediate fetch of the missing values. */
+    private void onPeerPrefix(MemberId from, long knownChosen) {
+        catchUp.onPeerPrefix(from, knownChosen);
+        catchUp.requestSoon(knownChosen);
+    }
+
+    /** Adopts and activates a voter's founding. Only activated voters answer, so all voters have adopted it. */
+    private void adopt(Founding theirs, EffectsBuilder out) {
+        if (founding == null) {
+            founding = theirs;
+            out.write(new DurableRecord.FoundingAdopted(theirs));
+        }
+        if (!activated) { // a crash may have left only the adoption on disk
+            activated = true;
+            out.write(new DurableRecord.FoundingActivated(theirs.id()));
+            out.sendAfterWrites(self.node(), new FoundingActivation(theirs.id()));
+        }
+    }
+
+    /** Forwards commands of sessions that are attached to this node. */
+    void onSubmitted(List<Command> commands, EffectsBuilder out) {
+        if (active && !followed.ballot().isNone()) {
+            out.sendNow(followed.via(), new Forward(1, commands));
+        } else {
+            CommandForwarder.refuseHere(CommandForwarder.firstOfEach(commands), RefusalReason.NO_LEADER, out);
+        }
+    }
+
+    /** Requests a read point from the leader, directly or through a relay. */
+    void onReadPointWanted(ReadPointWanted wanted, EffectsBuilder out) {
+        if (active && !followed.ballot().isNone() && !wanted.byLease()) {
+            out.sendNow(followed.via(), new ReadPointRequest(1, self.node(), wanted.nonce()));
+        }
+    }
+
+    /** Records chosen values that the journal can no longer read. */
+    void onValuesUnknown(SlotRange slots) {
+        repair.addLost(slots);
+    }
+
+    void onSnapshotTaken(long floor, EffectsBuilder out) {
+        learner.trim(floor, out);
+        repair.trimmed(floor);
+    }
+
+    void onSnapshotInstalled(long slot, long agreedTimeMillis, EffectsBuilder out) {
+        learner.install(slot, agreedTimeMillis, out);
+        repair.trimmed(slot);
+    }
+
+    void finishStep(EffectsBuilder out) {
+        learner.advance(out);
+        if (active) {
+            catchUp.requestIfNeeded(out);
+            repair.requestIfNeeded(out);
+            learner.mark(out, timing.retransmitMillis());
+        }
+        if (!followed.ballot().equals(reportedLeader)) {
+            reportedLeader = followed.ballot();
+            out.notice(new Notice.LeaderChanged(reportedLeader, false));
+        }
+        InvariantViolation.require(
+                learner.knownChosen() >= lastKnownChosen, "the known-chosen prefix went back", learner.knownChosen());
+        lastKnownChosen = learner.knownChosen();
+    }
+
+    private FoundingId adoptedId() {
+        Founding mine = founding;
+        return mine == null ? FoundingId.NONE : mine.id();
+    }
+
+    ReplicaStatus status() {
+        boolean learns = founding == null ? plan.isLearner(self.node()) : isLearner();
+        return new ReplicaStatus(
+                learns ? ReplicaStatus.Role.LEARNER : ReplicaStatus.Role.FOLLOWER_WITHOUT_VOTE,
+                adoptedId(),
+                active ? List.of() : others,
+                Ballot.NONE,
+                followed.ballot(),
+                learner.knownChosen(),
+                learner.knownChosen(),
+                0,
+                0,
+                repair.lowest(),
+                Math.max(catchUp.highestReported(), learner.knownChosen()),
+                List.of());
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+/**
+ * The size limits of the core. Excess input is refused with a reason, or dropped if the protocol retransmits it.
+ *
+ * @param inFlightSlotsMax slots that a leader keeps open at once; the membership's α also limits them
+ * @param batchBytesMax size of a slot's value; a single command may fill it
+ * @param batchCommandsMax commands in a slot's value
+ * @param pendingBytesMax total size of the commands that wait at the leader for a slot
+ * @param pageBytesMax size of a promise page, a catch-up page or a forward; at least {@code batchBytesMax}
+ * @param pageSlotsMax slots in a page
+ * @param openVotesMax votes that an acceptor holds above its known-chosen prefix; further accepts are dropped. Their
+ *     total size is also limited to 128 full batches
+ */
+public record ProtocolLimits(
+        int inFlightSlotsMax,
+        int batchBytesMax,
+        int batchCommandsMax,
+        long pendingBytesMax,
+        int pageBytesMax,
+        int pageSlotsMax,
+        int openVotesMax) {
+
+    /** 64 slots in flight, batches of 1 MiB and 4,096 commands, 32 MiB pending, pages of 2 MiB and 1,024 slots. */
+    public static final ProtocolLimits DEFAULT = new ProtocolLimits(64, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192);
+
+    public ProtocolLimits {
+        require("inFlightSlotsMax", inFlightSlotsMax, 1, 65_536);
+        require("batchBytesMax", batchBytesMax, 1_024, 64 << 20);
+        require("batchCommandsMax", batchCommandsMax, 1, 65_536);
+        require("pendingBytesMax", pendingBytesMax, batchBytesMax, 1L << 40);
+        require("pageBytesMax", pageBytesMax, batchBytesMax, 128 << 20);
+        require("pageSlotsMax", pageSlotsMax, 1, 65_536);
+        require("openVotesMax", openVotesMax, inFlightSlotsMax, 1 << 20);
+    }
+
+    /**
+     * Maximum bytes in the leader's window; the last opened slot may exceed it. This is half of a transport's default
+     * queue per peer, because an overflow drops frames and costs a retransmission.
+     */
+    long inFlightBytesMax() {
+        return 8L * batchBytesMax;
+    }
+
+    /**
+     * Maximum bytes of an acceptor's votes above its known-chosen prefix; further accepts are dropped. A lagging member
+     * continues to vote, and its prefix may be stalled for a whole snapshot transfer.
+     */
+    long openVotesBytesMax() {
+        return 128L * batchBytesMax;
+    }
+
+    private static void require(String field, long value, long min, long max) {
+        if (value < min || value > max) {
+            throw new IllegalArgumentException(
+                    field + ": " + value + " is outside the allowed range " + min + ".." + max);
+        }
+    }
+}

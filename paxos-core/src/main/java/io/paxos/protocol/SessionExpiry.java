@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+/**
+ * Tracks when the leader must propose a tick to expire sessions. Sessions expire only through the timestamps of
+ * batches. Without ticks, an idle cluster would keep its sessions indefinitely.
+ */
+final class SessionExpiry {
+
+    /** Agreed time of the next expiry, according to the applied log. */
+    private long nextMillis = Long.MAX_VALUE;
+
+    /** Equals {@code nextMillis}, or {@code Long.MAX_VALUE} while a batch that triggers the expiry is in flight. */
+    private long dueMillis = Long.MAX_VALUE;
+
+    void next(long agreedMillis) {
+        nextMillis = agreedMillis;
+        dueMillis = agreedMillis;
+    }
+
+    /** Schedules the tick again for a new leadership, because earlier proposals may be lost. */
+    void onElected() {
+        dueMillis = nextMillis;
+    }
+
+    boolean isDue(long timestampMillis) {
+        return timestampMillis >= dueMillis;
+    }
+
+    /** Records that a batch with this timestamp is in flight. */
+    void proposed(long timestampMillis) {
+        if (timestampMillis >= dueMillis) {
+            dueMillis = Long.MAX_VALUE;
+        }
+    }
+}

@@ -1,0 +1,273 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.message.Message.Accept;
+import io.paxos.message.Message.Accepted;
+import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.model.SlotRange;
+import io.paxos.model.Value;
+import io.paxos.model.VoterSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Runs the leader's phase 2 for a bounded number of open slots, which may be chosen in any order. First proposes the
+ * values that phase 1 requires in the slots of earlier leaders. Then proposes batches of queued commands.
+ *
+ * <p>The local acceptor votes in the same step, but its vote counts only after the force. The followers may vote
+ * earlier, because they do not depend on the leader's disk.
+ */
+final class SlotWindow {
+
+    private static final int RESENDS_PER_ITERATION_MAX = 64;
+
+    /** Upper bound of the retransmission timeout, as a multiple of {@code retransmitMillis}. */
+    private static final int TIMEOUT_FACTOR_MAX = 8;
+
+    private final ProtocolLimits limits;
+    private final Timing timing;
+    private final Memberships memberships;
+    private final Acceptor acceptor;
+    private final Learner learner;
+    private final PendingCommands pending;
+    private final SessionExpiry expiry;
+    private final MemberHealth health;
+    private final TreeMap<Long, OpenSlot> flights = new TreeMap<>();
+    private final TreeMap<Long, Value> recovered = new TreeMap<>();
+    private final LearnerReplication pushes;
+    private final List<Proposal> chosenInStep = new ArrayList<>();
+    private final ChosenNotifier notifier;
+    private long bytesInFlight;
+    private Ballot ballot = Ballot.NONE;
+    private long nextSlot;
+    private long recoveryEnd;
+    private long timeBaseMillis;
+    private long startedMillis;
+
+    /**
+     * The retransmission timeout: twice the time that the last slot took, within bounds. On a slow link, resending
+     * accepts that are still in flight would only add delay.
+     */
+    private long timeoutMillis;
+
+    private static final class OpenSlot {
+        final Proposal proposal;
+        final long openedMillis;
+        VoterSet votes = VoterSet.EMPTY;
+        long sentMillis;
+
+        OpenSlot(Proposal proposal, long openedMillis) {
+            this.proposal = proposal;
+            this.openedMillis = openedMillis;
+            this.sentMillis = openedMillis;
+        }
+    }
+
+    SlotWindow(
+            ProtocolLimits limits,
+            Timing timing,
+            Memberships memberships,
+            Acceptor acceptor,
+            Learner learner,
+            PendingCommands pending,
+            LearnerReplication pushes,
+            SessionExpiry expiry,
+            MemberHealth health) {
+        this.limits = limits;
+        this.timing = timing;
+        this.memberships = memberships;
+        this.acceptor = acceptor;
+        this.learner = learner;
+        this.pending = pending;
+        this.pushes = pushes;
+        this.expiry = expiry;
+        this.health = health;
+        this.notifier = new ChosenNotifier(timing.noticeMillis());
+    }
+
+    /**
+     * Opens the window of a new leader.
+     *
+     * @param values the values that phase 1 requires, by slot; may exceed the window size
+     * @param next the first free slot
+     * @param timeBase the minimum timestamp of new batches
+     */
+    void start(Ballot ballot, SortedMap<Long, Value> values, long next, long timeBase, long nowMillis) {
+        clear();
+        this.ballot = ballot;
+        recovered.putAll(values);
+        nextSlot = next;
+        timeBaseMillis = timeBase;
+        startedMillis = nowMillis;
+        timeoutMillis = timing.retransmitMillis();
+        expiry.onElected();
+        // A no-op at the new ballot shows that the leader can get values chosen, even without commands.
+        recovered.put(nextSlot, Batch.noOp(timeBase).encode());
+        recoveryEnd = nextSlot;
+        nextSlot++;
+    }
+
+    void clear() {
+        flights.clear();
+        bytesInFlight = 0;
+        recovered.clear();
+        chosenInStep.clear();
+        notifier.clear();
+    }
+
+    private boolean hasCapacity() {
+        return flights.size() < limits.inFlightSlotsMax()
+                && bytesInFlight < limits.inFlightBytesMax()
+                && health.mayOpenSlots();
+    }
+
+    /** Whether {@link #fill} would open a slot for anything but a tick. */
+    boolean hasWork() {
+        return hasCapacity() && (!recovered.isEmpty() || (!pending.isEmpty() && mayPropose(nextSlot)));
+    }
+
+    /** Opens slots while there is capacity: recovered values first, then queued commands. */
+    void fill(EffectsBuilder out) {
+        while (hasCapacity()) {
+            if (!recovered.isEmpty()) {
+                long slot = recovered.firstKey();
+                if (!learner.knows(slot) && !mayPropose(slot)) {
+                    return;
+                }
+                Value value = recovered.remove(slot);
+                if (value != null && !learner.knows(slot)) {
+                    open(new Proposal(slot, ballot, value), out);
+                }
+            } else if (!pending.isEmpty() && mayPropose(nextSlot)) {
+                propose(pending.takeBatch(), out);
+            } else if (expiry.isDue(timestamp(out)) && mayPropose(nextSlot)) {
+                propose(List.of(Command.tick()), out);
+            } else {
+                return;
+            }
+        }
+    }
+
+    private void propose(List<Command> commands, EffectsBuilder out) {
+        long stamp = timestamp(out);
+        expiry.proposed(stamp);
+        open(new Proposal(nextSlot, ballot, new Batch(0, stamp, 0, commands).encode()), out);
+        nextSlot++;
+    }
+
+    /** Returns the agreed time: the highest timestamp recovered from the log, plus the time since the window opened. */
+    private long timestamp(EffectsBuilder out) {
+        return timeBaseMillis + (out.nowMillis() - startedMillis);
+    }
+
+    /** A leader proposes slot s only when it knows every slot ≤ s − α chosen. */
+    private boolean mayPropose(long slot) {
+        return slot <= learner.knownChosen() + memberships.forSlot(slot).alpha();
+    }
+
+    private void open(Proposal proposal, EffectsBuilder out) {
+        flights.put(proposal.slot(), new OpenSlot(proposal, out.nowMillis()));
+        bytesInFlight += proposal.value().length();
+        Accept accept = new Accept(proposal);
+        for (NodeId other : memberships.others()) {
+            out.sendNow(other, accept);
+        }
+        acceptor.onAccept(acceptor.self(), accept, out);
+    }
+
+    /** Counts votes at this ballot for open slots. Each voter in the slot's membership counts once. */
+    void onAccepted(MemberId from, Accepted accepted, EffectsBuilder out) {
+        if (!accepted.ballot().equals(ballot)) {
+            return;
+        }
+        SlotRange slots = accepted.slots();
+        List<OpenSlot> voted = new ArrayList<>(
+                flights.subMap(slots.first(), true, slots.last(), true).values());
+        for (OpenSlot flight : voted) {
+            long slot = flight.proposal.slot();
+            flight.votes = memberships.add(slot, flight.votes, from);
+            if (memberships.isPhase2Quorum(slot, flight.votes)) {
+                flights.remove(slot);
+                bytesInFlight -= flight.proposal.value().length();
+                recordDuration(out.nowMillis() - flight.openedMillis);
+                learner.learn(flight.proposal, out);
+                chosenInStep.add(flight.proposal);
+            }
+        }
+    }
+
+    private void recordDuration(long millis) {
+        long maxMillis = TIMEOUT_FACTOR_MAX * timing.retransmitMillis();
+        timeoutMillis = Math.min(maxMillis, Math.max(timing.retransmitMillis(), 2 * millis));
+    }
+
+    /** Closes slots that were learned through catch-up or a notice. */
+    void removeChosen() {
+        while (!flights.isEmpty() && flights.firstKey() <= learner.knownChosen()) {
+            bytesInFlight -=
+                    flights.pollFirstEntry().getValue().proposal.value().length();
+        }
+    }
+
+    /** Pushes the values chosen in this step to the learners, and notifies the voters if a notice is due. */
+    void announce(boolean atOnce, EffectsBuilder out) {
+        boolean recovers = false; // announce recovery at once, because callers have already waited for a leader
+        for (Proposal each : chosenInStep) {
+            notifier.chosen(each.slot(), out.nowMillis());
+            recovers |= each.slot() <= recoveryEnd;
+        }
+        pushes.push(chosenInStep, learner.knownChosen(), out);
+        chosenInStep.clear();
+        if (notifier.isDue(atOnce || recovers, out.nowMillis())) {
+            notifier.send(ballot, learner.knownChosen(), memberships.others(), out);
+        }
+    }
+
+    /** Resends overdue accepts to the voters that have not voted. */
+    void retransmit(EffectsBuilder out) {
+        int resends = 0;
+        for (OpenSlot flight : flights.values()) {
+            if (out.nowMillis() - flight.sentMillis < timeoutMillis) {
+                continue;
+            }
+            flight.sentMillis = out.nowMillis();
+            long slot = flight.proposal.slot();
+            for (MemberId voter : memberships.forSlot(slot).voters()) {
+                int index = memberships.forSlot(slot).indexOf(voter);
+                if (flight.votes.contains(index)) {
+                    continue;
+                }
+                if (!voter.equals(memberships.self())) {
+                    out.sendNow(voter.node(), new Accept(flight.proposal));
+                } else if (!acceptor.hasVoted(flight.proposal)) {
+                    // The local acceptor had no capacity when the slot opened, and the quorum may need its vote.
+                    acceptor.onAccept(voter, new Accept(flight.proposal), out);
+                }
+            }
+            if (++resends >= RESENDS_PER_ITERATION_MAX) {
+                return;
+            }
+        }
+    }
+
+    /** First slot that is free for a new batch. */
+    long nextSlot() {
+        return nextSlot;
+    }
+
+    int openSlots() {
+        return flights.size();
+    }
+
+    /** Whether the open slots of earlier leaders and one new slot of this ballot are known chosen. */
+    boolean isRecovered() {
+        return learner.knownChosen() >= recoveryEnd;
+    }
+}

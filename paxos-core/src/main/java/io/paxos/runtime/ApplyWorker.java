@@ -1,0 +1,303 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.driver.AppliedReport;
+import io.paxos.driver.LogApplier;
+import io.paxos.driver.ApplyTask;
+import io.paxos.driver.InstallResult;
+import io.paxos.driver.ReadBatchResult;
+import io.paxos.model.Proposal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies chosen slots in order, and runs the tasks between them: snapshots, reads and session attachments. A lock lets
+ * one thread at a time use the state machine.
+ *
+ * <p>The apply thread normally does this work, because a state machine may be slow. For a fast one, two thread switches
+ * cost more than {@code apply}. With {@link io.paxos.StateMachine#appliesQuickly}, the thread that ran the core
+ * therefore applies small batches itself, after the iteration.
+ *
+ * <pre>
+ *   iteration ── fast state machine, small batch, only slots ──▶ applied by the same (borrowed) thread
+ *       └─────── otherwise ──▶ queued ─────────────────────────▶ applied by the apply thread
+ * </pre>
+ *
+ * <p>No task is missed, because a thread checks the queue again after it releases the lock. If the state machine proves
+ * slow, only the apply thread calls it until it is fast again.
+ */
+final class ApplyWorker {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ApplyWorker.class);
+
+    /** Maximum number of slots per report, so that the first results do not wait for the last slot. */
+    private static final int SLOTS_PER_REPORT = 64;
+
+    /** Maximum size of a batch on a borrowed thread. A larger batch justifies a thread switch. */
+    private static final long INLINE_BYTES_MAX = 16 << 10;
+
+    /** Maximum number of consecutive batches on a borrowed thread. */
+    private static final int INLINE_ROUNDS_MAX = 4;
+
+    /** If a batch takes this long, the borrowed thread applies no further batch. */
+    private static final long LONG_ENOUGH_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** Maximum duration of a fast batch. It allows for a few hundred commands or a short garbage collection. */
+    static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final BatchQueue<ApplyTask> work = new BatchQueue<>();
+    private final ReentrantLock applying = new ReentrantLock();
+    private final String node;
+    private final LogApplier sequence;
+    private final SnapshotWorker snapshotWorker;
+    private final CoreInbox inbox;
+    private final StopSignal stop;
+    private final NodeClock clock;
+
+    /** Whether the state machine declares that it is fast. */
+    private final boolean quick;
+
+    /** Whether recent batches were fast. */
+    private volatile boolean recentlyFast = true;
+
+    /** Guarded by the apply lock. */
+    private final LatencyTracker latency = LatencyTracker.assumedFast(FAST_NANOS);
+
+    private boolean warned;
+
+    /** The agreed time of the last applied slot. */
+    private volatile long agreedTimeMillis;
+
+    private volatile int sessionCount;
+
+    /** @param quick whether borrowed threads may call the state machine */
+    ApplyWorker(
+            String node,
+            LogApplier sequence,
+            boolean quick,
+            SnapshotWorker snapshotWorker,
+            CoreInbox inbox,
+            StopSignal stop,
+            NodeClock clock) {
+        this.node = node;
+        this.sequence = sequence;
+        this.quick = quick;
+        this.snapshotWorker = snapshotWorker;
+        this.inbox = inbox;
+        this.stop = stop;
+        this.clock = clock;
+        publishProgress();
+    }
+
+    // ---- any thread ------------------------------------------------------------------------------------------------
+
+    /** Queues a task after all waiting work. */
+    void put(ApplyTask next) {
+        work.put(next);
+    }
+
+    long agreedTimeMillis() {
+        return agreedTimeMillis;
+    }
+
+    int sessionCount() {
+        return sessionCount;
+    }
+
+    /** Returns whether the calling thread holds the apply lock. Such a thread must not wait for a result. */
+    boolean isHeldByCurrentThread() {
+        return applying.isHeldByCurrentThread();
+    }
+
+    /** Closes the queue, so that the apply thread sees the stop signal. */
+    void close() {
+        work.close();
+    }
+
+    // ---- the thread that runs the core ------------------------------------------------------------------------------
+
+    /** Queues the output of an iteration. The caller must call {@link #tryApplyHere} afterwards. */
+    void enqueue(List<ApplyTask> more) {
+        if (quick && isSmallBatch(more)) {
+            work.putAllWithoutWakeup(more);
+        } else {
+            work.putAll(more);
+        }
+    }
+
+    /** Applies waiting slots on this thread, or wakes the apply thread. The caller must not hold the core lock. */
+    void tryApplyHere() {
+        if (!quick || applying.isHeldByCurrentThread()) {
+            return; // The apply thread was woken, or the outer call checks the queue again.
+        }
+        for (int i = 0; i < INLINE_ROUNDS_MAX && recentlyFast; i++) {
+            if (stop.isRequested() || work.isEmpty() || !applying.tryLock()) {
+                return;
+            }
+            if (!applyRound()) {
+                break;
+            }
+        }
+        if (!work.isEmpty()) {
+            work.wakeConsumer();
+        }
+    }
+
+    /** Applies one batch and releases the lock. Returns false if the apply thread should take over. */
+    private boolean applyRound() {
+        try {
+            List<ApplyTask> batch = work.pollIf(ApplyWorker::isSmallBatch);
+            long began = System.nanoTime();
+            run(batch, true);
+            return !batch.isEmpty() && System.nanoTime() - began < LONG_ENOUGH_NANOS;
+        } catch (Throwable thrown) {
+            stop.fail("apply of " + node, thrown); // Stop before unlocking, so that no later slot is applied.
+            return false;
+        } finally {
+            applying.unlock();
+        }
+    }
+
+    private static boolean isSmallBatch(List<ApplyTask> batch) {
+        long bytes = 0;
+        for (ApplyTask each : batch) {
+            if (!(each instanceof ApplyTask.Slots slots)) {
+                return false;
+            }
+            for (Proposal chosen : slots.chosen()) {
+                bytes += chosen.value().length();
+            }
+            if (bytes > INLINE_BYTES_MAX) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    // ---- the apply thread ------------------------------------------------------------------------------------------
+
+    /** The body of the apply thread. When it returns, no thread uses the state machine any more. */
+    void run() throws IOException {
+        try {
+            while (!stop.isRequested()) {
+                work.await(Long.MAX_VALUE);
+                applying.lock();
+                try {
+                    run(work.poll(), false);
+                } catch (Throwable thrown) {
+                    stop.fail("apply of " + node, thrown); // Stop before unlocking, so that no later slot is applied.
+                    throw thrown;
+                } finally {
+                    applying.unlock();
+                }
+            }
+        } finally {
+            applying.lock(); // The lock is never released.
+        }
+    }
+
+    // ---- with the lock ---------------------------------------------------------------------------------------------
+
+    private void run(List<ApplyTask> batch, boolean borrowed) throws IOException {
+        List<Proposal> slots = new ArrayList<>();
+        boolean measured = borrowed || (quick && !batch.isEmpty() && isSmallBatch(batch));
+        for (ApplyTask next : batch) {
+            if (stop.isRequested()) {
+                return;
+            }
+            if (next instanceof ApplyTask.Slots more) {
+                slots.addAll(more.chosen());
+                continue;
+            }
+            apply(slots, measured, borrowed);
+            slots.clear();
+            runTask(next);
+            NodeThreads.clearInterrupt();
+        }
+        apply(slots, measured, borrowed);
+    }
+
+    private void runTask(ApplyTask next) throws IOException {
+        if (next instanceof ApplyTask.Take capture) {
+            capture(capture);
+        } else if (next instanceof ApplyTask.Install install) {
+            ShortageRetry.run(stop, () -> restore(install));
+        } else if (next instanceof ApplyTask.Attach attach) {
+            sequence.attach(attach.session(), attach.boot(), attach.receiver());
+        } else if (next instanceof ApplyTask.Detach detach) {
+            sequence.detach(detach.session(), detach.receiver());
+        } else if (next instanceof ApplyTask.StatusLookup look) {
+            look.answer().accept(sequence.fateOf(look.session(), look.boot(), look.sequence()));
+        } else if (next instanceof ApplyTask.Reads some && !stop.isRequested()) {
+            ReadBatchResult report = some.readAll(sequence.applied(), clock::nowMillis);
+            inbox.putAndRun(driver -> driver.readsDone(report));
+        }
+    }
+
+    private void apply(List<Proposal> slots, boolean measured, boolean borrowed) {
+        for (int from = 0; from < slots.size() && !stop.isRequested(); from += SLOTS_PER_REPORT) {
+            int to = Math.min(slots.size(), from + SLOTS_PER_REPORT);
+            long began = measured ? System.nanoTime() : 0;
+            AppliedReport report = sequence.apply(slots.subList(from, to));
+            NodeThreads.clearInterrupt();
+            if (measured) {
+                recordDuration(System.nanoTime() - began);
+            }
+            publishProgress();
+            // A borrowed thread checks the inbox when it returns, so it need not run the core from here.
+            if (report.isWaitedFor() && !borrowed) {
+                inbox.putAndRun(driver -> driver.applied(report));
+            } else {
+                inbox.putWithoutWakeup(driver -> driver.applied(report));
+            }
+        }
+    }
+
+    private void publishProgress() {
+        agreedTimeMillis = sequence.agreedTimeMillis();
+        sessionCount = sequence.sessionCount();
+    }
+
+    private void recordDuration(long nanos) {
+        latency.record(nanos);
+        recentlyFast = latency.isFast();
+        if (!recentlyFast && !warned) {
+            warned = true;
+            LOG.warn(
+                    "{}: the state machine declares appliesQuickly(), but took {} ms for a small batch; it runs on the"
+                            + " apply thread until it is fast again",
+                    node,
+                    TimeUnit.NANOSECONDS.toMillis(nanos));
+        }
+    }
+
+    private void capture(ApplyTask.Take capture) {
+        if (stop.isRequested()) {
+            return;
+        }
+        if (snapshotWorker.completeIfCurrent(sequence.applied())) {
+            return;
+        }
+        try {
+            snapshotWorker.write(capture.founding(), sequence.capture());
+        } catch (UnsupportedOperationException unsupported) {
+            snapshotWorker.unsupported(sequence.applied(), unsupported);
+        } catch (Throwable thrown) {
+            snapshotWorker.failed(sequence.applied(), thrown);
+        }
+    }
+
+    private void restore(ApplyTask.Install install) throws IOException {
+        if (stop.isRequested()) {
+            return;
+        }
+        InstallResult report = snapshotWorker.files().restore(install.id(), null, sequence);
+        publishProgress();
+        inbox.put(driver -> driver.snapshots().installed(report));
+    }
+}

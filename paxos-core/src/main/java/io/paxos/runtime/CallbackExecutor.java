@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.callback.CallbackDispatcher;
+import io.paxos.driver.SubmittedCommand;
+import io.paxos.session.client.CommandOutcome;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the application's callbacks outside the protocol's threads. Thread-safe.
+ *
+ * <p>Futures complete through a {@link CallbackDispatcher}. The listener has a separate thread, so it may wait for
+ * futures. No thread takes over from a blocked listener, because its events must stay in order.
+ */
+final class CallbackExecutor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
+    private static final int EVENTS_MAX = 1_024;
+    private static final long IDLE_SECONDS = 5;
+
+    private final String node;
+    private final RuntimeListener listener;
+    private final StopSignal stop;
+    private final CallbackDispatcher completions;
+    private final int backlogMax;
+    private final ThreadPoolExecutor events;
+    private final Queue<Runnable> awaitingStatus = new ConcurrentLinkedQueue<>();
+
+    /** @param backlogMax number of undelivered results from which the node {@link #isOverloaded} */
+    CallbackExecutor(String node, @Nullable Executor executor, int backlogMax, RuntimeListener listener, StopSignal stop) {
+        this.node = node;
+        this.listener = listener;
+        this.stop = stop;
+        this.completions =
+                new CallbackDispatcher("paxos-" + node, executor, error -> stop.fail("completing a future", error));
+        this.backlogMax = backlogMax;
+        this.events = new ThreadPoolExecutor(
+                1,
+                1,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(EVENTS_MAX),
+                body -> daemon("events", body));
+        events.allowCoreThreadTimeOut(true); // The idle thread ends by itself, so the executor needs no shutdown.
+    }
+
+    private Thread daemon(String role, Runnable body) {
+        Thread thread = new Thread(body, "paxos-" + node + "-" + role);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Returns whether the node must refuse new requests, because too many results wait or callbacks block. */
+    boolean isOverloaded() {
+        return completions.backlog() >= backlogMax || completions.isSaturated();
+    }
+
+    /** Delivers the outcome of a command. */
+    void complete(SubmittedCommand.Completion completion, CommandOutcome outcome) {
+        run(() -> completion.complete(outcome));
+    }
+
+    /** Runs a task that completes one future. */
+    void run(Runnable completion) {
+        completions.execute(completion);
+    }
+
+    /** Defers the task until the current iteration of the core has published its status. Requires the core lock. */
+    void runAfterStatus(Runnable completion) {
+        awaitingStatus.add(completion);
+    }
+
+    boolean isAwaitingStatus() {
+        return !awaitingStatus.isEmpty();
+    }
+
+    /** Runs the tasks that {@link #runAfterStatus} deferred. */
+    void runDeferred() {
+        for (Runnable next = awaitingStatus.poll(); next != null; next = awaitingStatus.poll()) {
+            run(next);
+        }
+    }
+
+    /** Delivers the remaining results after the node has stopped. Uses the calling thread if no other can start. */
+    void runRemaining() {
+        runDeferred();
+        completions.close();
+    }
+
+    /** Notifies the listener. Its exceptions are logged. An {@link Error} stops the node. */
+    void notifyListener(String name, Runnable event) {
+        try {
+            events.execute(() -> {
+                try {
+                    event.run();
+                } catch (Exception thrown) {
+                    LOG.warn("{}: NodeListener.{} threw an exception", node, name, thrown);
+                } catch (Throwable error) {
+                    stop.fail("NodeListener." + name, error);
+                }
+            });
+        } catch (RejectedExecutionException full) {
+            LOG.warn("{}: dropped the event {}, because {} events wait for the listener", node, name, EVENTS_MAX);
+        }
+    }
+
+    /** Notifies the listener of the node's failure. Uses a new thread, because an earlier event may be blocked. */
+    void failed(String reason, @Nullable Throwable cause) {
+        Runnable notification = () -> {
+            try {
+                listener.failed(reason, cause);
+            } catch (Throwable thrown) {
+                LOG.warn("{}: NodeListener.failed threw an exception", node, thrown);
+            }
+        };
+        try {
+            daemon("failed", notification).start();
+        } catch (Throwable noThread) {
+            notification.run();
+        }
+    }
+
+    RuntimeListener listener() {
+        return listener;
+    }
+}

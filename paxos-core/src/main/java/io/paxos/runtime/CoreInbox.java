@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.driver.Driver;
+import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
+import io.paxos.transport.CopyRefusal;
+import io.paxos.transport.Transport;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queue of inputs for the core. Thread-safe.
+ *
+ * <p>Frames beyond a byte limit are dropped, because the protocol repeats important messages. Other inputs are never
+ * dropped. Their producers limit them.
+ */
+final class CoreInbox implements Transport.Receiver {
+
+    /** An action that runs on the driver during an iteration. */
+    @FunctionalInterface
+    interface Input {
+        void give(Driver driver);
+    }
+
+    private final BatchQueue<Input> queue = new BatchQueue<>();
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong dropped = new AtomicLong();
+    private final long bytesMax;
+    private final StopSignal stop;
+    private final boolean transportMayWait;
+
+    /** Null until the core thread has started. Until then, producers only queue their inputs. */
+    private volatile @Nullable CoreLock coreLock;
+
+    /** @param transportMayWait whether the transport's threads may wait for an fsync */
+    CoreInbox(long bytesMax, boolean transportMayWait, StopSignal stop) {
+        this.bytesMax = bytesMax;
+        this.transportMayWait = transportMayWait;
+        this.stop = stop;
+    }
+
+    /** Allows producers to run the core. */
+    void setCoreLock(CoreLock turnstile) {
+        this.coreLock = turnstile;
+    }
+
+    /**
+     * Queues or drops a frame, and never throws. If no other frame waits, accepts even a frame above the limit. A full
+     * page with its headers can exceed the limit, and the node needs it to catch up.
+     */
+    @Override
+    public void receive(Frame frame) {
+        Input input = admit(frame);
+        if (input != null) {
+            queue.put(input);
+        }
+    }
+
+    /** Queues frames that arrived together, and runs the core if it is idle. */
+    @Override
+    public void receive(List<Frame> frames) {
+        for (int i = 0; i < frames.size(); i++) {
+            Input input = admit(frames.get(i));
+            if (input != null) {
+                queue.putWithoutWakeup(input);
+            }
+        }
+        runCore(transportMayWait);
+    }
+
+    private @Nullable Input admit(Frame frame) {
+        try {
+            if (stop.isRequested()) {
+                return null;
+            }
+            int length = FrameCodec.encodedLength(frame);
+            long waiting = bytes.getAndAdd(length);
+            if (waiting > 0 && waiting + length > bytesMax) {
+                bytes.addAndGet(-length);
+                dropped.incrementAndGet();
+                return null;
+            }
+            return driver -> {
+                bytes.addAndGet(-length);
+                driver.receive(frame);
+            };
+        } catch (Throwable thrown) {
+            stop.fail("receiving a frame", thrown);
+            return null;
+        }
+    }
+
+    @Override
+    public void refusedAsCopy(CopyRefusal refusal) {
+        if (!stop.isRequested()) {
+            queue.put(driver -> driver.refusedAsCopy(refusal));
+        }
+    }
+
+    /**
+     * Queues an input and wakes the core thread, so that consecutive inputs can share an iteration. A caller inside an
+     * iteration wakes no thread, because it checks the queue again itself.
+     */
+    void put(Input input) {
+        CoreLock in = coreLock;
+        if (in != null && in.isHeldByCurrentThread()) {
+            queue.putWithoutWakeup(input);
+        } else {
+            queue.put(input);
+        }
+    }
+
+    /** Queues an input and runs the core if it is idle. Use it for the last input that a thread has. */
+    void putAndRun(Input input) {
+        queue.putWithoutWakeup(input);
+        runCore(false);
+    }
+
+    /** Queues an input that can wait for the next tick. */
+    void putWithoutWakeup(Input input) {
+        queue.putWithoutWakeup(input);
+    }
+
+    private void runCore(boolean mayWait) {
+        CoreLock in = coreLock;
+        if (in == null) {
+            queue.wakeConsumer();
+        } else {
+            in.tryRun(mayWait);
+        }
+    }
+
+    /** Waits for an input, a wake-up or the timeout. */
+    void await(long nanosMax) {
+        queue.await(nanosMax);
+    }
+
+    /** Takes all inputs without waiting. */
+    List<Input> poll() {
+        return queue.poll();
+    }
+
+    boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
+    /** Wakes the core thread. */
+    void wakeCore() {
+        queue.wakeConsumer();
+    }
+
+    /** Returns the number of frames dropped since the last call. */
+    long takeDropped() {
+        return dropped.get() == 0 ? 0 : dropped.getAndSet(0);
+    }
+}

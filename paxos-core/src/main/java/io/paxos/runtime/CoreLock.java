@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Lets one thread at a time run the core. This is the core thread, or a borrowed thread that has just delivered an
+ * input. Borrowing saves two thread switches per command and node. With few processors, these cost more than the work
+ * itself.
+ *
+ * <p>No input is missed, because a thread checks the inbox again after it releases the lock. After a few iterations, a
+ * borrowed thread leaves the remaining work to the core thread.
+ *
+ * <p>Only the core thread runs the core on ticks. If any thread is stuck in the core, the whole node is stalled.
+ */
+final class CoreLock {
+
+    /** Maximum number of consecutive iterations on a borrowed thread. */
+    private static final int BORROWED_ITERATIONS_MAX = 4;
+
+    /** One iteration of the core. */
+    @FunctionalInterface
+    interface Iteration {
+        /**
+         * Processes all waiting inputs.
+         *
+         * @param mayWait whether the thread may wait for the disk after the iteration
+         */
+        void runOnce(boolean mayWait) throws Exception;
+    }
+
+    /** Runs after each iteration, without the lock. It may add inputs to the inbox. */
+    @FunctionalInterface
+    interface After {
+        void run() throws Exception;
+    }
+
+    private final CoreInbox inbox;
+    private final StopSignal stop;
+    private final Iteration iteration;
+    private final After after;
+    private final ReentrantLock running = new ReentrantLock();
+
+    CoreLock(CoreInbox inbox, StopSignal stop, Iteration iteration, After after) {
+        this.inbox = inbox;
+        this.stop = stop;
+        this.iteration = iteration;
+        this.after = after;
+    }
+
+    /** Waits for the lock and runs one iteration. Only the core thread calls this method. */
+    void runWhenFree() {
+        running.lock();
+        runAndUnlock(false);
+    }
+
+    /** Runs the core on the calling thread, unless another thread is running it. */
+    void tryRun(boolean mayWait) {
+        if (running.isHeldByCurrentThread()) {
+            return; // The outer call checks the inbox again.
+        }
+        for (int i = 0; i < BORROWED_ITERATIONS_MAX; i++) {
+            if (stop.isRequested() || inbox.isEmpty() || !running.tryLock()) {
+                return;
+            }
+            runAndUnlock(mayWait);
+        }
+        if (!inbox.isEmpty()) {
+            inbox.wakeCore();
+        }
+    }
+
+    /** Runs an iteration and unlocks. After an exception, stops the node first, so that the core never runs again. */
+    private void runAndUnlock(boolean mayWait) {
+        try {
+            if (!stop.isRequested()) { // Check with the lock held, because the previous iteration may have failed.
+                iteration.runOnce(mayWait);
+            }
+        } catch (Throwable thrown) {
+            stop.fail("core", thrown);
+        } finally {
+            running.unlock();
+        }
+        NodeThreads.clearInterrupt();
+        try {
+            after.run();
+        } catch (Throwable thrown) {
+            stop.fail("after a turn", thrown);
+        }
+    }
+
+    /** Returns whether the calling thread runs the core. Such a thread must not wait for the core. */
+    boolean isHeldByCurrentThread() {
+        return running.isHeldByCurrentThread();
+    }
+
+    /** Waits for the current iteration and prevents other threads from starting another. */
+    void closePermanently() {
+        running.lock();
+    }
+}

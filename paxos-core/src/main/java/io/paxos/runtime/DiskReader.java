@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.driver.JournalRead;
+import io.paxos.driver.SnapshotReadRequest;
+import io.paxos.journal.Journal;
+import io.paxos.journal.UnknownSlotsException;
+import io.paxos.model.Proposal;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the read thread, which reads the log and snapshots so that the core never waits for the disk. */
+final class DiskReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskReader.class);
+
+    private final BatchQueue<SnapshotWorker.Task> reads = new BatchQueue<>();
+    private final Journal journal;
+    private final SnapshotWorker snapshotWorker;
+    private final CoreInbox inbox;
+    private final StopSignal stop;
+
+    /** The slot of the last warning. Read thread only. */
+    private long reportedUnknown;
+
+    DiskReader(Journal journal, SnapshotWorker snapshotWorker, CoreInbox inbox, StopSignal stop) {
+        this.journal = journal;
+        this.snapshotWorker = snapshotWorker;
+        this.inbox = inbox;
+        this.stop = stop;
+    }
+
+    void read(JournalRead read) {
+        reads.put(() -> ShortageRetry.run(stop, () -> answer(read)));
+    }
+
+    void serve(SnapshotReadRequest read) {
+        reads.put(() -> snapshotWorker.serve(read));
+    }
+
+    /** Wakes the read thread so that it can end. */
+    void close() {
+        reads.close();
+    }
+
+    void run() throws IOException {
+        List<SnapshotWorker.Task> batch = reads.takeAll();
+        while (!batch.isEmpty() && !stop.isRequested()) {
+            for (SnapshotWorker.Task read : batch) {
+                read.run();
+            }
+            batch = reads.takeAll();
+        }
+    }
+
+    private void answer(JournalRead read) throws IOException {
+        try {
+            List<Proposal> page = journal.readChosen(read.slots(), read.bytesMax());
+            inbox.put(driver -> driver.chosenRead(read, page));
+        } catch (UnknownSlotsException unknown) {
+            if (unknown.slots().first() != reportedUnknown) {
+                reportedUnknown = unknown.slots().first(); // warn once, although the driver repeats the read
+                LOG.warn("{}; they are fetched from another member", unknown.getMessage());
+            }
+            inbox.put(driver -> driver.chosenUnknown(read, unknown.slots()));
+        }
+    }
+}

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.driver.DiskStatus;
+import io.paxos.driver.Divergence;
+import io.paxos.driver.DriverStatus;
+import io.paxos.driver.SnapshotStatus;
+import io.paxos.model.Ballot;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.Notice;
+import io.paxos.protocol.PlanMismatch;
+import io.paxos.protocol.ReplicaStatus;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Reports a node's events to the log, to the application's listener and to pending leadership transfer requests. */
+final class EventReporter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EventReporter.class);
+    private static final long REPEAT_MILLIS = 5_000;
+    private static final long REFUSED_REPEAT_MILLIS = 30_000;
+
+    private final String node;
+    private final CallbackExecutor callbacks;
+    private final TransferRequests transfers;
+    private final Set<NodeId> uncomparedPeers = new TreeSet<>();
+    private long nowMillis;
+    private long foundingLoggedMillis;
+    private long refusalLoggedMillis = Long.MIN_VALUE;
+    private boolean loggedReady;
+    private boolean closes;
+    private DiskStatus loggedDisk = DiskStatus.HEALTHY;
+    private long stalledSlot;
+    private long stallLoggedMillis;
+    private long fetchLoggedMillis;
+
+    EventReporter(String node, CallbackExecutor callbacks, TransferRequests transfers) {
+        this.node = node;
+        this.callbacks = callbacks;
+        this.transfers = transfers;
+    }
+
+    /** Logs failed transfers at a lower level during shutdown, because the other nodes may already be closed. */
+    void closes() {
+        closes = true;
+    }
+
+    /** Called with each status that is published. */
+    void onStatus(DriverStatus status, long nowMillis) {
+        this.nowMillis = nowMillis;
+        ReplicaStatus replica = status.replica();
+        boolean founding = replica.role() == ReplicaStatus.Role.FOUNDING && refusalLoggedMillis == Long.MIN_VALUE;
+        if (founding && nowMillis - foundingLoggedMillis >= REPEAT_MILLIS) {
+            foundingLoggedMillis = nowMillis;
+            LOG.info("{}: the cluster is not founded yet; waiting for {}", node, replica.waitingFor());
+        }
+        if (status.ready() && !loggedReady) {
+            loggedReady = true;
+            LOG.info("{}: ready, with {} slots applied", node, status.applied());
+            callbacks.notifyListener("ready", callbacks.listener()::ready);
+        }
+        checkDisk(status.disk());
+        checkStalledSlot(replica, status.applied());
+        checkSnapshotFetch(status.snapshots());
+        transfers.onIteration(nowMillis);
+    }
+
+    private void checkSnapshotFetch(SnapshotStatus report) {
+        if (report.fetching().isNone()) {
+            fetchLoggedMillis = nowMillis;
+        } else if (nowMillis - fetchLoggedMillis >= REPEAT_MILLIS) {
+            fetchLoggedMillis = nowMillis;
+            LOG.info(
+                    "{}: fetches snapshot {} from {}: {} bytes, {} %, {} bytes/s",
+                    node,
+                    report.fetching(),
+                    report.from(),
+                    report.fetchedBytes(),
+                    100 * report.fetchedBytes() / report.fetching().bytes(),
+                    report.fetchedBytesPerSecond());
+        }
+    }
+
+    /** Logs a slot that stays unknown. Its other copies are damaged or unreachable, so an operator must act. */
+    private void checkStalledSlot(ReplicaStatus replica, long applied) {
+        long slot = replica.unknownSlot() > applied ? replica.unknownSlot() : 0; // an applied slot blocks nothing
+        if (slot != stalledSlot) {
+            stalledSlot = slot;
+            stallLoggedMillis = nowMillis;
+        } else if (slot != 0 && nowMillis - stallLoggedMillis >= REPEAT_MILLIS) {
+            stallLoggedMillis = nowMillis;
+            if (slot <= replica.knownChosen()) {
+                LOG.error(
+                        "{}: stalled at slot {}: its value is damaged here, and no other member has sent it"
+                                + " for {} ms. Start or reconnect a member that has the value",
+                        node,
+                        slot,
+                        REPEAT_MILLIS);
+            } else {
+                LOG.error(
+                        "{}: stalled at slot {}: too many members lost their votes in it to damage."
+                                + " Start or reconnect the remaining voters",
+                        node,
+                        slot);
+            }
+        }
+    }
+
+    /** Reports only changes of the disk's health flags, because the ages in the reasons change constantly. */
+    private void checkDisk(DiskStatus disk) {
+        if (disk.fitToLead() == loggedDisk.fitToLead() && disk.mayVote() == loggedDisk.mayVote()) {
+            return;
+        }
+        loggedDisk = disk;
+        String reasons = String.join("; ", disk.reasons());
+        if (disk.fitToLead()) {
+            LOG.info("{}: the disk is healthy again; this node may lead", node);
+        } else if (disk.mayVote()) {
+            LOG.warn("{}: {}. This node does not lead until the disk is healthy", node, reasons);
+        } else {
+            LOG.error("{}: {}. This node does not vote until the disk has free space", node, reasons);
+        }
+        callbacks.notifyListener("diskChanged", () -> callbacks.listener().diskChanged(disk));
+    }
+
+    void diverged(Divergence divergence) {
+        LOG.error("{}: {}", node, divergence);
+        callbacks.notifyListener("diverged", () -> callbacks.listener().diverged(divergence));
+    }
+
+    /** A connected peer reads only frame version 1. Logs one warning per peer. */
+    void peerReadsOldFrames(NodeId peer) {
+        if (uncomparedPeers.add(peer)) {
+            LOG.warn(
+                    "{}: the state is not compared with {}, because the transport reports frame version 1 for it."
+                            + " Upgrade that node. A custom transport must override Transport.frameVersion",
+                    node,
+                    peer);
+        }
+    }
+
+    void notice(Notice notice) {
+        transfers.notice(notice, nowMillis);
+        if (notice instanceof Notice.LeaderChanged changed) {
+            leaderChanged(changed.leader(), changed.leadsHere());
+        } else if (notice instanceof Notice.FoundingActivated activated) {
+            LOG.info("{}: founding {} is activated; this node votes from now on", node, activated.id());
+        } else if (notice instanceof Notice.FollowsWithoutVote follows) {
+            LOG.warn("{}: follows founding {} without a vote: this directory replaces a lost one", node, follows.id());
+        } else if (notice instanceof Notice.FollowsAsLearner learns) {
+            LOG.info("{}: is a learner of founding {}: applies chosen values and has no vote", node, learns.id());
+        } else if (notice instanceof Notice.ValueRepaired refilled) {
+            LOG.warn(
+                    "{}: repaired the damaged value of slot {} with a copy from {}",
+                    node,
+                    refilled.slot(),
+                    refilled.from());
+        } else if (notice instanceof Notice.Refused refused) {
+            refused(refused);
+        } else if (notice instanceof Notice.TransferFinished ended) {
+            onTransferFinished(ended);
+        }
+    }
+
+    private void onTransferFinished(Notice.TransferFinished ended) {
+        switch (ended.result()) {
+            case TAKEN -> LOG.info("{}: leadership was transferred after an offer to {}", node, ended.target());
+            case NOT_TAKEN ->
+                LOG.atLevel(closes ? Level.INFO : Level.WARN)
+                        .log(
+                                "{}: resigns, because the leadership transfer to {} did not complete",
+                                node,
+                                ended.target());
+            case NOBODY_FIT ->
+                LOG.atLevel(closes ? Level.INFO : Level.WARN)
+                        .log("{}: cannot transfer leadership: no suitable successor is available", node);
+            case NOT_LEADING -> LOG.info("{}: cannot transfer leadership: this node is not the leader", node);
+        }
+    }
+
+    private void leaderChanged(Ballot leader, boolean leadsHere) {
+        if (!leadsHere && leader.owner().node().toString().equals(node)) {
+            LOG.info("{}: transfers leadership and takes no commands", node);
+        } else if (leadsHere) {
+            LOG.info("{}: leads at ballot {}", node, leader);
+        } else if (leader.isNone()) {
+            LOG.info("{}: knows no leader", node);
+        } else {
+            LOG.info("{}: follows {} at ballot {}", node, leader.owner().node(), leader);
+        }
+        callbacks.notifyListener("leaderChanged", () -> callbacks.listener().leaderChanged(leader, leadsHere));
+    }
+
+    private void refused(Notice.Refused refused) {
+        if (refusalLoggedMillis == Long.MIN_VALUE || nowMillis - refusalLoggedMillis >= REFUSED_REPEAT_MILLIS) {
+            refusalLoggedMillis = nowMillis;
+            if (refused.membership() != null) {
+                LOG.warn(
+                        "{}: {}",
+                        node,
+                        PlanMismatch.ofNewNode(NodeId.parse(node), refused.by().node(), refused.membership()));
+                return;
+            }
+            LOG.warn(
+                    "{}: this directory was wiped or replaced: {} reports that this node is not part of founding {}."
+                            + " It has lost its promises, so its votes do not count and the others continue without it."
+                            + " Start it with rejoin to follow without a vote",
+                    node,
+                    refused.by().node(),
+                    refused.founding());
+        }
+    }
+}

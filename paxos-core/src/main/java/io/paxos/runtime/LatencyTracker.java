@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+/**
+ * Tracks whether an operation, such as an fsync, has been fast recently. The operation needs many fast samples to count
+ * as fast. One very slow sample reverses that. Not thread-safe.
+ */
+final class LatencyTracker {
+
+    static final int FAST_SCORE = 32;
+    static final int SCORE_MAX = 64;
+
+    private final long fastNanos;
+    private long score;
+
+    private LatencyTracker(long fastNanos, long score) {
+        this.fastNanos = fastNanos;
+        this.score = score;
+    }
+
+    /** Creates a tracker that initially considers the operation slow. */
+    static LatencyTracker assumedSlow(long quickNanos) {
+        return new LatencyTracker(quickNanos, 0);
+    }
+
+    /** Creates a tracker that initially considers the operation fast. */
+    static LatencyTracker assumedFast(long quickNanos) {
+        return new LatencyTracker(quickNanos, SCORE_MAX);
+    }
+
+    /** Records a duration. A sample that takes n times the limit cancels n fast samples. */
+    void record(long nanos) {
+        score = nanos <= fastNanos ? Math.min(SCORE_MAX, score + 1) : Math.max(0, score - nanos / fastNanos);
+    }
+
+    boolean isFast() {
+        return score >= FAST_SCORE;
+    }
+}

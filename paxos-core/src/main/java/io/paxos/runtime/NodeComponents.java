@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.driver.Application;
+import io.paxos.driver.DriverOptions;
+import io.paxos.journal.Journal;
+import io.paxos.model.ClusterId;
+import io.paxos.model.FoundingPlan;
+import io.paxos.snapshot.SnapshotStore;
+import io.paxos.transport.Transport;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The components and settings of a node's runtime.
+ *
+ * @param cluster the cluster's name
+ * @param plan the configured founding plan
+ * @param journal an open journal, which the runtime closes
+ * @param snapshots an open snapshot store
+ * @param transport a transport that the runtime starts and closes
+ * @param application the state machine
+ * @param options the driver's configuration
+ * @param submittedCommandsMax maximum number of submitted commands in flight
+ * @param submittedBytesMax maximum total size of these commands
+ * @param readsMax maximum number of pending reads
+ * @param snapshotWritePercentMax maximum share of time spent writing a snapshot
+ * @param inboxBytesMax maximum size of the frames that wait for the core; further frames are dropped
+ * @param completionExecutor completes the futures of commands; null selects a thread of the library
+ * @param listener receives the node's events
+ */
+public record NodeComponents(
+        ClusterId cluster,
+        FoundingPlan plan,
+        Journal journal,
+        SnapshotStore snapshots,
+        Transport transport,
+        Application application,
+        DriverOptions options,
+        int submittedCommandsMax,
+        long submittedBytesMax,
+        int readsMax,
+        int snapshotWritePercentMax,
+        long inboxBytesMax,
+        @Nullable Executor completionExecutor,
+        RuntimeListener listener) {}

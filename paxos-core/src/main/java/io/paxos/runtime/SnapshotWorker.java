@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.driver.ApplyTask;
+import io.paxos.driver.SnapshotContent;
+import io.paxos.driver.SnapshotFiles;
+import io.paxos.driver.SnapshotReadRequest;
+import io.paxos.model.Founding;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+import io.paxos.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes this node's snapshots and stores received ones. It has its own thread, so neither the core nor the state
+ * machine waits for it. If a snapshot fails, the node keeps its log and continues.
+ */
+final class SnapshotWorker {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
+
+    /** A file operation for a background thread. */
+    @FunctionalInterface
+    interface Task {
+        void run() throws IOException;
+    }
+
+    private final String node;
+    private final SnapshotFiles files;
+    private final WaitingCallers<Long> callers;
+    private final CoreInbox inbox;
+    private final StopSignal stop;
+    private final DutyCycleThrottle pace;
+    private final BatchQueue<Task> tasks = new BatchQueue<>();
+
+    /** The last {@link UnsupportedOperationException} that was logged, as text. Only the apply thread uses it. */
+    private String loggedUnsupported = "";
+
+    /** @param pace throttles this node's own snapshots. The fetch rate limits received ones */
+    SnapshotWorker(
+            String node, SnapshotStore store, CallbackExecutor callbacks, CoreInbox inbox, StopSignal stop, DutyCycleThrottle pace) {
+        this.node = node;
+        this.files = new SnapshotFiles(store);
+        this.callers = new WaitingCallers<>(callbacks);
+        this.inbox = inbox;
+        this.stop = stop;
+        this.pace = pace;
+    }
+
+    /** The body of the snapshot thread. */
+    void run() throws IOException {
+        try {
+            List<Task> batch = tasks.takeAll();
+            while (!batch.isEmpty() && !stop.isRequested()) {
+                for (Task task : batch) {
+                    if (!stop.isRequested()) {
+                        NodeThreads.clearInterrupt();
+                        task.run();
+                    }
+                }
+                batch = tasks.takeAll();
+            }
+        } finally {
+            files.stopReceiving();
+        }
+    }
+
+    /** Closes the queue and fails the callers that wait for a snapshot. */
+    void close() {
+        tasks.close();
+        failWaiters();
+    }
+
+    // ---- writing --------------------------------------------------------------------------------------------
+
+    /** Returns a future for the slot of the next durable snapshot. */
+    CompletableFuture<Long> next() {
+        return callers.add();
+    }
+
+    /** Fails the waiting callers, because the node has no state or has stopped. */
+    void failWaiters() {
+        callers.abort(noSnapshot());
+    }
+
+    private IllegalStateException noSnapshot() {
+        return new IllegalStateException(
+                "cannot take a snapshot: the node " + (stop.isRequested() ? "has stopped" : "has applied nothing yet"));
+    }
+
+    /** Ends the attempt and returns true if no slot was applied after the newest snapshot. */
+    boolean completeIfCurrent(long applied) {
+        long newest = files.newest().slot();
+        if (applied > newest) {
+            return false;
+        }
+        if (newest == 0) {
+            reportFailure(noSnapshot());
+        } else {
+            inbox.put(driver -> {
+                driver.snapshots().notTaken(true);
+                callers.complete(newest);
+            });
+        }
+        return true;
+    }
+
+    /**
+     * Handles an {@link UnsupportedOperationException} from the state machine. The node tries again when the next
+     * snapshot is due, because a bug can throw the same exception as a state machine without snapshots.
+     */
+    void unsupported(long slot, UnsupportedOperationException thrown) {
+        if (!loggedUnsupported.equals(thrown.toString())) {
+            loggedUnsupported = thrown.toString();
+            StackTraceElement[] stack = thrown.getStackTrace();
+            LOG.warn(
+                    "{}: no snapshot of slot {}; the log grows until StateMachine.snapshot() succeeds: {}, at {}",
+                    node,
+                    slot,
+                    loggedUnsupported,
+                    Arrays.asList(stack).subList(0, Math.min(stack.length, 3)));
+        }
+        reportFailure(thrown);
+    }
+
+    /**
+     * Handles a failure to capture or write a snapshot. The node continues, because its log still holds the state.
+     *
+     * @throws OutOfMemoryError if that is the failure, because it can affect every thread of the node
+     */
+    void failed(long slot, Throwable thrown) {
+        if (thrown instanceof OutOfMemoryError fatal) {
+            throw fatal;
+        }
+        LOG.warn("{}: no snapshot of slot {}; the log is kept until a later snapshot succeeds", node, slot, thrown);
+        reportFailure(thrown);
+    }
+
+    private void reportFailure(Throwable failure) {
+        inbox.put(driver -> {
+            driver.snapshots().notTaken(true);
+            callers.fail(failure);
+        });
+    }
+
+    void write(Founding founding, SnapshotContent capture) {
+        tasks.put(() -> {
+            try {
+                writeNow(founding, capture);
+            } catch (Throwable thrown) {
+                NodeThreads.clearInterrupt();
+                failed(capture.slot(), thrown);
+            }
+        });
+    }
+
+    private void writeNow(Founding founding, SnapshotContent capture) throws IOException {
+        long startNanos = System.nanoTime();
+        pace.begin();
+        SnapshotId id = files.write(founding, capture, pace);
+        long floor = files.store().floor();
+        long millis = (System.nanoTime() - startNanos) / 1_000_000;
+        LOG.info("{}: snapshot of slot {}, {} bytes, in {} ms", node, id.slot(), id.bytes(), millis);
+        inbox.put(driver -> {
+            driver.snapshots().taken(id, floor);
+            callers.complete(id.slot());
+        });
+    }
+
+    // ---- serving --------------------------------------------------------------------------------------------
+
+    /** Reads a piece for another member on the calling thread. */
+    void serve(SnapshotReadRequest read) {
+        SnapshotFiles.Piece piece = SnapshotFiles.Piece.NONE;
+        try {
+            piece = files.read(read);
+        } catch (IOException failed) {
+            LOG.warn("{}: snapshot {} cannot be read for another member: {}", node, read.wanted(), failed.toString());
+        }
+        SnapshotFiles.Piece found = piece;
+        inbox.put(driver -> driver.snapshots().read(read, found.id(), found.bytes()));
+    }
+
+    /** Retains the snapshot that another member is fetching, and releases the previously retained one. */
+    void hold(SnapshotId id) {
+        tasks.put(() -> files.hold(id));
+    }
+
+    // ---- receiving ------------------------------------------------------------------------------------------
+
+    void receive(SnapshotId id) {
+        storing(id, () -> {
+            long offset = files.receive(id);
+            LOG.info("{}: receives snapshot {}, starting at byte {}", node, id, offset);
+            inbox.put(driver -> driver.snapshots().stored(id, offset));
+        });
+    }
+
+    void store(SnapshotId id, long offset, Value piece) {
+        storing(id, () -> {
+            if (files.store(id, offset, piece)) {
+                inbox.put(driver -> driver.snapshots().stored(id, offset + piece.length()));
+            }
+        });
+    }
+
+    /** Closes the file of the incoming snapshot. */
+    void stopReceiving() {
+        tasks.put(files::stopReceiving);
+    }
+
+    /** Verifies the received snapshot, makes it durable, and queues its installation for the apply thread. */
+    void finish(SnapshotId id, Consumer<ApplyTask> apply) {
+        storing(id, () -> {
+            if (files.finish(id)) {
+                apply.accept(new ApplyTask.Install(id));
+            }
+        });
+    }
+
+    private void storing(SnapshotId id, Task task) {
+        tasks.put(() -> {
+            try {
+                task.run();
+            } catch (IOException failed) {
+                files.stopReceiving();
+                LOG.warn("{}: snapshot {} could not be received; fetching it again: {}", node, id, failed.toString());
+                inbox.put(driver -> driver.snapshots().notStored(id));
+            }
+        });
+    }
+
+    SnapshotFiles files() {
+        return files;
+    }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.driver.LogApplier;
+import io.paxos.driver.RestorePoint;
+import io.paxos.driver.SnapshotFiles;
+import io.paxos.driver.StartupState;
+import io.paxos.model.DurableState;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Restores the snapshot that {@link StartupState} selected at startup, and logs the progress. */
+final class StartupRestore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StartupRestore.class);
+
+    private StartupRestore() {}
+
+    static RestorePoint restore(
+            LogApplier sequence, String node, StartupState found, SnapshotFiles files, DurableState remembered)
+            throws IOException {
+        found.damaged().forEach(damaged -> LOG.warn("{}: ignoring a damaged snapshot: {}", node, damaged.reason()));
+        if (found.isLost()) {
+            LOG.warn(
+                    "{}: no snapshot covers the trimmed log up to slot {}; fetching the state from another member",
+                    node,
+                    remembered.floor());
+        }
+        if (found.snapshot().isNone()) {
+            return RestorePoint.NOTHING;
+        }
+        long begun = System.nanoTime();
+        LOG.info("{}: restores snapshot {}", node, found.snapshot());
+        RestorePoint restored = found.restore(sequence, files, remembered);
+        LOG.info("{}: restored in {} ms", node, (System.nanoTime() - begun) / 1_000_000);
+        return restored;
+    }
+}

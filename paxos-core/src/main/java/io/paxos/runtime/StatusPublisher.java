@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.driver.DriverStatus;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+
+/** Publishes the core's latest status to all threads, and lets them wait for a particular status. */
+final class StatusPublisher {
+
+    private final long everyMillis;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+    private volatile DriverStatus status;
+    private long publishedMillis = Long.MIN_VALUE;
+    private boolean ended;
+
+    /** The number of waiting threads. While it is 0, publishing needs no lock. */
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    StatusPublisher(DriverStatus first, long everyMillis) {
+        this.status = first;
+        this.everyMillis = everyMillis;
+    }
+
+    /** Returns whether a tick has passed or readiness has changed since the last status. */
+    boolean isDue(long nowMillis, boolean ready) {
+        return publishedMillis == Long.MIN_VALUE
+                || nowMillis - publishedMillis >= everyMillis
+                || ready != status.ready();
+    }
+
+    void publish(DriverStatus next, long nowMillis) {
+        publishedMillis = nowMillis;
+        status = next;
+        if (waiting.get() > 0) {
+            wake();
+        }
+    }
+
+    private void wake() {
+        lock.lock();
+        try {
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Ends all current and later waits, because the node stops. */
+    void end() {
+        lock.lock();
+        try {
+            ended = true;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    DriverStatus status() {
+        return status;
+    }
+
+    /** Waits for readiness, a stop or the timeout. Returns whether the node is ready. */
+    boolean awaitReady(long millis) throws InterruptedException {
+        return await(DriverStatus::ready, millis);
+    }
+
+    /** Waits for a matching status. Returns false after a stop or the timeout. */
+    boolean await(Predicate<DriverStatus> wanted, long millis) throws InterruptedException {
+        long left = TimeUnit.MILLISECONDS.toNanos(millis);
+        lock.lockInterruptibly();
+        try {
+            waiting.incrementAndGet();
+            while (!wanted.test(status) && !ended && left > 0) {
+                left = changed.awaitNanos(left);
+            }
+            return wanted.test(status) && !ended;
+        } finally {
+            waiting.decrementAndGet();
+            lock.unlock();
+        }
+    }
+}

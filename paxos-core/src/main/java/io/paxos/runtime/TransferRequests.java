@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.Notice;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the callers of {@code transferLeadership} and completes their futures.
+ *
+ * <pre>
+ *   REQUESTED ── a higher ballot is promised ──▶ TAKEN ── another leader appears ──▶ completed with that leader
+ *       └─ declined, no target, not leading ──────┴───── election timeout ────────▶ failed with the reason
+ * </pre>
+ *
+ * <p>Any thread may call {@link #request} and {@link #end}. The other methods require the core lock.
+ */
+final class TransferRequests {
+
+    private final long timeoutMillis;
+    private final WaitingCallers<NodeId> callers;
+
+    private boolean taken;
+    private long takenMillis;
+
+    /** @param timeoutMillis the maximum wait for the new leader after this node has resigned */
+    TransferRequests(CallbackExecutor callbacks, long timeoutMillis) {
+        this.callers = new WaitingCallers<>(callbacks);
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    /** Requests a transfer. If the target is null, the core selects one. */
+    CompletableFuture<NodeId> request(@Nullable NodeId target, CoreInbox inbox, StopSignal stop) {
+        CompletableFuture<NodeId> future = callers.add();
+        inbox.put(driver -> driver.transferLeadership(target));
+        if (stop.isRequested()) {
+            end();
+        }
+        return future;
+    }
+
+    void notice(Notice notice, long nowMillis) {
+        if (notice instanceof Notice.TransferFinished ended) {
+            ended(ended, nowMillis);
+        } else if (notice instanceof Notice.LeaderChanged changed && taken) {
+            Ballot leader = changed.leader();
+            if (!leader.isNone() && !changed.leadsHere()) {
+                taken = false;
+                callers.complete(leader.owner().node());
+            }
+        }
+    }
+
+    private void ended(Notice.TransferFinished ended, long nowMillis) {
+        switch (ended.result()) {
+            case TAKEN -> {
+                taken = true;
+                takenMillis = nowMillis;
+            }
+            case NOT_TAKEN -> refuse(ended.target() + " did not take over in time; this node has resigned");
+            case NOBODY_FIT ->
+                refuse(
+                        ended.target().equals(NodeId.NONE)
+                                ? "no other member is reachable and able to lead"
+                                : ended.target() + " is unreachable, lags behind, or reports an unhealthy disk");
+            case NOT_LEADING -> {
+                if (!taken) { // Otherwise an earlier transfer is about to complete this request too.
+                    refuse("this node does not lead");
+                }
+            }
+        }
+    }
+
+    /** Fails the requests if the new leader is overdue. */
+    void onIteration(long nowMillis) {
+        if (taken && nowMillis - takenMillis > timeoutMillis) {
+            taken = false;
+            refuse("this node resigned, but no new leader appeared within " + timeoutMillis + " ms");
+        }
+    }
+
+    /** Fails the requests because the node stops. */
+    void end() {
+        callers.abort(new IllegalStateException("no transfer: the node has ended"));
+    }
+
+    private void refuse(String why) {
+        callers.fail(new IllegalStateException("no transfer: " + why));
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.List;
+
+/** Starts and ends all random faults of a run. Afterwards, everything works except the permanently lost nodes. */
+final class FaultInjector {
+
+    private final SimulatedCluster cluster;
+    private final FaultScheduler faultScheduler;
+    private final List<FaultScheduler.Fault> faults;
+
+    FaultInjector(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        this.faultScheduler = new FaultScheduler(cluster.scheduler());
+        this.faults = List.of(
+                new EnvironmentFaults(cluster, faultScheduler),
+                new LinkFaults(cluster, faultScheduler),
+                new ProcessFaults(cluster, faultScheduler),
+                new DiskFaults(cluster, faultScheduler),
+                new SnapshotFaults(cluster));
+    }
+
+    void begin() {
+        faults.forEach(FaultScheduler.Fault::begin);
+    }
+
+    void end() {
+        faultScheduler.end();
+        cluster.conditions().clear();
+        faults.forEach(FaultScheduler.Fault::end);
+        for (SimulatedNode node : cluster.nodes()) {
+            node.resume();
+            node.start();
+        }
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** Schedules faults at random times until {@link #end} is called, and supplies their random choices. */
+final class FaultScheduler {
+
+    /** A group of related fault classes. */
+    interface Fault {
+        void begin();
+
+        /** Reverts the faults that are reversible. */
+        void end();
+    }
+
+    private final VirtualTimeScheduler scheduler;
+    private final SplittableRandom random;
+    private boolean ended;
+
+    FaultScheduler(VirtualTimeScheduler scheduler) {
+        this(scheduler, scheduler.newRandom());
+    }
+
+    FaultScheduler(VirtualTimeScheduler scheduler, SplittableRandom random) {
+        this.scheduler = scheduler;
+        this.random = random;
+    }
+
+    SplittableRandom random() {
+        return random;
+    }
+
+    void end() {
+        ended = true;
+    }
+
+    boolean hasEnded() {
+        return ended;
+    }
+
+    /** Repeats an action at random intervals with the given mean. */
+    void often(long meanMillis, VirtualTimeScheduler.Action action) {
+        scheduler.after(microsUpTo(2 * meanMillis), () -> {
+            if (!ended) {
+                action.run();
+                often(meanMillis, action);
+            }
+        });
+    }
+
+    /** Runs an action once within the given time, unless the faults end first. */
+    void within(long millis, VirtualTimeScheduler.Action action) {
+        scheduler.after(microsUpTo(millis), () -> {
+            if (!ended) {
+                action.run();
+            }
+        });
+    }
+
+    long microsUpTo(long millis) {
+        return random.nextLong(1, 1_000 * millis + 1);
+    }
+
+    /** Draws a value from a log-uniform distribution. The lower bound must be at least 1. */
+    long spread(long leastMillis, long mostMillis) {
+        double ratio = (double) mostMillis / leastMillis;
+        return Math.round(leastMillis * StrictMath.pow(ratio, random.nextDouble()));
+    }
+
+    boolean oneIn(int times) {
+        return random.nextInt(times) == 0;
+    }
+
+    <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    <T> List<T> shuffled(List<T> all) {
+        List<T> copy = new ArrayList<>(all);
+        for (int i = copy.size() - 1; i > 0; i--) {
+            int other = random.nextInt(i + 1);
+            T moved = copy.get(i);
+            copy.set(i, copy.get(other));
+            copy.set(other, moved);
+        }
+        return copy;
+    }
+}

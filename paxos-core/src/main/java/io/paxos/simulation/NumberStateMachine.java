@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
+import java.io.DataInput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.LongBinaryOperator;
+
+/** A state machine that holds one number. Each command combines it with another number and returns the result. */
+final class NumberStateMachine implements StateMachine {
+
+    private final LongBinaryOperator next;
+    private long number;
+
+    /** @param next computes the new state from the state and the command */
+    NumberStateMachine(LongBinaryOperator next) {
+        this.next = next;
+    }
+
+    @Override
+    public void validate(byte[] command) {
+        if (command.length != Long.BYTES) {
+            throw new IllegalArgumentException("a command needs " + Long.BYTES + " bytes, not " + command.length);
+        }
+    }
+
+    @Override
+    public byte[] apply(Entry entry) {
+        number = next.applyAsLong(number, ByteBuffer.wrap(entry.command()).getLong());
+        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    }
+
+    /** Returns the result that the command would have, without applying it. */
+    @Override
+    public byte[] query(byte[] query) {
+        long seen = next.applyAsLong(number, ByteBuffer.wrap(query).getLong());
+        return ByteBuffer.allocate(Long.BYTES).putLong(seen).array();
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        long captured = number;
+        return out -> out.writeLong(captured);
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        number = in.readLong();
+    }
+}

@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.driver.Application;
+import io.paxos.driver.AppliedReport;
+import io.paxos.driver.ApplyFailedException;
+import io.paxos.driver.LogApplier;
+import io.paxos.driver.ApplyTask;
+import io.paxos.driver.CapturedState;
+import io.paxos.driver.InstallResult;
+import io.paxos.driver.ReadBatchResult;
+import io.paxos.driver.RestorePoint;
+import io.paxos.driver.StartupState;
+import io.paxos.model.DurableState;
+import io.paxos.model.Entry;
+import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
+import io.paxos.model.SnapshotId;
+import io.paxos.simulation.trace.Fingerprint;
+import io.paxos.simulation.trace.TraceEvent;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Simulates the apply thread of one process. It applies slots in batches, each after a delay. */
+final class SimulatedApplyWorker {
+
+    private static final int SLOTS_PER_REPORT = 64;
+
+    private final SimulatedProcess process;
+    private final SimulatedNode node;
+    private final SimulatedCluster cluster;
+    private final SimulatedSnapshots snapshots;
+    private final SimulatedRelease release;
+    private final long boot;
+    private final StateMachine machine;
+    private final LogApplier sequence;
+    private final RestorePoint restored;
+    private final SnapshotId partly;
+    private final ArrayDeque<ApplyTask> waiting = new ArrayDeque<>();
+    private boolean applying;
+    /** Lower than in production, because runs are short. */
+    private static final long DIGEST_EVERY_SLOTS = 16;
+
+    private long chain;
+
+    /** @throws IOException if the chosen snapshot cannot be read */
+    SimulatedApplyWorker(
+            SimulatedProcess process,
+            SimulatedNode node,
+            SimulatedCluster cluster,
+            SimulatedSnapshots snapshots,
+            SimulatedRelease release,
+            DurableState remembered)
+            throws IOException {
+        this.process = process;
+        this.node = node;
+        this.cluster = cluster;
+        this.snapshots = snapshots;
+        this.release = release;
+        this.boot = remembered.boot();
+        this.machine = cluster.newStateMachine();
+        this.sequence = new LogApplier(
+                new Executing(machine), SessionId.ofNode(remembered.self()), boot, DIGEST_EVERY_SLOTS);
+        StartupState found = StartupState.find(snapshots.files().store(), remembered);
+        this.partly = found.partly();
+        this.restored = found.snapshot().isNone()
+                ? RestorePoint.NOTHING
+                : restore(found.snapshot()).restored();
+    }
+
+    /** Returns the state that the process restored at its start. */
+    RestorePoint restored() {
+        return restored;
+    }
+
+    /** Returns the snapshot that an earlier process received in part. */
+    SnapshotId partly() {
+        return partly;
+    }
+
+    void add(ApplyTask work) {
+        waiting.add(work);
+    }
+
+    /** Schedules the next batch, if work is waiting and none is in progress. */
+    void begin() {
+        if (!applying && !waiting.isEmpty()) {
+            applying = true;
+            cluster.scheduler().after(node.random().nextLong(1, cluster.conditions().applyMostMicros + 1), this::finish);
+        }
+    }
+
+    private void finish() {
+        if (process.isDead()) {
+            return;
+        }
+        applying = false;
+        try {
+            List<Proposal> slots = takeSlots();
+            if (!slots.isEmpty()) {
+                apply(slots);
+            } else {
+                doOther(waiting.removeFirst());
+            }
+        } catch (IOException unreadable) {
+            process.fail(
+                    "a snapshot cannot be restored: " + unreadable,
+                    node.isDamaged() || node.disk().hasFailed());
+            return;
+        } catch (ApplyFailedException failed) {
+            process.fail(String.valueOf(failed.getMessage()), false);
+            return;
+        } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
+            process.fail("the state machine threw " + thrown, false);
+            return;
+        }
+        begin();
+    }
+
+    /** Removes the next batch of slots from the queue. The batch is empty if other work comes first. */
+    private List<Proposal> takeSlots() {
+        List<Proposal> slots = new ArrayList<>();
+        while (slots.size() < SLOTS_PER_REPORT && waiting.peekFirst() instanceof ApplyTask.Slots next) {
+            waiting.removeFirst();
+            int taken = Math.min(SLOTS_PER_REPORT - slots.size(), next.chosen().size());
+            slots.addAll(next.chosen().subList(0, taken));
+            if (taken < next.chosen().size()) {
+                waiting.addFirst(new ApplyTask.Slots(
+                        next.chosen().subList(taken, next.chosen().size())));
+            }
+        }
+        return slots;
+    }
+
+    private void apply(List<Proposal> slots) {
+        for (Proposal proposal : slots) {
+            chain = new Fingerprint()
+                    .add(chain)
+                    .add(proposal.slot())
+                    .add(proposal.value().checksum())
+                    .add(proposal.value().length())
+                    .value();
+            cluster.recorder().record(new TraceEvent.Applied(cluster.nowMicros(), node.id(), boot, proposal, chain));
+        }
+        AppliedReport report = sequence.apply(slots);
+        process.give(driver -> driver.applied(report));
+    }
+
+    private void doOther(ApplyTask work) throws IOException {
+        if (work instanceof ApplyTask.Take take) {
+            try {
+                snapshots.write(take.founding(), sequence.capture());
+            } catch (UnsupportedOperationException none) {
+                snapshots.unsupported();
+            }
+        } else if (work instanceof ApplyTask.Reads reads) {
+            ReadBatchResult report = reads.readAll(sequence.applied(), () -> node.clock().millisAt(cluster.nowMicros()));
+            process.give(driver -> driver.readsDone(report));
+        } else if (work instanceof ApplyTask.Install install) {
+            InstallResult report = restore(install.id());
+            if (report.older()) {
+                cluster.tally().tooLate++;
+            } else {
+                cluster.tally().installed++;
+            }
+            process.give(driver -> driver.snapshots().installed(report));
+        } else if (work instanceof ApplyTask.Attach attach) {
+            sequence.attach(attach.session(), attach.boot(), attach.receiver());
+        } else if (work instanceof ApplyTask.Detach detach) {
+            sequence.detach(detach.session(), detach.receiver());
+        }
+    }
+
+    private InstallResult restore(SnapshotId id) throws IOException {
+        InstallResult report = snapshots.files().restore(id, null, sequence);
+        if (!report.older()) {
+            cluster.recorder().record(new TraceEvent.Restored(cluster.nowMicros(), node.id(), boot, id.slot(), chain));
+        }
+        return report;
+    }
+
+    /** Wraps the workload's state machine, and records each applied command. */
+    private final class Executing implements Application {
+        private final StateMachine machine;
+
+        Executing(StateMachine machine) {
+            this.machine = machine;
+        }
+
+        @Override
+        public byte[] apply(Entry entry) {
+            long operation = OperationPayload.operationOf(entry.command());
+            byte[] result = machine.apply(new Entry(
+                    entry.position(), entry.agreedTimeMillis(), entry.session(), OperationPayload.commandOf(entry.command())));
+            cluster.recorder()
+                    .record(new TraceEvent.Executed(
+                            cluster.nowMicros(),
+                            node.id(),
+                            boot,
+                            operation,
+                            entry.position(),
+                            OperationPayload.checksumOf(result)));
+            return release.mark(result);
+        }
+
+        @Override
+        public int release() {
+            return release.releaseOf(machine);
+        }
+
+        @Override
+        public OptionalLong digest() {
+            return release.digestOf(machine);
+        }
+
+        @Override
+        public CapturedState capture() {
+            Snapshot snapshot = machine.snapshot();
+            long captured = chain;
+            return out -> {
+                out.writeLong(captured);
+                snapshot.writeTo(out);
+            };
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            chain = in.readLong();
+            machine.restore(in);
+        }
+    }
+
+    /** Returns the agreed time of the last applied slot. */
+    long agreedTimeMillis() {
+        return sequence.agreedTimeMillis();
+    }
+
+    byte[] query(byte[] query) {
+        return machine.query(query);
+    }
+
+    /** Returns the last applied slot. */
+    long applied() {
+        return sequence.applied();
+    }
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+/** A node's monotonic clock. It has its own origin and rate, and can jump forward. */
+final class SimulatedClock {
+
+    private static final long PARTS = 1_000_000;
+
+    private final long ratePartsPerMillion;
+    private long localMicros;
+    private long virtualMicros;
+
+    /**
+     * @param originMicros its reading at the start of the run
+     * @param driftPartsPerMillion its deviation from virtual time; negative for a slow clock
+     */
+    SimulatedClock(long originMicros, long driftPartsPerMillion) {
+        this.localMicros = originMicros;
+        this.ratePartsPerMillion = PARTS + driftPartsPerMillion;
+    }
+
+    private void advanceTo(long nowMicros) {
+        localMicros += (nowMicros - virtualMicros) * ratePartsPerMillion / PARTS;
+        virtualMicros = nowMicros;
+    }
+
+    long millisAt(long nowMicros) {
+        if (ratePartsPerMillion == PARTS) {
+            advanceTo(nowMicros);
+            return localMicros / 1_000;
+        }
+        // Advance the base in whole seconds, so that rounding errors do not accumulate.
+        if (nowMicros - virtualMicros > PARTS) {
+            advanceTo(virtualMicros + PARTS);
+            return millisAt(nowMicros);
+        }
+        return (localMicros + (nowMicros - virtualMicros) * ratePartsPerMillion / PARTS) / 1_000;
+    }
+
+    void jump(long nowMicros, long byMillis) {
+        advanceTo(nowMicros);
+        localMicros += byMillis * 1_000;
+    }
+}

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.driver.JournalRead;
+import io.paxos.journal.Journal;
+import io.paxos.journal.JournalSpace;
+import io.paxos.journal.UnknownSlotsException;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.Proposal;
+import io.paxos.simulation.trace.TraceEvent;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Simulates the journal thread of one process. Each append takes all queued records, and writes and forces them after a
+ * delay. A crash during the delay executes a random part of the append.
+ */
+final class SimulatedJournalWriter {
+
+    private static final int CALLS_OF_AN_APPEND_MAX = 6;
+
+    private record Write(long sequence, List<DurableRecord> records) {}
+
+    private final SimulatedProcess process;
+    private final SimulatedNode node;
+    private final SimulatedCluster cluster;
+    private final Journal journal;
+    private final List<Write> writes = new ArrayList<>();
+    private @Nullable List<Write> appending;
+    private long appends;
+    private boolean reportedShort;
+    private boolean checksSpace;
+
+    /** Whether the first write lacked space at the last attempt. */
+    private boolean isDeferred;
+
+    SimulatedJournalWriter(SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, Journal journal) {
+        this.process = process;
+        this.node = node;
+        this.cluster = cluster;
+        this.journal = journal;
+    }
+
+    void add(long sequence, List<DurableRecord> records) {
+        writes.add(new Write(sequence, records));
+    }
+
+    /** Begins the next append, if records are waiting and none is in progress. */
+    void begin() {
+        if (appending == null
+                && !writes.isEmpty()
+                && !(isDeferred && journal.space().isShort())) {
+            List<Write> batch = List.copyOf(writes);
+            writes.clear();
+            appending = batch;
+            cluster.scheduler().after(node.forceMicros(), () -> finish(batch));
+        }
+    }
+
+    private void finish(List<Write> batch) {
+        if (process.isDead()) {
+            return;
+        }
+        List<DurableRecord> records = recordsOf(batch);
+        if (records.stream().anyMatch(DurableRecord.Trimmed.class::isInstance)) {
+            node.stepBegins(CrashPoint.Step.TRIM);
+        }
+        int count;
+        try {
+            count = journal.tryAppend(records);
+        } catch (IOException | RuntimeException failed) {
+            appending = null;
+            if (!node.diedInStep()) {
+                process.fail(
+                        "the journal failed: " + failed.getMessage(),
+                        node.disk().hasFailed());
+            }
+            return;
+        }
+        appending = null;
+        if (node.diedInStep()) {
+            return;
+        }
+        isDeferred = count < records.size();
+        List<DurableRecord> forced = isDeferred ? List.copyOf(records.subList(0, count)) : records;
+        noteVotes(forced);
+        if (count > 0) {
+            cluster.recorder().record(new TraceEvent.Forced(cluster.nowMicros(), node.member(), forced));
+        }
+        long sequence = batch.get(batch.size() - 1).sequence;
+        if (isDeferred) {
+            writes.add(0, new Write(sequence, List.copyOf(records.subList(count, records.size()))));
+            reportSpace();
+        } else {
+            process.give(driver -> driver.forced(sequence));
+            prepare();
+        }
+
+        appends++;
+        long last = appends;
+        cluster.scheduler().after(1_000 * Journal.IDLE_MARK_MILLIS, () -> markIdle(last));
+        begin();
+    }
+
+    private void prepare() {
+        journal.prepare();
+        if (isDeferred && !journal.space().isShort()) {
+            begin();
+        } else {
+            reportSpace();
+        }
+    }
+
+    private void reportSpace() {
+        JournalSpace space = journal.space();
+        if (space.isShort() != reportedShort) {
+            reportedShort = space.isShort();
+            process.give(driver -> driver.journalSpace(!space.isShort(), space.detail()));
+        }
+        if (space.isShort() && !checksSpace) {
+            checksSpace = true;
+            cluster.scheduler().after(1_000 * Journal.SPACE_RETRY_MILLIS, this::checkSpace);
+        }
+    }
+
+    private void checkSpace() {
+        checksSpace = false;
+        if (process.isDead()) {
+            return;
+        }
+        try {
+            journal.checkOwnership(); // also reports a deferred trim that failed
+            prepare();
+        } catch (IOException failed) {
+            process.fail(
+                    "the journal failed: " + failed.getMessage(), node.disk().hasFailed());
+        }
+    }
+
+    private void markIdle(long lastAppend) {
+        if (process.isDead() || appending != null || appends != lastAppend) {
+            return;
+        }
+        try {
+            journal.markIdle();
+        } catch (IOException | RuntimeException failed) {
+            process.fail(
+                    "the journal failed: " + failed.getMessage(), node.disk().hasFailed());
+        }
+    }
+
+    private void noteVotes(List<DurableRecord> records) {
+        for (DurableRecord record : records) {
+            if (record instanceof DurableRecord.KnownChosen mark) {
+                node.knowsDurably(mark.slot());
+            } else if (record instanceof DurableRecord.Trimmed trim) {
+                node.knowsDurably(trim.floor());
+            }
+        }
+        if (!node.hasVoted() && records.stream().anyMatch(DurableRecord.Accepted.class::isInstance)) {
+            node.votes();
+        }
+    }
+
+    private static List<DurableRecord> recordsOf(List<Write> batch) {
+        if (batch.size() == 1) {
+            return batch.get(0).records;
+        }
+        List<DurableRecord> records = new ArrayList<>();
+        for (Write write : batch) {
+            records.addAll(write.records);
+        }
+        return records;
+    }
+
+    /** Reads a page for the driver without further delay. */
+    void read(JournalRead read) {
+        if (process.isDead()) {
+            return;
+        }
+        try {
+            List<Proposal> page = journal.readChosen(read.slots(), read.bytesMax());
+            process.give(driver -> driver.chosenRead(read, page));
+        } catch (UnknownSlotsException unknown) {
+            process.give(driver -> driver.chosenUnknown(read, unknown.slots()));
+        } catch (IOException failed) {
+            process.fail(
+                    "the journal cannot be read: " + failed.getMessage(),
+                    node.isDamaged() || node.disk().hasFailed());
+        }
+    }
+
+    /** Performs a random part of the current append, as a killed process would. */
+    void die() {
+        List<Write> interrupted = appending;
+        if (interrupted == null) {
+            return;
+        }
+        node.disk().loseCurrentIn(1 + node.random().nextInt(CALLS_OF_AN_APPEND_MAX));
+        try {
+            journal.append(recordsOf(interrupted));
+        } catch (IOException died) {
+            // Expected. If the append needs fewer calls, it completes without notifying the driver.
+        }
+    }
+}

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+/** Counts the outcomes of the snapshots in a run. */
+final class SnapshotCounters {
+    long installed;
+    long tooLate;
+    long resumedAfterRestart;
+    long notStored;
+    long damagedSnapshots;
+}

@@ -1,0 +1,349 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.check;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches for a linearization of one key's operations.
+ *
+ * <p>The algorithm is from Wing and Gong, <i>Testing and verifying concurrent objects</i>, 1993. It has two additions
+ * from Lowe, <i>Testing for linearizability</i>, 2017. It places an operation only when a response needs it, and it
+ * visits each configuration once. A configuration consists of the explained responses, the placed operations in flight,
+ * the used open operations, and the state.
+ *
+ * <p>Four rules prune the search without losing a linearization:
+ * <ol>
+ *   <li>Place a read-only operation ({@link Model#changesNothing}) as soon as it fits the state. Moving it earlier
+ *       affects no other operation.
+ *   <li>Skip a configuration if a visited one differs only by using a subset of its open operations. Open operations
+ *       are optional, so the visited one allows every continuation too.
+ *   <li>Use equivalent open operations in the order of their invocation.
+ *   <li>Skip an open operation that would not change the state.
+ * </ol>
+ *
+ * <p>Rule 2 is sound even while the visited configuration is still being searched. Assume that the search missed a
+ * linearization. Among the visited configurations that lead to one, take the one with the fewest remaining steps. Its
+ * successor was either visited or covered by a visited configuration. Both have fewer remaining steps, which is a
+ * contradiction.
+ *
+ * <p>The path is on the heap, because long histories would overflow the stack.
+ */
+final class LinearizationSearch<S, I, O> {
+    /** The number of steps between two checks for cancellation. */
+    static final int STEPS_PER_POLL = 1024;
+
+    private static final int[] NONE = {};
+
+    private final Model<S, I, O> model;
+    private final Object key;
+    private final OperationTimeline<I, O> table;
+    private final long stepsMax;
+    private final int configurationsMax;
+    private final BooleanSupplier cancelled;
+    /** Whether each answered operation is read-only. */
+    private final boolean[] readOnly;
+
+    private final SearchPruner<S, I, O> pruner;
+    private final int[] twins;
+    private final int[] openOrder;
+
+    private final Map<Configuration<S>, List<long[]>> visited = new HashMap<>();
+    private int remembered;
+    private long configurations;
+    private long steps;
+    private @Nullable String stopped;
+
+    LinearizationSearch(
+            Model<S, I, O> model,
+            Object key,
+            OperationTimeline<I, O> table,
+            boolean prunes,
+            long stepsMax,
+            int configurationsMax,
+            BooleanSupplier cancelled) {
+        this.model = model;
+        this.key = key;
+        this.table = table;
+        this.stepsMax = stepsMax;
+        this.configurationsMax = configurationsMax;
+        this.cancelled = cancelled;
+        this.readOnly = new boolean[table.answeredCount()];
+        for (int j = 0; j < readOnly.length; j++) {
+            Operation<I, O> operation = table.answered(j);
+            readOnly[j] = model.changesNothing(operation.input(), operation.output());
+        }
+        this.pruner = prunes ? SearchPruner.of(model, table) : SearchPruner.none(model, table);
+        this.twins = pruner.twins();
+        this.openOrder = pruner.openOrder();
+    }
+
+    /** Searches until it has a verdict or reaches a limit. Call it only once. */
+    Verdict<I, O> run() {
+        if (cancelled.getAsBoolean()) {
+            return new Verdict.Undecided<>(key, "cancelled before the search began");
+        }
+        Frame<S> start = new Frame<>(
+                null,
+                NONE,
+                0,
+                BitSets.none(table.bitCount()),
+                BitSets.none(table.openCount()),
+                pruner.plain(model.initial()));
+        Frame<S> top = settle(start);
+        Frame<S> deepest = top;
+        visit(top);
+        while (stopped == null) {
+            if (top.explained == table.answeredCount()) {
+                return new Verdict.Linearizable<>(List.of(new Verdict.Order<>(key, orderOf(top))));
+            }
+            Frame<S> child = nextChild(top);
+            if (child != null) {
+                top = child;
+                if (top.explained > deepest.explained) {
+                    deepest = top;
+                }
+            } else if (top.parent != null) {
+                top = top.parent;
+            } else if (stopped == null) {
+                return notLinearizable(deepest);
+            }
+        }
+        return new Verdict.Undecided<>(
+                key,
+                stopped + "; at most " + deepest.explained + " of " + table.answeredCount()
+                        + " responses were explained, after " + configurations + " configurations and " + steps
+                        + " steps");
+    }
+
+    /** Returns the next unvisited successor of a configuration, or null. */
+    private @Nullable Frame<S> nextChild(Frame<S> frame) {
+        int[] inFlight = table.inFlight(frame.explained);
+        int openBefore = table.openBefore(frame.explained);
+        int candidates = inFlight.length + openOrder.length;
+        while (frame.tried < candidates && stopped == null) {
+            int candidate = frame.tried++;
+            Frame<S> child = candidate < inFlight.length
+                    ? placeAnswered(frame, inFlight[candidate])
+                    : placeOpen(frame, openOrder[candidate - inFlight.length], openBefore);
+            if (child != null && visit(child)) {
+                return child;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Frame<S> placeAnswered(Frame<S> frame, int j) {
+        int bitIndex = table.bitIndex(j);
+        // settle() has already placed the read-only operations that fit.
+        if (readOnly[j] || BitSets.has(frame.placed, bitIndex)) {
+            return null;
+        }
+        S next = step(frame.state, table.answered(j));
+        if (next == null) {
+            return null;
+        }
+        S plain = pruner.plain(next);
+        long[] placed = BitSets.with(frame.placed, bitIndex);
+        return pruner.isDeadEnd(frame.state, plain, frame.explained, placed)
+                ? null
+                : settle(new Frame<>(frame, new int[] {j}, frame.explained, placed, frame.used, plain));
+    }
+
+    private @Nullable Frame<S> placeOpen(Frame<S> frame, int k, int openBefore) {
+        int twin = twins[k];
+        if (k >= openBefore || BitSets.has(frame.used, k) || (twin >= 0 && !BitSets.has(frame.used, twin))) {
+            return null;
+        }
+        S next = step(frame.state, table.open(k));
+        if (next == null) {
+            return null;
+        }
+        S plain = pruner.plain(next);
+        return plain.equals(frame.state) || pruner.isDeadEnd(frame.state, plain, frame.explained, frame.placed)
+                ? null
+                : settle(new Frame<>(
+                        frame, new int[] {~k}, frame.explained, frame.placed, BitSets.with(frame.used, k), plain));
+    }
+
+    /** Places all read-only operations that fit, and advances past the responses of placed operations. */
+    private Frame<S> settle(Frame<S> frame) {
+        long[] placed = frame.placed;
+        int explained = frame.explained;
+        int[] order = frame.order;
+        int length = order.length;
+        while (explained < table.answeredCount() && stopped == null) {
+            for (int j : table.inFlight(explained)) {
+                int bitIndex = table.bitIndex(j);
+                if (readOnly[j] && !BitSets.has(placed, bitIndex) && fits(frame.state, table.answered(j))) {
+                    placed = BitSets.with(placed, bitIndex);
+                    order = append(order, length++, j);
+                }
+            }
+            int bitIndex = table.bitIndex(explained);
+            if (!BitSets.has(placed, bitIndex)) {
+                break;
+            }
+            placed = BitSets.without(placed, bitIndex);
+            explained++;
+        }
+        if (explained == frame.explained && length == frame.order.length) {
+            return frame;
+        }
+        return new Frame<>(frame.parent, Arrays.copyOf(order, length), explained, placed, frame.used, frame.state);
+    }
+
+    private static int[] append(int[] numbers, int length, int number) {
+        int[] result = length < numbers.length ? numbers : Arrays.copyOf(numbers, 2 * length + 2);
+        result[length] = number;
+        return result;
+    }
+
+    private boolean fits(S state, Operation<I, O> operation) {
+        S next = step(state, operation);
+        if (next != null && !next.equals(state)) {
+            throw new IllegalStateException("the model declares that " + operation + " changes nothing, but it changes "
+                    + state + " to " + next);
+        }
+        return next != null;
+    }
+
+    /** Returns null if the step is impossible or the search has stopped. */
+    private @Nullable S step(S state, Operation<I, O> operation) {
+        if (stopped == null && steps == stepsMax) {
+            stopped = "would take more than " + stepsMax + " steps of the model, the most allowed (stepsMax)";
+        } else if (stopped == null && steps > 0 && steps % STEPS_PER_POLL == 0 && cancelled.getAsBoolean()) {
+            stopped = "cancelled";
+        }
+        if (stopped != null) {
+            return null;
+        }
+        steps++;
+        return model.step(state, operation.input(), operation.output());
+    }
+
+    /** Records a configuration. Returns false if a visited one already covers it. */
+    private boolean visit(Frame<S> frame) {
+        Configuration<S> configuration = new Configuration<>(frame.explained, frame.placed, frame.state);
+        List<long[]> sets = visited.computeIfAbsent(configuration, none -> new ArrayList<>(1));
+        for (long[] used : sets) {
+            if (BitSets.isSubset(used, frame.used)) {
+                return false;
+            }
+        }
+        int before = sets.size();
+        sets.removeIf(used -> BitSets.isSubset(frame.used, used));
+        sets.add(frame.used);
+        remembered += sets.size() - before;
+        configurations++;
+        if (remembered > configurationsMax) {
+            stopped = "would have to remember more than " + configurationsMax
+                    + " configurations, the most allowed (configurationsMax)";
+        }
+        return true;
+    }
+
+    private List<Operation<I, O>> orderOf(Frame<S> last) {
+        Deque<Frame<S>> frames = new ArrayDeque<>();
+        for (Frame<S> frame = last; frame != null; frame = frame.parent) {
+            frames.addFirst(frame);
+        }
+        List<Operation<I, O>> order = new ArrayList<>();
+        for (Frame<S> frame : frames) {
+            for (int number : frame.order) {
+                order.add(number >= 0 ? table.answered(number) : table.open(~number));
+            }
+        }
+        return order;
+    }
+
+    private Verdict<I, O> notLinearizable(Frame<S> deepest) {
+        List<Operation<I, O>> overlapping = new ArrayList<>();
+        for (int j : table.inFlight(deepest.explained)) {
+            if (j != deepest.explained && !BitSets.has(deepest.placed, table.bitIndex(j))) {
+                overlapping.add(table.answered(j));
+            }
+        }
+        for (int k = 0; k < table.openBefore(deepest.explained); k++) {
+            if (!BitSets.has(deepest.used, k)) {
+                overlapping.add(table.open(k));
+            }
+        }
+        List<Operation<I, O>> order = orderOf(deepest);
+        return new Verdict.NotLinearizable<>(
+                new Verdict.Order<>(key, order),
+                String.valueOf(stateAfter(order)),
+                table.answered(deepest.explained),
+                overlapping,
+                configurations);
+    }
+
+    /** Returns the actual state, which can differ from its representative in the search. */
+    private S stateAfter(List<Operation<I, O>> order) {
+        S state = model.initial();
+        for (Operation<I, O> operation : order) {
+            S next = model.step(state, operation.input(), operation.output());
+            state = next == null ? state : next;
+        }
+        return state;
+    }
+
+    /**
+     * A configuration on the path. {@code order} lists the operations placed since the parent: answered ones by number,
+     * open ones by its complement.
+     */
+    private static final class Frame<S> {
+        private final @Nullable Frame<S> parent;
+        private final int[] order;
+        private final int explained;
+        private final long[] placed;
+        private final long[] used;
+        private final S state;
+        private int tried;
+
+        private Frame(@Nullable Frame<S> parent, int[] order, int explained, long[] placed, long[] used, S state) {
+            this.parent = parent;
+            this.order = order;
+            this.explained = explained;
+            this.placed = placed;
+            this.used = used;
+            this.state = state;
+        }
+    }
+
+    /** The lookup key of a configuration. It omits the used open operations. */
+    private static final class Configuration<S> {
+        private final int explained;
+        private final long[] placed;
+        private final S state;
+        private final int hash;
+
+        private Configuration(int explained, long[] placed, S state) {
+            this.explained = explained;
+            this.placed = placed;
+            this.state = state;
+            this.hash = 31 * (31 * explained + Arrays.hashCode(placed)) + state.hashCode();
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Configuration<?> that
+                    && hash == that.hash
+                    && explained == that.explained
+                    && Arrays.equals(placed, that.placed)
+                    && state.equals(that.state);
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
+        }
+    }
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.check;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/**
+ * Indexes the operations of one key for the search. Answered operations are numbered in the order of their responses,
+ * and open ones in the order of their invocations.
+ *
+ * <p>While an answered operation is in flight, it occupies the lowest free bit. The width of a bit set is thus the
+ * maximum concurrency, not the length of the history.
+ */
+final class OperationTimeline<I, O> {
+    private final List<Operation<I, O>> answered = new ArrayList<>();
+    private final List<Operation<I, O>> open = new ArrayList<>();
+    private final int[] bitIndexes;
+    private final int[][] inFlight;
+    private final int[] openBefore;
+    private final int[] inFlightFrom;
+    private int bitCount;
+
+    /** @param numbers the indexes of the key's operations in the history, ascending */
+    OperationTimeline(History<I, O> history, List<Integer> numbers) {
+        List<Integer> byResponse = new ArrayList<>();
+        List<Integer> openNumbers = new ArrayList<>();
+        for (int number : numbers) {
+            (history.response(number) == History.NEVER ? openNumbers : byResponse).add(number);
+        }
+        byResponse.sort(Comparator.comparingInt(history::response));
+        byResponse.forEach(number -> answered.add(history.operations().get(number)));
+        openNumbers.forEach(number -> open.add(history.operations().get(number)));
+        int count = answered.size();
+        bitIndexes = new int[count];
+        inFlight = new int[count][];
+        openBefore = new int[count];
+        inFlightFrom = new int[count];
+
+        List<Integer> byInvocation = new ArrayList<>();
+        for (int j = 0; j < count; j++) {
+            byInvocation.add(j);
+        }
+        byInvocation.sort(Comparator.comparingInt(j -> history.invocation(byResponse.get(j))));
+        // Sorted by response, so that the search tries the most urgent operation first.
+        List<Integer> now = new ArrayList<>();
+        PriorityQueue<Integer> freeBits = new PriorityQueue<>();
+        int invoked = 0;
+        int opened = 0;
+        for (int j = 0; j < count; j++) {
+            int response = history.response(byResponse.get(j));
+            while (invoked < count && history.invocation(byResponse.get(byInvocation.get(invoked))) < response) {
+                int starts = byInvocation.get(invoked++);
+                Integer free = freeBits.poll();
+                bitIndexes[starts] = free != null ? free : bitCount++;
+                inFlightFrom[starts] = j;
+                insert(now, starts);
+            }
+            while (opened < openNumbers.size() && history.invocation(openNumbers.get(opened)) < response) {
+                opened++;
+            }
+            inFlight[j] = now.stream().mapToInt(Integer::intValue).toArray();
+            openBefore[j] = opened;
+            now.remove(Integer.valueOf(j));
+            freeBits.add(bitIndexes[j]);
+        }
+    }
+
+    private static void insert(List<Integer> ascending, int number) {
+        int at = ascending.size();
+        while (at > 0 && ascending.get(at - 1) > number) {
+            at--;
+        }
+        ascending.add(at, number);
+    }
+
+    int answeredCount() {
+        return answered.size();
+    }
+
+    int openCount() {
+        return open.size();
+    }
+
+    Operation<I, O> answered(int j) {
+        return answered.get(j);
+    }
+
+    Operation<I, O> open(int k) {
+        return open.get(k);
+    }
+
+    /** Returns the maximum number of answered operations that were in flight at once. */
+    int bitCount() {
+        return bitCount;
+    }
+
+    int bitIndex(int j) {
+        return bitIndexes[j];
+    }
+
+    /** Returns the answered operations in flight just before response j, ascending from j. Do not modify the array. */
+    int[] inFlight(int j) {
+        return inFlight[j];
+    }
+
+    /** Returns the number of open operations that were invoked before response j. */
+    int openBefore(int j) {
+        return openBefore[j];
+    }
+
+    /** Returns whether answered operation j was invoked before the given response. */
+    boolean isInFlight(int j, int response) {
+        return inFlightFrom[j] <= response;
+    }
+}

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.check;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prunes the search with knowledge of later answers. It relies on {@link Model#needs}, {@link Model#makes},
+ * {@link Model#asksFor} and {@link Model#rises}. Without these hints, it prunes nothing.
+ * <ul>
+ *   <li>If an answer needs a state that cannot recur, the search must place that answer before it leaves the state. A
+ *       state cannot recur if only one operation produces it, or if states only rise. See the zones in Gibbons and
+ *       Korach, <i>Testing shared memories</i>, 1997, section 4.
+ *   <li>States that no operation can distinguish count as one. Open operations that lead only to them are equivalent.
+ * </ul>
+ */
+final class SearchPruner<S, I, O> {
+
+    private static final int[] NONE = {};
+
+    private final Model<S, I, O> model;
+    private final OperationTimeline<I, O> table;
+    private final Map<S, Integer> producers = new HashMap<>();
+    private final Map<S, int[]> dependents = new HashMap<>();
+    private final Set<S> askedFor = new HashSet<>();
+    private final @Nullable NavigableMap<S, List<Need<S>>> rising;
+    private final boolean knowsProducers;
+    private final @Nullable S representative;
+
+    /** A state, and the numbers of the answered operations that need it. */
+    private static final class Need<S> {
+        private final S state;
+        private final int[] numbers;
+
+        private Need(S state, int[] numbers) {
+            this.state = state;
+            this.numbers = numbers;
+        }
+    }
+
+    private SearchPruner(Model<S, I, O> model, OperationTimeline<I, O> table, boolean prunes) {
+        this.model = model;
+        this.table = table;
+        this.knowsProducers = prunes && countProducers();
+        if (prunes) {
+            indexDependents();
+        }
+        this.representative = knowsProducers ? anyUnobservedState() : null;
+        this.rising = prunes ? rising(model.rises(inputs())) : null;
+    }
+
+    /** Uses all hints of the model. */
+    static <S, I, O> SearchPruner<S, I, O> of(Model<S, I, O> model, OperationTimeline<I, O> table) {
+        return new SearchPruner<>(model, table, true);
+    }
+
+    /** Uses no hints, and only recognizes open operations with equal inputs. */
+    static <S, I, O> SearchPruner<S, I, O> none(Model<S, I, O> model, OperationTimeline<I, O> table) {
+        return new SearchPruner<>(model, table, false);
+    }
+
+    private List<I> inputs() {
+        List<I> inputs = new ArrayList<>();
+        for (int j = 0; j < table.answeredCount(); j++) {
+            inputs.add(table.answered(j).input());
+        }
+        for (int k = 0; k < table.openCount(); k++) {
+            inputs.add(table.open(k).input());
+        }
+        return inputs;
+    }
+
+    private void indexDependents() {
+        for (int j = 0; j < table.answeredCount(); j++) {
+            S needed = model.needs(table.answered(j).input(), table.answered(j).output());
+            if (needed != null) {
+                dependents.merge(needed, new int[] {j}, SearchPruner::joined);
+            }
+        }
+    }
+
+    private static int[] joined(int[] some, int[] more) {
+        int[] result = Arrays.copyOf(some, some.length + more.length);
+        System.arraycopy(more, 0, result, some.length, more.length);
+        return result;
+    }
+
+    /** Counts the operations that produce each state. Returns false if the model gives no hint for one of them. */
+    private boolean countProducers() {
+        producers.put(model.initial(), 1);
+        for (int j = 0; j < table.answeredCount(); j++) {
+            if (!countProducer(table.answered(j))) {
+                return false;
+            }
+        }
+        for (int k = 0; k < table.openCount(); k++) {
+            if (!countProducer(table.open(k))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean countProducer(Operation<I, O> operation) {
+        S asked = model.asksFor(operation.input());
+        if (asked != null) {
+            askedFor.add(asked);
+        }
+        if (model.changesNothing(operation.input(), operation.output())) {
+            return true;
+        }
+        S made = model.makes(operation.input());
+        if (made != null) {
+            producers.merge(made, 1, Integer::sum);
+        }
+        return made != null;
+    }
+
+    private @Nullable S anyUnobservedState() {
+        for (S made : producers.keySet()) {
+            if (isUnobserved(made)) {
+                return made;
+            }
+        }
+        return null;
+    }
+
+    private boolean isUnobserved(S state) {
+        return !dependents.containsKey(state) && !askedFor.contains(state);
+    }
+
+    private @Nullable NavigableMap<S, List<Need<S>>> rising(@Nullable Comparator<? super S> order) {
+        if (order == null) {
+            return null;
+        }
+        NavigableMap<S, List<Need<S>>> sorted = new TreeMap<>(order);
+        dependents.forEach((state, numbers) ->
+                sorted.computeIfAbsent(state, none -> new ArrayList<>(1)).add(new Need<>(state, numbers)));
+        return sorted;
+    }
+
+    /** Returns the representative of all states that no operation can distinguish from this one. */
+    S plain(S state) {
+        return representative != null && isUnobserved(state) ? representative : state;
+    }
+
+    /** Returns, for each open operation, the closest earlier one with the same effect, or -1. */
+    int[] twins() {
+        int[] twins = new int[table.openCount()];
+        Map<Object, Integer> last = new HashMap<>();
+        for (int k = 0; k < twins.length; k++) {
+            Integer before = last.put(effect(table.open(k).input()), k);
+            twins[k] = before == null ? -1 : before;
+        }
+        return twins;
+    }
+
+    /**
+     * Returns the order in which to try open operations. If states rise, the largest steps come first. One operation
+     * then fills a gap between answers, instead of several that may be needed elsewhere.
+     */
+    int[] openOrder() {
+        List<Integer> order = new ArrayList<>();
+        for (int k = 0; k < table.openCount(); k++) {
+            order.add(k);
+        }
+        Comparator<? super S> rises = rising == null ? null : rising.comparator();
+        if (rises != null) {
+            order.sort((a, b) -> rises.compare(reachedBy(b), reachedBy(a)));
+        }
+        return order.stream().mapToInt(Integer::intValue).toArray();
+    }
+
+    private S reachedBy(int k) {
+        S next = model.step(model.initial(), table.open(k).input(), null);
+        return next == null ? model.initial() : next;
+    }
+
+    private Object effect(I input) {
+        S made = model.makes(input);
+        boolean leadsNowhere =
+                representative != null && made != null && model.asksFor(input) == null && isUnobserved(made);
+        return leadsNowhere ? this : input;
+    }
+
+    /**
+     * Returns whether a transition makes it impossible to place the remaining answers.
+     *
+     * @param explained the number of explained responses
+     * @param placed the operations in flight that are placed, including the one that causes the transition
+     */
+    boolean isDeadEnd(S from, S to, int explained, long[] placed) {
+        if (from.equals(to)) {
+            return false;
+        }
+        if (rising != null) {
+            return isDeadEnd(rising, from, to, explained, placed);
+        }
+        return knowsProducers
+                && producers.getOrDefault(from, 0) <= 1
+                && isAnyUnplaced(dependents.getOrDefault(from, NONE), explained, placed);
+    }
+
+    private boolean isDeadEnd(NavigableMap<S, List<Need<S>>> needs, S from, S to, int explained, long[] placed) {
+        for (List<Need<S>> passed : needs.subMap(from, true, to, false).values()) {
+            for (Need<S> need : passed) {
+                if (isAnyUnplaced(need.numbers, explained, placed)) {
+                    return true;
+                }
+            }
+        }
+        // Checking the nearest needed state is enough. The search checks the next one from there.
+        for (List<Need<S>> ahead : needs.tailMap(to, true).values()) {
+            boolean isNearest = false;
+            for (Need<S> need : ahead) {
+                if (isAnyUnplaced(need.numbers, explained, placed)) {
+                    if (!model.mayLead(to, need.state)) {
+                        return true;
+                    }
+                    isNearest = true;
+                }
+            }
+            if (isNearest) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    private boolean isAnyUnplaced(int[] numbers, int explained, long[] placed) {
+        // The last operation is the most likely to be unplaced.
+        for (int i = numbers.length - 1; i >= 0; i--) {
+            int j = numbers[i];
+            if (j >= explained && !(table.isInFlight(j, explained) && BitSets.has(placed, table.bitIndex(j)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.property;
+
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Records the operations that took effect in each slot. This determines the contents of any snapshot. */
+final class AppliedOperations {
+
+    private final TreeMap<Long, BitSet> bySlot = new TreeMap<>();
+
+    void executed(TraceEvent.Executed now) {
+        bySlot.computeIfAbsent(now.position().slot(), slot -> new BitSet()).set(Math.toIntExact(now.operation()));
+    }
+
+    /** Returns the operations up to and including the slot. */
+    BitSet upTo(long slot) {
+        BitSet all = new BitSet();
+        for (Map.Entry<Long, BitSet> each : bySlot.headMap(slot, true).entrySet()) {
+            all.or(each.getValue());
+        }
+        return all;
+    }
+}

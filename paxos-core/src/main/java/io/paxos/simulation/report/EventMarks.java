@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.report;
+
+import io.paxos.model.NodeId;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.Locale;
+
+/** Draws the marks of single events: on a lane, next to it, or across the page. */
+final class EventMarks {
+
+    private static final double FONT_SIZE = 10;
+
+    private final PageLayout page;
+    private final TimeScale scale;
+    private final LabelLayout labels;
+    private final Markup out;
+
+    EventMarks(PageLayout page, TimeScale scale, LabelLayout labels, Markup out) {
+        this.page = page;
+        this.scale = scale;
+        this.labels = labels;
+        this.out = out;
+    }
+
+    /** Returns whether the mark of this event always has a label. */
+    static boolean needsLabel(TraceEvent event) {
+        return !(event instanceof TraceEvent.Chosen
+                || event instanceof TraceEvent.Applied
+                || event instanceof TraceEvent.Forced);
+    }
+
+    void draw(TraceEvent event) {
+        if (event instanceof TraceEvent.Chosen chosen) {
+            chosen(chosen);
+        } else if (event instanceof TraceEvent.Applied applied) {
+            tick(event, applied.node(), "applied", 1);
+        } else if (event instanceof TraceEvent.Forced forced) {
+            tick(event, forced.member().node(), "forced", -1);
+        } else if (event instanceof TraceEvent.Paused paused) {
+            paused(paused);
+        } else if (event instanceof TraceEvent.RunBegan) {
+            across(event, "run began");
+        } else if (event instanceof TraceEvent.FaultsEnded) {
+            across(event, "faults ended");
+        } else if (event instanceof TraceEvent.RunEnded) {
+            across(event, "run ended");
+        } else {
+            process(event);
+        }
+        out.newLine();
+    }
+
+    private void process(TraceEvent event) {
+        if (event instanceof TraceEvent.Started started) {
+            sign(
+                    event,
+                    started.member().node(),
+                    "●",
+                    "boot " + started.remembered().boot(),
+                    "well");
+        } else if (event instanceof TraceEvent.StartRefused refused) {
+            sign(event, refused.node(), "⊘", "does not start", "ill");
+        } else if (event instanceof TraceEvent.Stopped stopped) {
+            sign(event, stopped.node(), "■", stopped.hasCause() ? "stops itself" : "unexpected stop", "ill");
+        } else if (event instanceof TraceEvent.Crashed crashed) {
+            sign(event, crashed.node(), "✖", crashed.powerLost() ? "power lost" : "killed", "ill");
+        } else if (event instanceof TraceEvent.LostForGood lost) {
+            sign(event, lost.node(), "†", "lost permanently", "ill");
+        } else if (event instanceof TraceEvent.Restored restored) {
+            sign(event, restored.node(), "◆", "snapshot of " + restored.slot(), "well");
+        } else if (event instanceof TraceEvent.ClockJumped jumped) {
+            sign(event, jumped.node(), "↷", "+" + jumped.byMillis() + " ms", "odd");
+        } else if (event instanceof TraceEvent.DiskFault fault) {
+            String harm = fault.harm().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+            sign(event, fault.node(), "▲", "disk " + harm, "odd");
+        }
+    }
+
+    private void chosen(TraceEvent.Chosen chosen) {
+        double y = scale.y(chosen.atMicros());
+        String hover = Tooltips.at(chosen) + "\nslot " + chosen.proposal().slot()
+                + " is chosen: durable votes of a quorum at ballot "
+                + chosen.proposal().ballot() + "\n  " + chosen.proposal().value();
+        begin(chosen, "chosen", "slots chosen", hover);
+        out.leaf("path", "d", "M" + n(page.chosen() - 10) + " " + n(y) + " h20");
+        double width = LabelLayout.widthOf(Long.toString(chosen.proposal().slot()), FONT_SIZE);
+        if (labels.tryPlace(page.chosen() - 13 - width, width, y + 3)) {
+            out.element(
+                    "text",
+                    Long.toString(chosen.proposal().slot()),
+                    "x",
+                    n(page.chosen() - 13),
+                    "y",
+                    n(y + 3),
+                    "text-anchor",
+                    "end");
+        }
+        out.close();
+    }
+
+    /** Draws a short line next to the lane: on the right for applied slots, on the left for forces. */
+    private void tick(TraceEvent event, NodeId node, String name, int side) {
+        String y = n(scale.y(event.atMicros()));
+        String kind = name.equals("applied") ? "slots applied" : "forced to disk";
+        begin(event, name, kind, Tooltips.of(event));
+        out.leaf("path", "d", "M" + n(page.lane(node) + side * 6) + " " + y + " h" + side * 7);
+        out.close();
+    }
+
+    private void paused(TraceEvent.Paused paused) {
+        double top = scale.y(paused.atMicros());
+        double bottom = scale.y(paused.untilMicros());
+        begin(paused, "paused", "processes", Tooltips.of(paused));
+        out.leaf(
+                "rect",
+                "x",
+                n(page.lane(paused.node()) - 8),
+                "y",
+                n(top),
+                "width",
+                "16",
+                "height",
+                n(Math.max(3, bottom - top)));
+        double right = page.lane(paused.node()) - 11;
+        double width = LabelLayout.widthOf("paused", FONT_SIZE);
+        double baseline = labels.place(right - width, width, top + 8);
+        out.element("text", "paused", "x", n(right), "y", n(baseline), "text-anchor", "end");
+        out.close();
+    }
+
+    /** Draws a symbol on the lane, with its label to the right. */
+    private void sign(TraceEvent event, NodeId node, String sign, String text, String severity) {
+        double x = page.lane(node);
+        double y = labels.place(x - 7, 16 + LabelLayout.widthOf(text, FONT_SIZE), scale.y(event.atMicros()) + 4);
+        begin(event, "sign " + severity, "processes", Tooltips.of(event));
+        out.element("text", sign, "class", "glyph", "x", n(x), "y", n(y), "text-anchor", "middle");
+        out.element("text", text, "x", n(x + 9), "y", n(y));
+        out.close();
+    }
+
+    private void across(TraceEvent event, String text) {
+        double y = scale.y(event.atMicros());
+        begin(event, "across", "the run", Tooltips.of(event));
+        out.leaf("path", "d", "M" + n(PageLayout.AXIS) + " " + n(y) + " H" + n(page.width()));
+        double baseline = labels.place(PageLayout.AXIS + 4, LabelLayout.widthOf(text, FONT_SIZE), y - 3);
+        out.element("text", text, "x", n(PageLayout.AXIS + 4), "y", n(baseline));
+        out.close();
+    }
+
+    private void begin(TraceEvent event, String name, String kind, String hover) {
+        out.open("g", "class", name + " e-" + event.kind(), "data-k", kind, "data-h", hover);
+    }
+
+    private static String n(double value) {
+        return Markup.number(value);
+    }
+}

@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.report;
+
+import io.paxos.model.Ballot;
+import io.paxos.model.NodeId;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Pairs the events of a window into intervals. Intervals that are still open end with the window. */
+final class EventTimeline {
+
+    /** Frequent bookkeeping events that have no mark. */
+    private static final Set<TraceEvent.Kind> NOT_DRAWN =
+            EnumSet.of(TraceEvent.Kind.MEASURED, TraceEvent.Kind.SESSION_COMMANDED, TraceEvent.Kind.SESSION_ANSWERED);
+
+    /**
+     * The interval in which a process ran.
+     *
+     * @param stopped the event that ended it, or null if it still runs
+     */
+    record ProcessSpan(
+            NodeId node,
+            long fromMicros,
+            long untilMicros,
+            @Nullable TraceEvent stopped) {}
+
+    /** The interval in which a node led or followed at one ballot. */
+    record LeadershipSpan(NodeId node, Ballot ballot, boolean leadsHere, long fromMicros, long untilMicros) {}
+
+    /** The interval of a partition. */
+    record PartitionSpan(TraceEvent.PartitionBegan began, long untilMicros) {}
+
+    /**
+     * One copy of a message.
+     *
+     * @param sent null if the recording no longer has the event
+     * @param end its delivery or loss; null if it is still in flight
+     * @param isCopy whether another copy was delivered or lost earlier
+     */
+    record Flight(
+            TraceEvent.@Nullable MessageSent sent, @Nullable TraceEvent end, boolean isCopy) {}
+
+    /**
+     * A client's operation.
+     *
+     * @param answered null if it is still open
+     * @param took its first execution; null if the window has none
+     */
+    record Request(
+            TraceEvent.ClientInvoked invoked,
+            TraceEvent.@Nullable ClientAnswered answered,
+            TraceEvent.@Nullable Executed took) {}
+
+    private final TreeSet<NodeId> nodes = new TreeSet<>();
+    private final TreeSet<Long> times = new TreeSet<>();
+    private final List<ProcessSpan> processes = new ArrayList<>();
+    private final List<LeadershipSpan> leaderships = new ArrayList<>();
+    private final List<PartitionSpan> partitions = new ArrayList<>();
+    private final List<Flight> flights = new ArrayList<>();
+    private final List<Request> requests = new ArrayList<>();
+    private final List<TraceEvent> points = new ArrayList<>();
+    private final TreeSet<Ballot> ballots = new TreeSet<>();
+
+    private final Map<NodeId, Long> upSince = new TreeMap<>();
+    private final Map<NodeId, TraceEvent.LeaderChanged> leaders = new TreeMap<>();
+    private final Map<Long, TraceEvent.PartitionBegan> openPartitions = new TreeMap<>();
+    private final Map<Long, TraceEvent.MessageSent> sent = new LinkedHashMap<>();
+    private final Set<Long> landed = new TreeSet<>();
+    private final Map<Long, TraceEvent.ClientInvoked> open = new TreeMap<>();
+    private final Map<Long, TraceEvent.Executed> took = new TreeMap<>();
+    private final long firstMicros;
+    private final long lastMicros;
+
+    EventTimeline(Recording.Window window) {
+        List<TraceEvent> events = window.events();
+        firstMicros = events.isEmpty() ? 0 : events.get(0).atMicros();
+        lastMicros = events.isEmpty() ? 0 : events.get(events.size() - 1).atMicros();
+        for (TraceEvent event : window.before()) {
+            take(event, false);
+        }
+        for (TraceEvent event : events) {
+            take(event, true);
+            times.add(event.atMicros());
+        }
+        close();
+    }
+
+    static boolean isDrawn(TraceEvent.Kind kind) {
+        return !NOT_DRAWN.contains(kind);
+    }
+
+    private void take(TraceEvent event, boolean isInside) {
+        if (event instanceof TraceEvent.MessageSent
+                || event instanceof TraceEvent.MessageDelivered
+                || event instanceof TraceEvent.MessageDropped) {
+            takeMessage(event);
+        } else if (event instanceof TraceEvent.ClientInvoked
+                || event instanceof TraceEvent.ClientAnswered
+                || event instanceof TraceEvent.Executed) {
+            takeOperation(event);
+        } else if (event instanceof TraceEvent.PartitionBegan began) {
+            openPartitions.put(began.id(), began);
+            began.cut().forEach(link -> addNodes(link.from(), link.to()));
+        } else if (event instanceof TraceEvent.PartitionEnded ended) {
+            TraceEvent.PartitionBegan began = openPartitions.remove(ended.id());
+            if (began != null) {
+                partitions.add(new PartitionSpan(began, ended.atMicros()));
+            }
+        } else if (event instanceof TraceEvent.LeaderChanged changed) {
+            addNodes(changed.node());
+            endLeadership(changed.node(), changed.atMicros());
+            leaders.put(changed.node(), changed);
+        } else {
+            takeProcess(event);
+            if (isInside || event instanceof TraceEvent.Paused) {
+                points.add(event);
+            }
+        }
+    }
+
+    private void takeMessage(TraceEvent event) {
+        if (event instanceof TraceEvent.MessageSent leaving) {
+            addNodes(leaving.from(), leaving.to());
+            sent.put(leaving.id(), leaving);
+        } else if (event instanceof TraceEvent.MessageDelivered arrival) {
+            addNodes(arrival.from(), arrival.to());
+            flights.add(new Flight(sent.get(arrival.id()), arrival, !landed.add(arrival.id())));
+        } else if (event instanceof TraceEvent.MessageDropped loss) {
+            addNodes(loss.from(), loss.to());
+            flights.add(new Flight(sent.get(loss.id()), loss, !landed.add(loss.id())));
+        }
+    }
+
+    private void takeOperation(TraceEvent event) {
+        if (event instanceof TraceEvent.ClientInvoked invoked) {
+            addNodes(invoked.node());
+            open.put(invoked.operation(), invoked);
+        } else if (event instanceof TraceEvent.Executed executed) {
+            addNodes(executed.node());
+            took.putIfAbsent(executed.operation(), executed);
+        } else if (event instanceof TraceEvent.ClientAnswered answered) {
+            TraceEvent.ClientInvoked invoked = open.remove(answered.operation());
+            if (invoked != null) {
+                requests.add(new Request(invoked, answered, took.get(answered.operation())));
+            }
+        }
+    }
+
+    private void takeProcess(TraceEvent event) {
+        if (event instanceof TraceEvent.RunBegan began) {
+            began.membership().voters().forEach(voter -> addNodes(voter.node()));
+            began.membership().learners().forEach(this::addNodes);
+        } else if (event instanceof TraceEvent.Started started) {
+            addNodes(started.member().node());
+            upSince.putIfAbsent(started.member().node(), started.atMicros());
+        } else if (event instanceof TraceEvent.Crashed crashed) {
+            endProcess(crashed.node(), crashed);
+        } else if (event instanceof TraceEvent.Stopped stopped) {
+            endProcess(stopped.node(), stopped);
+        } else if (event instanceof TraceEvent.LostForGood lost) {
+            endProcess(lost.node(), lost);
+        }
+    }
+
+    private void addNodes(NodeId... some) {
+        nodes.addAll(List.of(some));
+    }
+
+    private void endProcess(NodeId node, TraceEvent end) {
+        addNodes(node);
+        Long since = upSince.remove(node);
+        if (since != null) {
+            processes.add(new ProcessSpan(node, since, end.atMicros(), end));
+        }
+        endLeadership(node, end.atMicros());
+    }
+
+    private void endLeadership(NodeId node, long atMicros) {
+        TraceEvent.LeaderChanged leadership = leaders.remove(node);
+        if (leadership != null && !leadership.leader().isNone()) {
+            ballots.add(leadership.leader());
+            leaderships.add(new LeadershipSpan(
+                    node, leadership.leader(), leadership.leadsHere(), leadership.atMicros(), atMicros));
+        }
+    }
+
+    private void close() {
+        for (NodeId node : nodes) {
+            endLeadership(node, lastMicros);
+        }
+        upSince.forEach((node, since) -> processes.add(new ProcessSpan(node, since, lastMicros, null)));
+        openPartitions.values().forEach(began -> partitions.add(new PartitionSpan(began, lastMicros)));
+        sent.forEach((id, leaving) -> {
+            if (!landed.contains(id)) {
+                flights.add(new Flight(leaving, null, false));
+            }
+        });
+        open.forEach((operation, invoked) -> requests.add(new Request(invoked, null, took.get(operation))));
+        requests.sort(
+                (a, b) -> Long.compare(a.invoked().operation(), b.invoked().operation()));
+    }
+
+    /** Returns the nodes that appear in any event, ascending. */
+    List<NodeId> nodes() {
+        return new ArrayList<>(nodes);
+    }
+
+    /** Returns the times of the window's events. */
+    Set<Long> times() {
+        return times;
+    }
+
+    long firstMicros() {
+        return firstMicros;
+    }
+
+    long lastMicros() {
+        return lastMicros;
+    }
+
+    List<ProcessSpan> processes() {
+        return processes;
+    }
+
+    List<LeadershipSpan> leaderships() {
+        return leaderships;
+    }
+
+    List<PartitionSpan> partitions() {
+        return partitions;
+    }
+
+    List<Flight> flights() {
+        return flights;
+    }
+
+    List<Request> requests() {
+        return requests;
+    }
+
+    /** Returns the events that have a mark of their own. */
+    List<TraceEvent> points() {
+        return points;
+    }
+
+    /** Returns the ballots of all leaders, ascending. */
+    Set<Ballot> ballots() {
+        return ballots;
+    }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.snapshot;
+
+import io.paxos.model.SnapshotId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which snapshots to keep: the two newest, and at most one more that a transfer holds. Thread-safe, and does no
+ * I/O.
+ */
+final class RetainedSnapshots {
+
+    private static final int KEPT = 2;
+
+    private final TreeMap<Long, SnapshotId> kept = new TreeMap<>();
+    private final TreeSet<Long> doubtful = new TreeSet<>();
+    private final TreeSet<Long> readWhole = new TreeSet<>();
+    private final SortedMap<Long, Integer> holds = new TreeMap<>();
+
+    /** Adds a snapshot that has not been verified yet. */
+    synchronized void add(SnapshotId id) {
+        kept.put(id.slot(), id);
+    }
+
+    /** Adds or updates a snapshot that has passed verification. */
+    synchronized void confirm(SnapshotId id) {
+        doubtful.remove(id.slot());
+        readWhole.add(id.slot());
+        kept.put(id.slot(), id);
+    }
+
+    /** Notes a file that may or may not be a usable snapshot. */
+    synchronized void markUncertain(long slot) {
+        remove(slot);
+        doubtful.add(slot);
+    }
+
+    synchronized void remove(long slot) {
+        kept.remove(slot);
+        doubtful.remove(slot);
+        readWhole.remove(slot);
+    }
+
+    /** Returns the snapshots, oldest first. */
+    synchronized List<SnapshotId> list() {
+        return List.copyOf(kept.values());
+    }
+
+    /** Returns the slots of all files that may be snapshots, newest first. */
+    synchronized List<Long> candidates() {
+        NavigableSet<Long> slots = new TreeSet<>(doubtful);
+        slots.addAll(kept.keySet());
+        return List.copyOf(slots.descendingSet());
+    }
+
+    synchronized boolean contains(SnapshotId id) {
+        return id.equals(kept.get(id.slot()));
+    }
+
+    synchronized long newestSlot() {
+        return kept.isEmpty() ? 0 : kept.lastKey();
+    }
+
+    synchronized long floor() {
+        Long older = kept.isEmpty() ? null : kept.lowerKey(kept.lastKey());
+        return older == null ? 0 : older;
+    }
+
+    /** Adds a holder. Returns false if the snapshot is not kept. */
+    synchronized boolean hold(SnapshotId id) {
+        if (!contains(id)) {
+            return false;
+        }
+        holds.merge(id.slot(), 1, Integer::sum);
+        return true;
+    }
+
+    synchronized void release(SnapshotId id) {
+        holds.computeIfPresent(id.slot(), (slot, holders) -> holders == 1 ? null : holders - 1);
+    }
+
+    /**
+     * Removes and returns the obsolete snapshots. None is obsolete until the newest one is verified.
+     *
+     * <p>Of several held snapshots, the oldest stays. If each new snapshot ended the oldest transfer, a slow member
+     * would never complete one.
+     */
+    synchronized List<SnapshotId> removeUnneeded() {
+        if (!readWhole.contains(newestSlot())) {
+            return List.of();
+        }
+        List<SnapshotId> older = new ArrayList<>(kept.values());
+        older.subList(Math.max(0, older.size() - KEPT), older.size()).clear();
+        SnapshotId held = oldestHeld(older);
+        older.remove(held);
+        for (SnapshotId each : older) {
+            remove(each.slot());
+            holds.remove(each.slot());
+        }
+        return older;
+    }
+
+    private @Nullable SnapshotId oldestHeld(List<SnapshotId> ascending) {
+        for (SnapshotId each : ascending) {
+            if (holds.containsKey(each.slot())) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public synchronized String toString() {
+        Map<String, Object> parts = new TreeMap<>();
+        parts.put("kept", kept.keySet());
+        parts.put("doubtful", doubtful);
+        parts.put("held", holds.keySet());
+        return parts.toString();
+    }
+}

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.snapshot;
+
+/**
+ * Throttles the writing of a snapshot, which competes with the log for disk and processor. Internal: applications must
+ * not depend on this interface.
+ */
+@FunctionalInterface
+public interface WriteThrottle {
+
+    /** Never pauses. */
+    WriteThrottle NONE = () -> {};
+
+    /**
+     * Blocks until the next step may begin. The writing thread calls it after each MiB that it has forced or read back.
+     */
+    void stepDone();
+}

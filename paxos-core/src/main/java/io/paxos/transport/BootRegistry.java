@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport;
+
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the latest start of each peer of one {@link InProcessTransport}, to detect copied and restored directories.
+ * A node never repeats or lowers its boot number. Thread-safe.
+ */
+final class BootRegistry {
+
+    /**
+     * One start of a transport.
+     *
+     * @param run tells two starts with the same boot number apart; unique within the network
+     */
+    record TransportStart(Introduction self, long run) {}
+
+    private final NodeId owner;
+    private final Map<NodeId, TransportStart> latest = new ConcurrentHashMap<>();
+
+    BootRegistry(NodeId owner) {
+        this.owner = owner;
+    }
+
+    /** Remembers the peer and returns null, or returns why it is a copy. */
+    @Nullable
+    CopyRefusal admit(TransportStart peer) {
+        TransportStart known = latest.get(peer.self().self().node());
+        return known != null && known.run() == peer.run() ? null : admitNew(peer);
+    }
+
+    private synchronized @Nullable CopyRefusal admitNew(TransportStart peer) {
+        MemberId member = peer.self().self();
+        long boot = peer.self().boot();
+        TransportStart known = latest.getOrDefault(member.node(), peer);
+        long knownBoot = known.self().boot();
+        if (known.run() == peer.run() || !known.self().self().equals(member) || boot > knownBoot) {
+            latest.put(member.node(), peer);
+            return null;
+        }
+        return new CopyRefusal(
+                owner,
+                boot == knownBoot ? CopyRefusal.Why.SAME_BOOT : CopyRefusal.Why.NEWER_BOOT,
+                member + " has boot " + boot + ", but an earlier start in this network had boot " + knownBoot);
+    }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.architecture;
+
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.lang.ArchCondition;
+import com.tngtech.archunit.lang.ConditionEvents;
+import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The allowed dependencies between layers. A layer is a package below the root, with its subpackages. Keep this table
+ * equal to the one in docs/architecture.md, and explain a new dependency in docs/decisions.
+ */
+final class LayerTable {
+    /** The root package, which is the API for applications. */
+    static final String HOST = "(root)";
+
+    /** The packages that use no clock, thread, file, socket, logger, global randomness or hash order. */
+    static final Set<String> PURE = Set.of("model", "message", "protocol", "synod", "session.client");
+
+    private static final Map<String, Set<String>> MAY_USE = new LinkedHashMap<>();
+
+    static {
+        MAY_USE.put("model", Set.of());
+        MAY_USE.put("message", Set.of("model"));
+        MAY_USE.put("protocol", Set.of("model", "message"));
+        MAY_USE.put("synod", Set.of("model", "message"));
+        MAY_USE.put("journal", Set.of("model"));
+        MAY_USE.put("snapshot", Set.of("model", "journal")); // for Storage
+        MAY_USE.put("session", Set.of("model"));
+        MAY_USE.put("transport", Set.of("model", "message"));
+        Set<String> above = new HashSet<>(MAY_USE.keySet());
+        above.add(HOST);
+        MAY_USE.put("driver", Set.copyOf(above));
+        above.add("driver");
+        // The simulator and the runtime both run the driver, and do not know each other.
+        MAY_USE.put("simulation", Set.copyOf(above));
+        MAY_USE.put("callback", Set.of());
+        above.add("callback");
+        MAY_USE.put("runtime", Set.copyOf(above));
+        Set<String> all = new HashSet<>(MAY_USE.keySet());
+        MAY_USE.put(HOST, Set.copyOf(all));
+    }
+
+    private final String root;
+
+    /** Creates the table for a root package: {@code io.paxos}, or that of the fixtures. */
+    LayerTable(String root) {
+        this.root = root;
+    }
+
+    String root() {
+        return root;
+    }
+
+    boolean contains(JavaClass type) {
+        String name = type.getPackageName();
+        return name.equals(root) || name.startsWith(root + ".");
+    }
+
+    boolean isIn(JavaClass type, Set<String> layers) {
+        return contains(type)
+                && (layers.contains(layerOf(type))
+                        || layers.stream()
+                                .anyMatch(name -> type.getPackageName().equals(root + "." + name)));
+    }
+
+    String layerOf(JavaClass type) {
+        String name = type.getPackageName();
+        return name.equals(root)
+                ? HOST
+                : List.of(name.substring(root.length() + 1).split("\\.", -1)).get(0);
+    }
+
+    /** Requires that the table contains every layer, and every dependency between layers. */
+    ArchCondition<JavaClass> followTheTable() {
+        return new ArchCondition<>("use only the layers that the table allows") {
+            @Override
+            public void check(JavaClass type, ConditionEvents events) {
+                String from = layerOf(type);
+                Set<String> allowed = MAY_USE.get(from);
+                if (allowed == null) {
+                    events.add(SimpleConditionEvent.violated(
+                            type, type.getName() + " is in the layer " + from + ", which is not in the table"));
+                    return;
+                }
+                for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
+                    JavaClass target = dependency.getTargetClass().getBaseComponentType();
+                    if (!contains(target)) {
+                        continue;
+                    }
+                    String to = layerOf(target);
+                    if (!to.equals(from) && !allowed.contains(to)) {
+                        events.add(SimpleConditionEvent.violated(
+                                type, from + " must not use " + to + ": " + dependency.getDescription()));
+                    }
+                }
+            }
+        };
+    }
+}

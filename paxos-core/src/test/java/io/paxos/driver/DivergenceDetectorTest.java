@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.message.Message;
+import io.paxos.message.Message.StateHashes;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class DivergenceDetectorTest {
+
+    private static final MemberId A = member(1);
+    private static final MemberId B = member(2);
+    private static final MemberId C = member(3);
+    private static final OptionalLong NONE = OptionalLong.empty();
+    private static final long REPEAT_MILLIS = 100;
+
+    private final List<String> sent = new ArrayList<>();
+    private final List<Divergence> reports = new ArrayList<>();
+    private final List<String> stops = new ArrayList<>();
+    private final DivergenceDetector agreement =
+            new DivergenceDetector(A, REPEAT_MILLIS, this::send, new HashComparison(A, reports::add, stops::add));
+    private long nowMillis;
+
+    DivergenceDetectorTest() {
+        agreement.members(new Membership(1, List.of(A, B, C), List.of(), new QuorumSystem.Majority(), 64));
+    }
+
+    private static MemberId member(int number) {
+        return new MemberId(new NodeId(number), new Incarnation(number));
+    }
+
+    private static StateDigest log(long slot, int release, long hash) {
+        return new StateDigest(slot, release, OptionalLong.of(hash), OptionalLong.of(1), NONE);
+    }
+
+    private static StateDigest results(long slot, int release, long hash) {
+        return new StateDigest(slot, release, OptionalLong.of(1), OptionalLong.of(hash), NONE);
+    }
+
+    private static StateDigest digest(long slot, int release, long hash) {
+        return new StateDigest(slot, release, OptionalLong.of(1), OptionalLong.of(1), OptionalLong.of(hash));
+    }
+
+    private void send(NodeId to, Message message) {
+        StateHashes hashes = (StateHashes) message;
+        sent.add((hashes.wantsReply() ? "ask " : "answer ") + to + " " + hashes.slot());
+    }
+
+    private void receive(MemberId from, StateDigest hashes) {
+        agreement.onHashes(from, hashes.toMessage(true));
+    }
+
+    private void compare(StateDigest own, StateDigest ofBothOthers) {
+        agreement.onApplied(own);
+        receive(B, ofBothOthers);
+        receive(C, ofBothOthers);
+    }
+
+    private void waitForAllRepeats(long applied) {
+        for (int i = 0; i < 2 * DivergenceDetector.REPEATS_MAX; i++) {
+            nowMillis += REPEAT_MILLIS;
+            agreement.onTime(nowMillis, applied);
+        }
+    }
+
+    private void assertStopped(String text) {
+        assertEquals(1, stops.size(), stops::toString);
+        assertTrue(stops.get(0).contains(text), stops.get(0));
+    }
+
+    private void assertNoDifference() {
+        assertEquals(List.of(), stops);
+        assertEquals(List.of(), reports);
+    }
+
+    @Test
+    void equalHashesAreExchangedOnce() {
+        compare(digest(256, 0, 7), digest(256, 0, 7));
+        waitForAllRepeats(256);
+        assertEquals(List.of("ask n2 256", "ask n3 256", "answer n2 256", "answer n3 256"), sent);
+        assertNoDifference();
+    }
+
+    @Test
+    void aMemberThatAMajorityContradictsStopsAndNamesTheRemedy() {
+        receive(B, digest(256, 0, 0xb));
+        receive(C, digest(256, 0, 0xb));
+        agreement.onApplied(digest(256, 0, 0xa));
+        assertStopped("digest a at slot 256 here, b on 2 members");
+        assertStopped("call snapshot() on the healthy nodes");
+        assertStopped("docs/operations.md");
+    }
+
+    @Test
+    void aDifferenceWithoutAMajorityIsOnlyReported() {
+        agreement.onApplied(digest(256, 0, 0xa));
+        receive(B, digest(256, 0, 0xb));
+        assertEquals(List.of(new Divergence(Divergence.Subject.DIGEST, 256, 0xa, B, 0xb)), reports);
+        receive(C, digest(256, 0, 0xa));
+        assertNull(agreement.divergence());
+        assertEquals(List.of(), stops);
+    }
+
+    @Test
+    void digestsAndResultsOfAnotherReleaseAreNotCompared() {
+        compare(digest(256, 2, 0xa), digest(256, 1, 0xb));
+        compare(results(512, 2, 0xa), results(512, 1, 0xb));
+        assertNoDifference();
+    }
+
+    @Test
+    void logsAreComparedAcrossReleases() {
+        compare(log(256, 0, 0xa), log(256, 1, 0xb));
+        assertStopped("log hash a at slot 256 here, b on 2 members");
+    }
+
+    @Test
+    void otherResultsStopADeclaredRelease() {
+        compare(results(256, 1, 0xa), results(256, 1, 0xb));
+        assertStopped("result hash a at slot 256");
+    }
+
+    @Test
+    void otherResultsOfReleaseZeroAreReportedOnceUntilLaterSlotsAgree() {
+        compare(results(256, 0, 0xa), results(256, 0, 0xb));
+        compare(results(512, 0, 0xc), results(512, 0, 0xd));
+        assertTrue(String.valueOf(agreement.divergence()).contains("an upgrade of the state machine"));
+        compare(results(768, 0, 0xe), results(768, 0, 0xe));
+        receive(B, results(512, 0, 0xd));
+        assertNull(agreement.divergence());
+        assertEquals(1, reports.size());
+        assertEquals(List.of(), stops);
+    }
+
+    @Test
+    void aDigestReplacesTheResults() {
+        compare(digest(256, 1, 7), new StateDigest(256, 1, OptionalLong.of(1), OptionalLong.of(2), OptionalLong.of(7)));
+        assertNoDifference();
+    }
+
+    @Test
+    void anIncompleteIntervalIsComparedByItsDigestAlone() {
+        compare(new StateDigest(256, 1, NONE, NONE, NONE), results(256, 1, 7));
+        assertNoDifference();
+        compare(new StateDigest(512, 1, NONE, NONE, OptionalLong.of(8)), digest(512, 1, 7));
+        assertStopped("digest 8 at slot 512");
+    }
+
+    @Test
+    void theMajorityReportsAnotherLogUntilThatMemberRestarts() {
+        agreement.onApplied(log(256, 0, 0xa));
+        receive(C, log(256, 0, 0xa));
+        receive(B, log(256, 0, 0xb));
+        compare(log(512, 0, 0xc), log(512, 0, 0xc));
+        assertEquals(new Divergence(Divergence.Subject.LOG, 256, 0xa, B, 0xb), agreement.divergence());
+        agreement.onPeerStarted(B);
+        assertNull(agreement.divergence());
+    }
+
+    @Test
+    void lateHashesAreStillCompared() {
+        agreement.onApplied(digest(256, 0, 1));
+        agreement.onApplied(digest(512, 0, 2));
+        receive(C, digest(256, 0, 3));
+        receive(B, digest(256, 0, 3));
+        assertStopped("at slot 256");
+    }
+
+    @Test
+    void aMemberWithoutAVoteIsAnsweredButDoesNotCount() {
+        agreement.onApplied(digest(256, 0, 1));
+        sent.clear();
+        receive(member(9), digest(256, 0, 3));
+        assertEquals(List.of("answer n9 256"), sent);
+        assertNoDifference();
+    }
+
+    @Test
+    void aSilentVoterIsAskedAFewTimesAndAgainWhenItReturns() {
+        agreement.onApplied(digest(256, 0, 1));
+        receive(B, digest(256, 0, 1));
+        sent.clear();
+        waitForAllRepeats(256);
+        assertEquals(Collections.nCopies(DivergenceDetector.REPEATS_MAX, "ask n3 256"), sent);
+        agreement.onPeerStarted(C);
+        waitForAllRepeats(256);
+        assertEquals(Collections.nCopies(2 * DivergenceDetector.REPEATS_MAX, "ask n3 256"), sent);
+    }
+
+    @Test
+    void trimmedSlotsAreNeitherRepeatedNorAnswered() {
+        agreement.onApplied(digest(256, 0, 1));
+        agreement.onFloor(256);
+        sent.clear();
+        receive(B, digest(256, 0, 2));
+        waitForAllRepeats(256);
+        assertEquals(List.of(), sent);
+    }
+
+    @Test
+    void aComparisonSlotThatThisLogLacksShowsAnotherLog() {
+        receive(B, log(9, 0, 0xb));
+        receive(C, log(9, 0, 0xb));
+        waitForAllRepeats(8);
+        assertNoDifference();
+        waitForAllRepeats(9);
+        assertStopped("applied different logs");
+    }
+
+    @Test
+    void restoredAndForgottenSlotsAreNotMistakenForAnotherLog() {
+        agreement.onRestored(9);
+        receive(B, log(9, 0, 0xb));
+        waitForAllRepeats(9);
+        for (int slot = 10; slot <= 10 + DivergenceDetector.REMEMBERED_MAX; slot++) {
+            agreement.onApplied(log(slot, 0, 0xb));
+        }
+        sent.clear();
+        receive(B, log(10, 0, 0xb));
+        waitForAllRepeats(1_000);
+        assertFalse(sent.contains("answer n2 10"));
+        assertNoDifference();
+    }
+}

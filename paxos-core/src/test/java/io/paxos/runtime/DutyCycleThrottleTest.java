@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class DutyCycleThrottleTest {
+
+    private static final long MILLI = 1_000_000;
+
+    @Test
+    void theRestIsInProportionToTheWork() {
+        assertEquals(30 * MILLI, DutyCycleThrottle.pauseNanos(25, 10 * MILLI));
+        assertEquals(10 * MILLI, DutyCycleThrottle.pauseNanos(50, 10 * MILLI));
+        assertEquals(990 * MILLI, DutyCycleThrottle.pauseNanos(1, 10 * MILLI));
+        assertEquals(0, DutyCycleThrottle.pauseNanos(100, 10 * MILLI));
+    }
+
+    @Test
+    void aStepThatHungIsNotMadeUpFor() {
+        assertEquals(750 * MILLI, DutyCycleThrottle.pauseNanos(25, 60_000 * MILLI));
+        assertEquals(0, DutyCycleThrottle.pauseNanos(25, -1));
+    }
+
+    /** At 1 % a step of 250 ms would be followed by 25 s of rest. */
+    @Test
+    void aNodeThatStopsIsNotKeptWaiting() {
+        StopSignal stop = new StopSignal();
+        DutyCycleThrottle pace = new DutyCycleThrottle(1, stop);
+        stop.close();
+        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+            for (int step = 0; step < 1_000; step++) {
+                pace.stepDone();
+            }
+        });
+    }
+}

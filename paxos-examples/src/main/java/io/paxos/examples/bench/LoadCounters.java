@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.bench;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the latencies and failures of a load. Thread-safe.
+ *
+ * <p>A closed loop measures throughput, so it counts the operations that were <em>answered</em> within the span. An
+ * open loop measures latency, so it counts those that were <em>due</em> within the span, however late their answer is.
+ */
+final class LoadCounters {
+
+    private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+    private static final int DIGITS = 3;
+
+    private final Recorder recorder = new Recorder(LATENCY_NANOS_MAX, DIGITS);
+    private final boolean countsByDue;
+    private final LongAdder counted = new LongAdder();
+    private final LongAdder failed = new LongAdder();
+    private final AtomicLong lastAnswer = new AtomicLong(System.nanoTime());
+    private volatile @Nullable Object lastFailure;
+    private volatile @Nullable Span span;
+
+    private record Span(long begin, long nanos) {
+        boolean holds(long moment) {
+            long into = moment - begin;
+            return into >= 0 && into < nanos;
+        }
+    }
+
+    /** @param countsByDue true for an open loop */
+    LoadCounters(boolean countsByDue) {
+        this.countsByDue = countsByDue;
+    }
+
+    /** Resets the counters and sets the measured span. */
+    void measure(long begin, long nanos) {
+        recorder.reset();
+        counted.reset();
+        failed.reset();
+        span = new Span(begin, nanos);
+    }
+
+    /** @param due the actual or scheduled time of sending */
+    void answered(long due, long now) {
+        Span current = span;
+        if (current != null && current.holds(countsByDue ? due : now)) {
+            recorder.recordValue(Math.min(LATENCY_NANOS_MAX, Math.max(1, now - due)));
+            counted.increment();
+        }
+        // A lost update only makes the time slightly less precise.
+        if (now - lastAnswer.get() > 0) {
+            lastAnswer.lazySet(now);
+        }
+    }
+
+    void failed(Object why) {
+        failed.increment();
+        lastFailure = why;
+    }
+
+    /** Returns the number of operations measured so far. */
+    long counted() {
+        return counted.sum();
+    }
+
+    long failures() {
+        return failed.sum();
+    }
+
+    String lastFailure() {
+        Object failure = lastFailure;
+        return failure == null ? "" : failure.toString();
+    }
+
+    long lastAnswerNanos() {
+        return lastAnswer.get();
+    }
+
+    /** Returns and clears the latencies recorded since {@link #measure}. */
+    Histogram latencies() {
+        return recorder.getIntervalHistogram();
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.journal;
+
+import io.paxos.journal.JournalInspection;
+import io.paxos.snapshot.SnapshotInspection;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Inspects one directory for a command, and prints errors and progress.
+ *
+ * @param directory the node's directory
+ * @param out receives the report
+ * @param err receives progress and errors
+ * @param command the command's name, for errors
+ */
+record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, String command) {
+
+    /** Exit code if the log is missing, unreadable or in use. */
+    static final int NOT_JUDGED = 3;
+
+    private static final double MEBIBYTE = 1 << 20;
+
+    /** Prints the progress of a long inspection. */
+    static class Progress implements JournalInspection.Listener {
+
+        /** Progress events per printed line. Events arrive twice a second. */
+        private static final int CALLS_PER_LINE = 4;
+
+        private final DirectoryInspection look;
+        private int calls;
+
+        Progress(DirectoryInspection look) {
+            this.look = look;
+        }
+
+        @Override
+        public final void progress(long bytesRead, long bytesTotal) {
+            if (++calls % CALLS_PER_LINE == 0) {
+                look.err.printf(Locale.ROOT, "%.0f of %.0f MiB read%n", bytesRead / MEBIBYTE, bytesTotal / MEBIBYTE);
+                look.err.flush();
+            }
+        }
+    }
+
+    /** Inspects the log. On failure, prints the reason and returns null. */
+    @Nullable
+    JournalInspection read(JournalInspection.Listener listener) {
+        if (!Files.isDirectory(directory)) {
+            return fail(Files.exists(directory) ? "is not a directory" : "does not exist");
+        }
+        try {
+            return JournalInspection.of(directory, System::nanoTime, listener);
+        } catch (AccessDeniedException denied) {
+            return fail("cannot be read: permission denied for " + denied.getFile());
+        } catch (IOException failed) {
+            return fail("cannot be read: " + failed);
+        }
+    }
+
+    /** Inspects the snapshots. On failure, prints the reason and returns an empty list. */
+    List<SnapshotInspection> readSnapshots() {
+        try {
+            return SnapshotInspection.of(directory);
+        } catch (IOException failed) {
+            fail("cannot be read: " + failed);
+            return List.of();
+        }
+    }
+
+    private @Nullable JournalInspection fail(String why) {
+        err.println(command + ": " + directory + " " + why);
+        err.flush();
+        return null;
+    }
+
+    void print(String format, @Nullable Object... values) {
+        out.println(String.format(Locale.ROOT, format, values));
+    }
+
+    void finish() {
+        out.flush();
+    }
+}

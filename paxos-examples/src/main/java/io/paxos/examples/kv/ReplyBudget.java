@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The memory budget for the unsent replies of one connection. Without it, a pipeline of large reads fills the heap.
+ *
+ * <p>The size of a reply is known only on the apply thread, which must not wait. So the first read that finds the
+ * budget spent closes it, and all later reads are deferred. The connection reopens the budget when replies have left,
+ * and repeats those reads in order. No request overtakes a deferred read.
+ *
+ * <p>The budget is thread-safe.
+ */
+final class ReplyBudget {
+
+    private final long bytesMax;
+    private final AtomicLong bytes = new AtomicLong();
+    private volatile boolean closed;
+
+    ReplyBudget(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /** Returns whether another reply fits. If not, it closes the budget. */
+    boolean admits() {
+        if (!closed && bytes.get() >= bytesMax) {
+            closed = true;
+        }
+        return !closed;
+    }
+
+    /** Takes bytes from the budget. A negative number returns bytes. */
+    void take(long more) {
+        bytes.addAndGet(more);
+    }
+
+    /** Returns the bytes of a sent reply to the budget. */
+    void release(long left) {
+        bytes.addAndGet(-left);
+    }
+
+    long bytes() {
+        return bytes.get();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    boolean isOpen() {
+        return !closed;
+    }
+
+    /** Reopens the budget. No read may be in flight. */
+    void open() {
+        closed = false;
+    }
+}

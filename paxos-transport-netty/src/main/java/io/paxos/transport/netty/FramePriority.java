@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.paxos.message.Message;
+
+/**
+ * The priority of an outgoing frame. Without priorities, a slow link could delay heartbeats until followers start an
+ * election. The protocol tolerates the reordering.
+ */
+enum FramePriority {
+    /** Small frames such as heartbeats, votes, requests and replies. They overtake all others. */
+    URGENT,
+
+    /**
+     * Values, chosen notices, forwarded commands and other large frames. They keep their order. A notice that overtakes
+     * its value would cause a second fetch, and reordered commands would cause retransmissions.
+     */
+    VALUES,
+
+    /** Snapshot pieces and catch-up pages, which tolerate delay. */
+    BULK;
+
+    /** @param bytes the length of the message's frame */
+    static FramePriority of(Message message, int bytes) {
+        if (message instanceof Message.SnapshotPiece || message instanceof Message.CatchUpPage) {
+            return BULK;
+        }
+        boolean ordered = message instanceof Message.Accept
+                || message instanceof Message.ChosenNotice
+                || message instanceof Message.ChosenValues
+                || message instanceof Message.Forward;
+        return ordered || bytes > TransportLimits.SMALL_FRAME_BYTES_MAX ? VALUES : URGENT;
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.paxos.message.FrameCodec;
+import io.paxos.model.ClusterId;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Introduction;
+
+/**
+ * The identity and the capabilities that one end of a connection claims.
+ *
+ * @param cluster the cluster's name
+ * @param self node id and incarnation
+ * @param boot number of this start, from 1
+ * @param run a random number per transport, which distinguishes a reconnecting process from a copy with the same boot
+ * @param other the node expected at the other end
+ * @param group the number of the log; always 0
+ * @param wireVersionMin lowest frame version that this end reads
+ * @param wireVersionMax highest frame version that this end reads
+ * @param frameBytesMax maximum frame size that this end accepts
+ */
+record HandshakeInfo(
+        ClusterId cluster,
+        MemberId self,
+        long boot,
+        long run,
+        NodeId other,
+        int group,
+        int wireVersionMin,
+        int wireVersionMax,
+        int frameBytesMax) {
+
+    HandshakeInfo {
+        if (self.isNone() || boot < 1 || group < 0 || wireVersionMin > wireVersionMax || frameBytesMax < 1) {
+            throw new IllegalArgumentException("greeting: self " + self + ", boot " + boot + ", group " + group
+                    + ", wire versions " + wireVersionMin + ".." + wireVersionMax + " or frameBytesMax "
+                    + frameBytesMax + " is out of range");
+        }
+    }
+
+    /** Creates an instance with the frame versions of this release. */
+    static HandshakeInfo of(Introduction self, long run, NodeId other, int frameBytesMax) {
+        return new HandshakeInfo(
+                self.cluster(),
+                self.self(),
+                self.boot(),
+                run,
+                other,
+                0,
+                FrameCodec.VERSION,
+                FrameCodec.VERSION_MAX,
+                frameBytesMax);
+    }
+
+    HandshakeInfo to(NodeId node) {
+        return new HandshakeInfo(cluster, self, boot, run, node, group, wireVersionMin, wireVersionMax, frameBytesMax);
+    }
+
+    /** Returns the highest frame version that both ends read. The two ranges must overlap. */
+    int commonVersion(HandshakeInfo peer) {
+        return Math.min(wireVersionMax, peer.wireVersionMax);
+    }
+
+    @Override
+    public String toString() {
+        return self + " boot " + boot + " of cluster " + cluster;
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Queues the frames of one {@link FramePriority}, and limits how many of their bytes are in the channel. Urgent frames
+ * therefore wait for only a few others, even on a slow link. Belongs to the event loop.
+ */
+final class SendQueue {
+
+    private final int inSocketBytesMax;
+    private final ArrayDeque<OutboundLink.Outgoing> waiting = new ArrayDeque<>();
+    private long inSocketBytes;
+
+    /** @param inSocketBytesMax limit of unwritten bytes in the channel; a single frame may exceed it */
+    SendQueue(int inSocketBytesMax) {
+        this.inSocketBytesMax = inSocketBytesMax;
+    }
+
+    /**
+     * Returns true if the caller may write the frame immediately. The caller must call {@link #taken} afterwards.
+     * Otherwise queues the frame.
+     */
+    boolean passOrQueue(OutboundLink.Outgoing frame) {
+        if (waiting.isEmpty() && hasCapacityFor(frame)) {
+            inSocketBytes += frame.bytes();
+            return true;
+        }
+        add(frame);
+        return false;
+    }
+
+    void add(OutboundLink.Outgoing frame) {
+        waiting.add(frame);
+    }
+
+    private boolean hasCapacityFor(OutboundLink.Outgoing frame) {
+        return inSocketBytes == 0 || inSocketBytes + frame.bytes() <= inSocketBytesMax;
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Removes and returns the frames that fit into the channel. The caller must call {@link #taken} for each. */
+    List<OutboundLink.Outgoing> next() {
+        List<OutboundLink.Outgoing> next = new ArrayList<>();
+        for (OutboundLink.Outgoing first = waiting.peek(); first != null && hasCapacityFor(first); first = waiting.peek()) {
+            waiting.remove();
+            inSocketBytes += first.bytes();
+            next.add(first);
+        }
+        return next;
+    }
+
+    /** Records that a write of this many bytes has completed or failed. */
+    void taken(int bytes) {
+        inSocketBytes -= bytes;
+    }
+
+    /** Removes and returns all queued frames. */
+    List<OutboundLink.Outgoing> clear() {
+        List<OutboundLink.Outgoing> left = List.copyOf(waiting);
+        waiting.clear();
+        return left;
+    }
+}

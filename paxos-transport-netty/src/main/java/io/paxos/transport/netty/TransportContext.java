@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
+import io.paxos.transport.netty.guard.RateLimitedLog;
+import io.paxos.transport.netty.guard.UnidentifiedConnections;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that all connections of a running transport share.
+ *
+ * @param greeting this node's identity, without a recipient
+ * @param register decides which connections to admit
+ * @param unidentified inbound connections that have sent no hello yet
+ * @param warnings logs warnings that other processes can trigger
+ * @param tls null in mode {@link TlsMode#OFF}
+ */
+record TransportContext(
+        HandshakeInfo greeting,
+        Transport.Receiver receiver,
+        TransportLimits limits,
+        PeerRegistry register,
+        UnidentifiedConnections unidentified,
+        TransportMetrics metrics,
+        RateLimitedLog warnings,
+        ByteBufAllocator allocator,
+        Sockets sockets,
+        @Nullable MemberTls tls) {
+
+    String name() {
+        return greeting.self().node().toString();
+    }
+
+    /** Logs a rate-limited warning that begins with this node's name. */
+    void warn(RateLimitedLog.Kind kind, String text) {
+        warnings.warn(kind, name() + ": " + text);
+    }
+
+    boolean requiresTls() {
+        return tls != null && tls.isRequired();
+    }
+
+    /** Returns null if the other end of the channel may act as the given node, or else the reason for the log. */
+    @Nullable
+    String authenticate(Channel channel, NodeId claimed) {
+        return tls == null ? null : tls.authenticate(channel, claimed);
+    }
+}

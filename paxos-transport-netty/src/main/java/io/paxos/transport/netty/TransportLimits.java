@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.paxos.transport.netty.connect.KeepAlive;
+
+/** The limits and timeouts of a transport. {@link NettyTransportBuilder} describes each. */
+record TransportLimits(
+        int frameBytesMax,
+        long peerBudgetBytesMax,
+        int sendBufferBytes,
+        int unidentifiedConnectionsMax,
+        int ioThreads,
+        int connectTimeoutMillis,
+        int helloTimeoutMillis,
+        int deadPeerMillis,
+        int reconnectMillisMin,
+        int reconnectMillisMax) {
+
+    static final TransportLimits DEFAULT = new TransportLimits(4 << 20, 16L << 20, 256 << 10, 64, 1, 2_000, 3_000, 5_000, 50, 2_000);
+
+    /** No frame above this size is {@linkplain FramePriority#URGENT urgent}. */
+    static final int SMALL_FRAME_BYTES_MAX = 512;
+
+    /** The part of each peer's budget that only urgent frames (heartbeats, acknowledgements) may use. */
+    static final int URGENT_RESERVE_BYTES = 64 << 10;
+
+    /** Delay between a read and its receipt. It must be well below the minimum of {@link #deadPeerMillis}. */
+    static final int RECEIPT_DELAY_MILLIS = 250;
+
+    static final int DEAD_PEER_MILLIS_MIN = 4 * RECEIPT_DELAY_MILLIS;
+    static final int TIMEOUT_MILLIS_MIN = 10;
+    static final int HOUR_MILLIS = 3_600_000;
+
+    private static final int KEEPALIVE_PROBES_MIN = 3;
+
+    /** Linux allows no higher value. */
+    private static final int KEEPALIVE_PROBES_MAX = 127;
+
+    TransportLimits {
+        require("frameBytesMax", frameBytesMax, 4_096, 256 << 20);
+        require("peerBudgetBytesMax", peerBudgetBytesMax, (long) frameBytesMax + URGENT_RESERVE_BYTES, 1L << 40);
+        require("sendBufferBytes", sendBufferBytes, 16 << 10, 64 << 20);
+        require("unidentifiedConnectionsMax", unidentifiedConnectionsMax, 1, 65_536);
+        require("ioThreads", ioThreads, 1, 64);
+        require("connectTimeoutMillis", connectTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
+        require("helloTimeoutMillis", helloTimeoutMillis, TIMEOUT_MILLIS_MIN, HOUR_MILLIS);
+        require("deadPeerMillis", deadPeerMillis, DEAD_PEER_MILLIS_MIN, HOUR_MILLIS);
+        require("reconnectMillisMin", reconnectMillisMin, 1, HOUR_MILLIS);
+        require("reconnectMillisMax", reconnectMillisMax, reconnectMillisMin, HOUR_MILLIS);
+    }
+
+    /** Probes an idle connection each second, and closes it after about {@link #deadPeerMillis} without an answer. */
+    KeepAlive keepAlive() {
+        int probes = Math.max(KEEPALIVE_PROBES_MIN, Math.min(KEEPALIVE_PROBES_MAX, deadPeerMillis / 1_000));
+        return new KeepAlive(1, 1, probes);
+    }
+
+    private static void require(String field, long value, long min, long max) {
+        if (value < min || value > max) {
+            throw new IllegalArgumentException(
+                    field + ": " + value + " is outside the allowed range " + min + ".." + max);
+        }
+    }
+}

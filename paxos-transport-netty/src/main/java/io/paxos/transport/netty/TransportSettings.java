@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoopGroup;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.connect.Address;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of a {@link NettyTransportBuilder}.
+ *
+ * @param bind the listening address, or null to take it from the peers
+ * @param peers the members' addresses, which may include this node's
+ * @param eventLoopGroup the application's event loops, or null if the transport creates its own
+ * @param tls null in mode {@link TlsMode#OFF}
+ * @param plainByDefault whether the application set neither TLS files nor a mode
+ */
+record TransportSettings(
+        @Nullable Address bind,
+        Map<NodeId, Address> peers,
+        TransportLimits limits,
+        ByteBufAllocator allocator,
+        Sockets sockets,
+        @Nullable EventLoopGroup eventLoopGroup,
+        @Nullable TlsSettings tls,
+        boolean plainByDefault) {
+
+    TransportSettings {
+        peers = new TreeMap<>(peers);
+    }
+
+    /** Returns where the node listens: the explicit address, or else its entry in the peer list. */
+    Address bindAddress(NodeId node) throws IOException {
+        Address address = bind != null ? bind : peers.get(node);
+        if (address == null) {
+            throw new IOException("bind: missing, and the peers " + peers.keySet() + " do not include " + node
+                    + "; set bind, or add " + node + " to the peers");
+        }
+        return address;
+    }
+
+    @Override
+    public String toString() {
+        return "bind " + (bind == null ? "as in the peer list" : bind) + ", peers " + peers + ", " + limits
+                + ", allocator "
+                + allocator.getClass().getSimpleName()
+                + (tls == null ? "" : ", " + tls)
+                + (eventLoopGroup == null ? "" : ", event loops of the host application");
+    }
+}

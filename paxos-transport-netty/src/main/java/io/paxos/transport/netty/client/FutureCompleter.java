@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.callback.CallbackDispatcher;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Collects the futures that one iteration of the event loop completes, and dispatches them together. */
+final class FutureCompleter {
+    private static final Logger LOG = LoggerFactory.getLogger(FutureCompleter.class);
+
+    private final CallbackDispatcher dispatcher;
+    private final List<Runnable> collected = new ArrayList<>();
+    private volatile boolean closed;
+
+    FutureCompleter(String name, @Nullable Executor executor) {
+        dispatcher = new CallbackDispatcher(
+                name, executor, failure -> LOG.warn("{}: error while completing futures; continuing", name, failure));
+    }
+
+    /** Adds a task that completes one future. Until {@link #close}, only the event loop may call this. */
+    void add(Runnable completion) {
+        if (closed) {
+            dispatcher.execute(completion);
+        } else {
+            collected.add(completion);
+        }
+    }
+
+    void flush() {
+        dispatcher.executeAll(collected);
+        collected.clear();
+    }
+
+    /** Returns whether blocked callbacks occupy almost all threads. The client must then refuse new requests. */
+    boolean isSaturated() {
+        return dispatcher.isSaturated();
+    }
+
+    /** Dispatches the collected tasks. Later tasks are dispatched at once. */
+    void close() {
+        closed = true;
+        flush();
+        dispatcher.close();
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads in flight, by request id. The low bits of an id are an index into a table whose entries are reused. The
+ * high bits are a counter, so no id occurs twice. Not thread-safe.
+ */
+final class InFlightReads {
+    private static final int INDEX_BITS = 20;
+    private static final int CAPACITY_MAX = 1 << INDEX_BITS;
+    private static final int CAPACITY_MIN = 64;
+
+    private @Nullable PendingRead[] reads = new PendingRead[CAPACITY_MIN];
+    private long[] ids = new long[CAPACITY_MIN];
+
+    /** A stack of the unused indexes. */
+    private int[] free = new int[CAPACITY_MIN];
+
+    private int used;
+    private int freeCount;
+    private long issued;
+
+    /** Adds a read, and returns its id, which is positive. */
+    long add(PendingRead read) {
+        int index = freeCount > 0 ? free[--freeCount] : newIndex();
+        long id = ++issued << INDEX_BITS | index;
+        reads[index] = read;
+        ids[index] = id;
+        return id;
+    }
+
+    private int newIndex() {
+        if (used == reads.length) {
+            if (used == CAPACITY_MAX) {
+                throw new IllegalStateException("more than " + CAPACITY_MAX + " reads are open");
+            }
+            reads = Arrays.copyOf(reads, 2 * used);
+            ids = Arrays.copyOf(ids, 2 * used);
+            free = Arrays.copyOf(free, 2 * used);
+        }
+        return used++;
+    }
+
+    /** Removes and returns the read with this id. Returns null if there is none. */
+    @Nullable
+    PendingRead remove(long id) {
+        int index = (int) (id & CAPACITY_MAX - 1);
+        return index < used && ids[index] == id ? removeAt(index) : null;
+    }
+
+    private @Nullable PendingRead removeAt(int index) {
+        PendingRead read = reads[index];
+        reads[index] = null;
+        ids[index] = 0;
+        free[freeCount++] = index;
+        return read;
+    }
+
+    /** Removes the matching reads, and passes each one to the consumer. */
+    void removeIf(Predicate<PendingRead> which, Consumer<PendingRead> to) {
+        for (int index = 0; index < used; index++) {
+            PendingRead read = reads[index];
+            if (read != null && which.test(read)) {
+                removeAt(index);
+                to.accept(read);
+            }
+        }
+    }
+
+    boolean isEmpty() {
+        return freeCount == used;
+    }
+}

@@ -1,0 +1,435 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.NodeId;
+import io.paxos.session.client.NodeLimits;
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessageKind;
+import io.paxos.transport.netty.client.wire.OutgoingFrames;
+import io.paxos.transport.netty.client.wire.HandshakeExecutor;
+import io.paxos.transport.netty.client.wire.TlsFactory;
+import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.connect.ReconnectBackoff;
+import io.paxos.transport.netty.connect.Connector;
+import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.connect.KeepAlive;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A client's connection to one host and port. It sends the hello, pings an idle node, and reconnects after a failure.
+ * Runs on the client's event loop.
+ * <pre>
+ * WAITING ── pause over ──▶ CONNECTING ── hello sent ──▶ GREETING ── welcome received ──▶ OPEN
+ *
+ * any state ── failure, refusal or timeout ──▶ WAITING
+ * any state ── close() ──────────────────────▶ CLOSED
+ * </pre>
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
+final class NodeConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
+
+    private static final String PORT_HINT =
+            "check that this is the port for PaxosClient, and that the TLS settings match";
+
+    /** Receives the events of a connection. */
+    interface Owner {
+        void onOpened(int link, ClientMessage.Welcome welcome);
+
+        void onClosed(int link);
+
+        void onMessage(int link, ClientMessage message);
+
+        /** Called after each batch of received messages. */
+        void onReadComplete();
+    }
+
+    private enum State {
+        WAITING,
+        CONNECTING,
+        GREETING,
+        OPEN,
+        CLOSED
+    }
+
+    private final int index;
+    private final Address address;
+    private final ClientSettings settings;
+    private final EventLoop loop;
+    private final Executor resolver;
+    private final HandshakeExecutor handshakes;
+    private final HostAddresses hostAddresses = new HostAddresses();
+    private final Owner owner;
+    private final ReconnectBackoff pause;
+    private final OutgoingFrames frames = new OutgoingFrames();
+
+    private State state = State.WAITING;
+    private @Nullable Channel channel;
+    private NodeId node = NodeId.NONE;
+    private NodeLimits limits = NodeLimits.NONE;
+
+    /** Why the session has left this connection, or null if it has not. */
+    private @Nullable String leaveReason;
+
+    private long nextAttemptMillis = Long.MIN_VALUE;
+    private long attemptStartMillis;
+    private long lastReceivedMillis;
+    private long lastPingMillis;
+    private long pings;
+    private boolean outageLogged;
+
+    NodeConnection(
+            int index,
+            Address address,
+            ClientSettings settings,
+            EventLoop loop,
+            Executor resolver,
+            HandshakeExecutor handshakes,
+            Owner owner) {
+        this.index = index;
+        this.address = address;
+        this.settings = settings;
+        this.loop = loop;
+        this.resolver = resolver;
+        this.handshakes = handshakes;
+        this.owner = owner;
+        this.pause = settings.reconnectPause();
+    }
+
+    Address address() {
+        return address;
+    }
+
+    boolean isOpen() {
+        return state == State.OPEN;
+    }
+
+    /** Returns the node of the latest welcome, or {@link NodeId#NONE}. */
+    NodeId node() {
+        return node;
+    }
+
+    /** Returns the limits of the latest welcome. */
+    NodeLimits limits() {
+        return limits;
+    }
+
+    /** Records that the node could not serve the session. Another address of the host may lead to a better node. */
+    void onSessionLeft(String reason) {
+        leaveReason = reason;
+    }
+
+    void onSessionArrived() {
+        leaveReason = null;
+    }
+
+    /** Describes the address, and its state or last failure, for an error message. */
+    String describe() {
+        String status;
+        if (state == State.OPEN) {
+            status = "connected to " + node + (leaveReason == null ? "" : ", but " + leaveReason);
+        } else {
+            status = Objects.requireNonNullElse(
+                    hostAddresses.describeFailures(),
+                    state == State.GREETING ? "no welcome yet; " + PORT_HINT : "still connecting");
+        }
+        return address + " (" + status + ")";
+    }
+
+    void send(ClientMessage message) {
+        frames.add(message);
+    }
+
+    /** Writes the queued messages to the socket. */
+    void flush() {
+        Channel current = channel;
+        if (state == State.OPEN && current != null) {
+            frames.flush(current);
+        }
+    }
+
+    /** Reconnects, sends pings and checks timeouts. */
+    void tick(long nowMillis) {
+        switch (state) {
+            case WAITING -> {
+                if (nowMillis >= nextAttemptMillis) {
+                    beginAttempt(nowMillis);
+                }
+            }
+            case CONNECTING, GREETING -> {
+                if (nowMillis - attemptStartMillis >= settings.connectTimeoutMillis()) {
+                    String within = " within " + settings.connectTimeoutMillis() + " ms";
+                    onLost(
+                            state == State.GREETING
+                                    ? "no welcome" + within + "; " + PORT_HINT
+                                    : "no connection" + within,
+                            nowMillis);
+                }
+            }
+            case OPEN -> checkOpenConnection(nowMillis);
+            case CLOSED -> {}
+        }
+    }
+
+    private void checkOpenConnection(long nowMillis) {
+        if (leaveReason != null && hostAddresses.hasSeveral()) {
+            onLost(leaveReason, nowMillis);
+        } else if (nowMillis - lastReceivedMillis >= settings.silenceMillis()) {
+            onLost("nothing received for " + (nowMillis - lastReceivedMillis) + " ms", nowMillis);
+        } else if (nowMillis - Math.max(lastReceivedMillis, lastPingMillis) >= settings.silenceMillis() / 4) {
+            lastPingMillis = nowMillis;
+            send(new ClientMessage.Ping(++pings));
+        }
+    }
+
+    // ---- connecting -------------------------------------------------------------------------------------------------
+
+    private void beginAttempt(long nowMillis) {
+        state = State.CONNECTING;
+        attemptStartMillis = nowMillis;
+        long attempt = nowMillis;
+        try {
+            // A slow name server must not delay the other connections.
+            resolver.execute(() -> resolveAndConnect(attempt));
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("not connecting, because the client is closing");
+        }
+    }
+
+    private void resolveAndConnect(long attempt) {
+        List<InetAddress> resolved = resolve();
+        try {
+            loop.execute(() -> connect(resolved, attempt));
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("the client was closed during a name lookup");
+        }
+    }
+
+    private List<InetAddress> resolve() {
+        try {
+            return List.of(settings.resolver().resolve(address.host()));
+        } catch (UnknownHostException unknown) {
+            return List.of();
+        }
+    }
+
+    private void connect(List<InetAddress> resolved, long attempt) {
+        if (state != State.CONNECTING || attempt != attemptStartMillis) {
+            return;
+        }
+        if (resolved.isEmpty()) {
+            onLost("unknown host", settings.nowMillis());
+            return;
+        }
+        TlsFactory tls = settings.tls();
+        Bootstrap connection = new Bootstrap()
+                .channelFactory(settings.sockets().dialling())
+                .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, settings.connectTimeoutMillis())
+                .handler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel opened) {
+                        KeepAlive.CLIENTS.applyTo(opened);
+                        if (tls != null) {
+                            SSLEngine engine = tls.newEngine(opened.alloc(), address.host(), address.port());
+                            opened.pipeline().addLast(handshakes.newHandler(opened, engine));
+                        }
+                        opened.pipeline().addLast(new Connection());
+                    }
+                });
+        channel = Connector.connect(
+                connection,
+                loop,
+                new InetSocketAddress(hostAddresses.select(resolved), address.port()),
+                failure -> onConnectFailed(attempt, FailureText.of(failure)));
+    }
+
+    private void onConnectFailed(long attempt, String why) {
+        if (state == State.CONNECTING && attempt == attemptStartMillis) {
+            onLost(why, settings.nowMillis());
+        }
+    }
+
+    private void onLost(String why, long nowMillis) {
+        boolean wasOpen = state == State.OPEN;
+        state = State.WAITING;
+        leaveReason = null;
+        hostAddresses.onFailure(why);
+        nextAttemptMillis = nowMillis + (hostAddresses.hasUntried() ? 0 : pause.nextMillis());
+        frames.clear();
+        Channel old = channel;
+        channel = null;
+        if (old != null) {
+            old.close();
+        }
+        if (!outageLogged) {
+            outageLogged = true;
+            LOG.info("{}: no connection to {}: {}; retrying", settings.name(), address, why);
+        }
+        if (wasOpen) {
+            owner.onClosed(index);
+        }
+    }
+
+    void close() {
+        state = State.CLOSED;
+        Channel old = channel;
+        channel = null;
+        frames.clear();
+        if (old != null) {
+            old.close();
+        }
+    }
+
+    // ---- the connection ---------------------------------------------------------------------------------------------
+
+    private final class Connection extends ByteToMessageDecoder {
+        private int arrivingLength;
+
+        private boolean isCurrent(ChannelHandlerContext ctx) {
+            return channel == ctx.channel();
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext ctx) throws Exception {
+            if (!isCurrent(ctx)) {
+                ctx.close();
+                return;
+            }
+            state = State.GREETING;
+            frames.add(new ClientMessage.Hello(
+                    ClientCodec.VERSION_MIN,
+                    ClientCodec.VERSION_MAX,
+                    settings.frameBytesMax(),
+                    settings.cluster(),
+                    settings.name()));
+            frames.flush(ctx.channel());
+            super.channelActive(ctx);
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+            if (!isCurrent(ctx)) {
+                in.skipBytes(in.readableBytes());
+                return;
+            }
+            if (arrivingLength == 0) {
+                if (in.readableBytes() < ClientCodec.HEADER_BYTES) {
+                    return;
+                }
+                arrivingLength = ClientCodec.lengthOf(
+                        in.internalNioBuffer(in.readerIndex(), ClientCodec.HEADER_BYTES), settings.frameBytesMax());
+            }
+            int length = arrivingLength;
+            if (in.readableBytes() < length) {
+                return;
+            }
+            ClientMessage message = ClientCodec.decode(in.internalNioBuffer(in.readerIndex(), length));
+            in.skipBytes(length);
+            arrivingLength = 0;
+            receive(message);
+        }
+
+        private void receive(ClientMessage message) {
+            if (message instanceof ClientMessage.Refusal refusal) {
+                LOG.debug("{}: refused by {}: {}", settings.name(), address, refusal);
+                onLost("refused, " + refusal.reason() + ": " + refusal.text(), settings.nowMillis());
+            } else if (state == State.OPEN) {
+                owner.onMessage(index, message);
+            } else if (message instanceof ClientMessage.Welcome welcome) {
+                state = State.OPEN;
+                node = welcome.node();
+                limits = new NodeLimits(
+                        welcome.commandsMax(),
+                        welcome.bytesMax(),
+                        welcome.readsMax(),
+                        welcome.commandBytesMax(),
+                        welcome.frameBytesMax());
+                pause.reset();
+                outageLogged = false;
+                LOG.debug("{}: {} is {}", settings.name(), address, welcome.node());
+                owner.onOpened(index, welcome);
+            } else {
+                throw new MalformedFrameException(
+                        "client message: " + ClientMessageKind.of(message) + " came before the welcome");
+            }
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+            if (isCurrent(ctx)) {
+                lastReceivedMillis = settings.nowMillis();
+            }
+            super.channelRead(ctx, message);
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+            super.channelReadComplete(ctx);
+            owner.onReadComplete();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            if (isCurrent(ctx)) {
+                onLost(describeFailure(FailureText.unwrap(cause)), settings.nowMillis());
+            } else {
+                ctx.close();
+            }
+        }
+
+        private String describeFailure(Throwable failure) {
+            String text = FailureText.of(failure);
+            if (state == State.OPEN) {
+                return text;
+            }
+            if (failure instanceof SSLException) {
+                return "the TLS handshake failed: " + text;
+            }
+            return (failure instanceof MalformedFrameException ? "the server uses another protocol" : text) + "; "
+                    + PORT_HINT;
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) throws Exception {
+            super.channelInactive(ctx);
+            if (isCurrent(ctx)) {
+                onLost(
+                        state == State.OPEN
+                                ? "the node closed the connection"
+                                : "closed before the welcome; " + PORT_HINT,
+                        settings.nowMillis());
+                owner.onReadComplete();
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return address + " " + state;
+    }
+}

@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.ReadLevel;
+import io.paxos.ReadRefusal;
+import io.paxos.session.client.RetryBudget;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Sends reads to nodes, and retries them at other nodes. A read has no effect, so only the budget limits its retries.
+ *
+ * <p>Reads that the leader must confirm go to the leader. Another node would have to ask the leader, which costs the
+ * leader as much as answering. Other reads go to the node with the fewest reads in flight. They go in groups, because a
+ * node serves a group almost as fast as one read.
+ *
+ * <p>Not thread-safe. The caller passes the time in milliseconds.
+ */
+final class RemoteReads {
+
+    /** Sends and completes reads. Only methods of the enclosing class call it. */
+    interface Port {
+        void send(int node, ReadRequest read);
+
+        void complete(PendingRead read, ReadAnswer answer);
+    }
+
+    /** With this many reads in flight, the leader is no longer preferred. */
+    static final int AT_LEADER_MAX = 512;
+
+    /** Maximum number of consecutive reads that go to one node. */
+    static final int GROUP_MAX = 64;
+
+    private static final int NONE = NodeSelector.NONE;
+
+    private static final class Node {
+        private int readsMax;
+        private int queryBytesMax;
+        private int open;
+    }
+
+    private final Port port;
+    private final RetryBudget budget;
+    private final int answerMillis;
+    private final int pauseMillis;
+    private final List<Node> nodes = new ArrayList<>();
+
+    private final InFlightReads inFlight = new InFlightReads();
+
+    private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
+    private int leading = NONE;
+    private int lastChosen;
+
+    /** The longest query that any node accepts, in bytes. It is 0 until the first node has connected. */
+    private int longestQuery;
+
+    private boolean allLimitsKnown;
+
+    /** How many more reads of this iteration may go to the node that was chosen last. */
+    private int groupLeft;
+
+    /**
+     * Creates an instance without nodes.
+     *
+     * @param answerMillis how long a read waits for an answer before it goes to another node
+     * @param pauseMillis the pause before a refused read is retried
+     */
+    RemoteReads(Port port, RetryBudget budget, int answerMillis, int pauseMillis) {
+        this.port = port;
+        this.budget = budget;
+        this.answerMillis = answerMillis;
+        this.pauseMillis = pauseMillis;
+    }
+
+    void addNode() {
+        nodes.add(new Node());
+        allLimitsKnown = false;
+    }
+
+    void offer(PendingRead read) {
+        waiting.add(read);
+    }
+
+    void opened(int node, int readsMax, int queryBytesMax) {
+        nodes.get(node).readsMax = readsMax;
+        nodes.get(node).queryBytesMax = queryBytesMax;
+        longestQuery = nodes.stream().mapToInt(each -> each.queryBytesMax).max().orElse(0);
+        allLimitsKnown = nodes.stream().allMatch(each -> each.queryBytesMax > 0);
+    }
+
+    /** Sets the index of the leader, or {@link NodeSelector#NONE}. */
+    void leader(int node) {
+        leading = node;
+    }
+
+    /** Moves the reads of a disconnected node to other nodes. */
+    void closed(int node, long nowMillis) {
+        nodes.get(node).readsMax = 0;
+        requeue(read -> read.node() == node, nowMillis);
+    }
+
+    /** Handles an answer. An answer to an attempt that has timed out is ignored. */
+    void answered(ReadAnswer answer, long nowMillis) {
+        PendingRead read = inFlight.remove(answer.id());
+        if (read == null) {
+            return;
+        }
+        nodes.get(read.node()).open--;
+        ReadRefusal refusal = answer.status().refusal();
+        boolean retryable = refusal != null && refusal != ReadRefusal.THREW && refusal != ReadRefusal.TOO_LARGE;
+        if (retryable && nowMillis < read.deadlineMillis()) {
+            read.failed(answer, nowMillis + pauseMillis);
+            waiting.add(read);
+            return;
+        }
+        budget.onAnswer();
+        port.complete(read, answer);
+    }
+
+    /** Sends all reads that the limits allow. */
+    void flush(long nowMillis) {
+        groupLeft = 0;
+        for (int left = waiting.size(); left > 0; left--) {
+            PendingRead read = waiting.remove();
+            if (allLimitsKnown && isTooLarge(read)) {
+                port.complete(read, tooLarge(read));
+                continue;
+            }
+            int node = nowMillis < read.notBeforeMillis() ? NONE : choose(read);
+            if (node == NONE || (read.wasSent() && !budget.take(nowMillis))) {
+                waiting.add(read);
+                continue;
+            }
+            nodes.get(node).open++;
+            long id = inFlight.add(read);
+            read.sent(node, nowMillis);
+            int timeoutMillis = (int) Math.max(1, Math.min(Integer.MAX_VALUE, read.deadlineMillis() - nowMillis));
+            port.send(node, new ReadRequest(id, read.level(), timeoutMillis, read.query()));
+        }
+    }
+
+    private boolean isTooLarge(PendingRead read) {
+        return longestQuery > 0 && read.query().length > longestQuery;
+    }
+
+    private ReadAnswer tooLarge(PendingRead read) {
+        String text = "query: " + read.query().length + " bytes are outside the allowed range 0.." + longestQuery;
+        return new ReadAnswer(0, ReadStatus.TOO_LARGE, 0, -1, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private int choose(PendingRead read) {
+        if (isConfirmedByLeader(read.level().kind())
+                && leading != NONE
+                && nodes.get(leading).open < AT_LEADER_MAX
+                && isCandidate(leading, read)) {
+            return leading;
+        }
+        if (groupLeft > 0 && isCandidate(lastChosen, read)) {
+            groupLeft--;
+            return lastChosen;
+        }
+        int best = NONE;
+        for (int i = 1; i <= nodes.size(); i++) {
+            int node = (lastChosen + i) % nodes.size();
+            if (isCandidate(node, read) && (best == NONE || nodes.get(node).open < nodes.get(best).open)) {
+                best = node;
+            }
+        }
+        if (best == NONE) {
+            return ifAvailable(read.lastFailed(), read);
+        }
+        lastChosen = best;
+        groupLeft = GROUP_MAX - 1;
+        return best;
+    }
+
+    private static boolean isConfirmedByLeader(ReadLevel.Kind kind) {
+        return switch (kind) {
+            case LINEARIZABLE, LEASED -> true;
+            case AT_LEAST, LOCAL -> false;
+        };
+    }
+
+    private boolean isCandidate(int node, PendingRead read) {
+        return node != read.lastFailed() && ifAvailable(node, read) != NONE;
+    }
+
+    private int ifAvailable(int node, PendingRead read) {
+        if (node == NONE) {
+            return NONE;
+        }
+        Node at = nodes.get(node);
+        return at.open < at.readsMax && read.query().length <= at.queryBytesMax ? node : NONE;
+    }
+
+    /** Checks timeouts and deadlines. */
+    void tick(long nowMillis) {
+        if (!inFlight.isEmpty()) {
+            requeue(
+                    read -> read.sentMillis() <= nowMillis - answerMillis || read.deadlineMillis() <= nowMillis,
+                    nowMillis);
+        }
+        Iterator<PendingRead> each = waiting.iterator();
+        while (each.hasNext()) {
+            PendingRead read = each.next();
+            if (read.deadlineMillis() <= nowMillis) {
+                each.remove();
+                port.complete(read, isTooLarge(read) ? tooLarge(read) : read.lastAnswer());
+            }
+        }
+    }
+
+    /** Queues the matching reads in flight for another attempt. */
+    private void requeue(Predicate<PendingRead> which, long nowMillis) {
+        inFlight.removeIf(which, read -> {
+            nodes.get(read.node()).open--;
+            read.failed(null, nowMillis);
+            waiting.add(read);
+        });
+    }
+
+    /** Completes all reads with this answer. */
+    void abandon(ReadAnswer answer) {
+        inFlight.removeIf(read -> true, read -> port.complete(read, answer));
+        for (PendingRead read : waiting) {
+            port.complete(read, answer);
+        }
+        waiting.clear();
+    }
+
+    boolean isBusy() {
+        return !waiting.isEmpty() || !inFlight.isEmpty();
+    }
+}

@@ -1,0 +1,496 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.paxos.message.MalformedFrameException;
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
+import io.paxos.transport.netty.client.wire.ClientMessageKind;
+import io.paxos.transport.netty.client.wire.OutgoingFrames;
+import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.guard.RateLimitedLog;
+import io.paxos.transport.netty.guard.ForeignProtocol;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The server side of a client's connection.
+ * <pre>
+ * AWAITING_HELLO ── hello accepted ──▶ SERVING ── protocol violation, unread answers ──▶ CLOSED
+ * AWAITING_HELLO ── hello refused, missing or malformed ───────────────────────────────▶ CLOSED
+ * </pre>
+ *
+ * <p>The commands of one socket read go to the node in one call. The node's threads queue the answers, and one task of
+ * the event loop sends them all.
+ *
+ * <p>The connection stops reading if the node is overloaded, the client has too much in flight, or it leaves answers
+ * unread. TCP then slows the client down.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
+public final class EndpointConnection extends ByteToMessageDecoder {
+    private static final Logger LOG = LoggerFactory.getLogger(EndpointConnection.class);
+
+    /** Four bytes distinguish this protocol from all others. */
+    private static final int MAGIC_BYTES = 4;
+
+    private enum State {
+        AWAITING_HELLO,
+        SERVING,
+        CLOSED
+    }
+
+    private final EndpointContext endpoint;
+    private final CommandIntake intake;
+    private final EndpointSessions sessions;
+    private final EndpointReads reads;
+    private final OutgoingFrames frames = new OutgoingFrames();
+    private final StallDetector stalls = new StallDetector();
+    private final Queue<Object> updates = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean sendScheduled = new AtomicBoolean();
+
+    private State state = State.AWAITING_HELLO;
+    private @Nullable ChannelHandlerContext context;
+    private volatile @Nullable Channel channel;
+    private String remote = "an unknown address";
+    private String name = "";
+    private @Nullable Future<?> timer;
+    private int clientFrameBytesMax = ClientCodec.HELLO_BYTES_MAX;
+    private int version;
+    private int arrivingLength;
+
+    private boolean reading = true;
+    private boolean busyPongScheduled;
+
+    public EndpointConnection(EndpointContext endpoint) {
+        this.endpoint = endpoint;
+        this.intake = new CommandIntake(endpoint.gateway());
+        this.sessions = new EndpointSessions(endpoint, this, intake);
+        this.reads = new EndpointReads(endpoint.gateway(), this::enqueue);
+    }
+
+    // ---- opening and closing ----------------------------------------------------------------------------------------
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) throws Exception {
+        context = ctx;
+        channel = ctx.channel();
+        remote = String.valueOf(ctx.channel().remoteAddress());
+        Channel evicted = endpoint.unidentified().add(ctx.channel());
+        if (evicted != null) {
+            warn(
+                    RateLimitedLog.Kind.STRANGER,
+                    "closed a connection from " + evicted.remoteAddress()
+                            + ": too many connections have sent no hello, and this was the oldest");
+            evicted.close();
+        }
+        int millis = endpoint.limits().helloTimeoutMillis();
+        timer = ctx.executor().schedule(() -> onHelloTimeout(ctx), millis, TimeUnit.MILLISECONDS);
+        super.channelActive(ctx);
+    }
+
+    private void onHelloTimeout(ChannelHandlerContext ctx) {
+        if (state == State.AWAITING_HELLO) {
+            closeUnidentified(ctx, "no hello in " + endpoint.limits().helloTimeoutMillis() + " ms");
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) throws Exception {
+        super.channelInactive(ctx);
+        close(ctx);
+        endpoint.unidentified().remove(ctx.channel());
+        endpoint.leave(this);
+        cancelTimer();
+        sessions.detachAll();
+        intake.clear();
+        reads.clear();
+        updates.clear();
+    }
+
+    private void cancelTimer() {
+        Future<?> running = timer;
+        if (running != null) {
+            running.cancel(false);
+        }
+    }
+
+    private void close(ChannelHandlerContext ctx) {
+        state = State.CLOSED;
+        ctx.close();
+    }
+
+    private void closeUnidentified(ChannelHandlerContext ctx, String why) {
+        warn(RateLimitedLog.Kind.STRANGER, "closed a connection from " + remote + ": " + why);
+        close(ctx);
+    }
+
+    private void onViolation(ChannelHandlerContext ctx, String violation) {
+        warn(
+                RateLimitedLog.Kind.MISBEHAVING_PEER,
+                "closed the connection of client '" + name + "' from " + remote + ": it sent " + violation);
+        refuse(ctx, Reason.MISBEHAVED, violation);
+    }
+
+    private void refuse(ChannelHandlerContext ctx, Reason reason, String text) {
+        state = State.CLOSED;
+        frames.add(new ClientMessage.Refusal(reason, text));
+        frames.flush(ctx.channel());
+        ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    private void warn(RateLimitedLog.Kind kind, String line) {
+        endpoint.warnings().warn(kind, endpoint.name() + ": " + line);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        Throwable reason = FailureText.unwrap(cause);
+        if (state == State.AWAITING_HELLO && reason instanceof SSLException) {
+            closeUnidentified(ctx, "the TLS handshake failed: " + FailureText.of(reason));
+        } else if (!(reason instanceof MalformedFrameException)) {
+            // Usually the client has reset the connection.
+            LOG.debug("{}: the connection from {} failed", endpoint.name(), remote, reason);
+            close(ctx);
+        } else if (state == State.SERVING) {
+            onViolation(ctx, "a malformed frame, " + reason.getMessage());
+        } else if (state == State.AWAITING_HELLO) {
+            closeUnidentified(ctx, "its hello is malformed, " + reason.getMessage());
+        }
+    }
+
+    /** Notifies the client that the endpoint is closing, and closes the connection. Any thread may call this. */
+    public void sendClosing() {
+        onLoop(ctx -> {
+            if (state == State.SERVING) {
+                refuse(ctx, Reason.CLOSING, "the endpoint is closing");
+            } else {
+                close(ctx);
+            }
+        });
+    }
+
+    // ---- reading ----------------------------------------------------------------------------------------------------
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        if (state == State.CLOSED) {
+            in.skipBytes(in.readableBytes());
+        } else if (state == State.SERVING && !mayRead()) {
+            return; // the bytes stay in the buffer until reading resumes
+        } else if (state == State.AWAITING_HELLO && !checkMagic(ctx, in)) {
+            return;
+        } else {
+            decodeFrame(ctx, in);
+        }
+    }
+
+    /** Returns whether the magic number has arrived. Closes the connection if other bytes have. */
+    private boolean checkMagic(ChannelHandlerContext ctx, ByteBuf in) {
+        if (in.readableBytes() < MAGIC_BYTES) {
+            return false; // wait for more bytes
+        }
+        if (in.getInt(in.readerIndex()) != ClientCodec.MAGIC) {
+            int shown = Math.min(in.readableBytes(), ForeignProtocol.SHOWN_BYTES_MAX);
+            closeUnidentified(ctx, ForeignProtocol.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shown)));
+            return false;
+        }
+        return true;
+    }
+
+    private void decodeFrame(ChannelHandlerContext ctx, ByteBuf in) {
+        if (arrivingLength == 0) {
+            if (in.readableBytes() < ClientCodec.HEADER_BYTES) {
+                return;
+            }
+            int max = state == State.AWAITING_HELLO
+                    ? ClientCodec.HELLO_BYTES_MAX
+                    : endpoint.limits().frameBytesMax();
+            arrivingLength =
+                    ClientCodec.lengthOf(in.internalNioBuffer(in.readerIndex(), ClientCodec.HEADER_BYTES), max);
+        }
+        int length = arrivingLength;
+        if (in.readableBytes() < length) {
+            return;
+        }
+        ClientMessage message = ClientCodec.decode(in.internalNioBuffer(in.readerIndex(), length));
+        in.skipBytes(length);
+        arrivingLength = 0;
+        if (state == State.SERVING) {
+            serve(ctx, message);
+        } else if (message instanceof ClientMessage.Hello hello) {
+            welcome(ctx, hello);
+        } else {
+            closeUnidentified(ctx, "expected a hello, but received " + ClientMessageKind.of(message));
+        }
+    }
+
+    private void welcome(ChannelHandlerContext ctx, ClientMessage.Hello hello) {
+        endpoint.unidentified().remove(ctx.channel());
+        cancelTimer();
+        name = hello.name();
+        version = Math.min(hello.versionMax(), ClientCodec.VERSION_MAX);
+        String cluster = endpoint.gateway().cluster().name();
+        if (!hello.cluster().isEmpty() && !hello.cluster().equals(cluster)) {
+            refuseHello(ctx, Reason.OTHER_CLUSTER, "this is cluster " + cluster + ", not " + hello.cluster());
+        } else if (version < Math.max(hello.versionMin(), ClientCodec.VERSION_MIN)) {
+            refuseHello(
+                    ctx,
+                    Reason.VERSION,
+                    "this node supports protocol versions " + ClientCodec.VERSION_MIN + " to "
+                            + ClientCodec.VERSION_MAX);
+        } else if (!endpoint.admit(this)) {
+            refuseHello(
+                    ctx,
+                    Reason.TOO_MANY_CONNECTIONS,
+                    "the node has reached connectionsMax, which is "
+                            + endpoint.limits().connectionsMax());
+        } else {
+            state = State.SERVING;
+            clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
+            LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), name, remote);
+            frames.add(endpoint.welcome(version));
+            frames.flush(ctx.channel());
+        }
+    }
+
+    private void refuseHello(ChannelHandlerContext ctx, Reason reason, String text) {
+        warn(RateLimitedLog.Kind.REFUSED, "refused client '" + name + "' from " + remote + ": " + text);
+        refuse(ctx, reason, text);
+    }
+
+    /** Returns the protocol version of this connection. */
+    int version() {
+        return version;
+    }
+
+    private void serve(ChannelHandlerContext ctx, ClientMessage message) {
+        if (message instanceof ClientMessage.Submit submit) {
+            refuseIfViolation(ctx, sessions.submit(submit.commands()));
+            if (intake.isFull()) {
+                submitBatch();
+            }
+        } else if (message instanceof ClientMessage.Reads asked) {
+            reads.submit(asked.reads());
+        } else if (message instanceof ClientMessage.Ping ping) {
+            frames.add(new ClientMessage.Pong(ping.nonce(), endpoint.gateway().agreedTimeMillis()));
+        } else if (message instanceof ClientMessage.Attach attach) {
+            sessions.detach(attach.session());
+            submitBatch(); // commands of other sessions need not wait for the attachment
+            refuseIfViolation(ctx, sessions.attach(attach.session(), attach.boot()));
+        } else if (message instanceof ClientMessage.Detach detach) {
+            sessions.detach(detach.session());
+        } else {
+            onViolation(ctx, "a message that only nodes send: " + ClientMessageKind.of(message));
+        }
+    }
+
+    private void refuseIfViolation(ChannelHandlerContext ctx, @Nullable String violation) {
+        if (violation != null) {
+            onViolation(ctx, violation);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        submitBatch();
+        frames.flush(ctx.channel());
+        updateAutoRead();
+        if (reading) {
+            super.channelReadComplete(ctx);
+        } else {
+            ctx.fireChannelReadComplete(); // the superclass would request another read, because it emitted no message
+        }
+    }
+
+    // ---- flow control -----------------------------------------------------------------------------------------------
+
+    private void submitBatch() {
+        if (!intake.isReady() || state != State.SERVING) {
+            return;
+        }
+        try {
+            if (!intake.offer(sessions)) {
+                retryLater();
+            }
+        } catch (IllegalArgumentException impossible) {
+            ChannelHandlerContext ctx = context;
+            if (ctx != null) {
+                onViolation(ctx, "a command that the node cannot accept: " + FailureText.of(impossible));
+            }
+        }
+    }
+
+    private void retryLater() {
+        ChannelHandlerContext ctx = context;
+        if (ctx != null) {
+            timer = ctx.executor().schedule(this::retry, intake.nextPauseMillis(), TimeUnit.MILLISECONDS);
+            scheduleBusyPong(ctx);
+        }
+    }
+
+    private void retry() {
+        ChannelHandlerContext ctx = context;
+        if (state != State.SERVING || ctx == null) {
+            return;
+        }
+        intake.endPause();
+        submitBatch();
+        updateAutoRead();
+        frames.flush(ctx.channel());
+    }
+
+    /** A client at exactly its limits is still read. It must be able to resend lost commands, and to send pings. */
+    private boolean mayRead() {
+        Channel current = channel;
+        return !intake.isRefused()
+                && sessions.load().commands() <= endpoint.limits().commandsMax()
+                && sessions.load().bytes() <= endpoint.limits().commandBytesMax()
+                && reads.open() <= endpoint.limits().readsMax()
+                && current != null
+                && current.isWritable();
+    }
+
+    /** Pauses or resumes reading. On resuming, it decodes the buffered bytes first. */
+    private void updateAutoRead() {
+        ChannelHandlerContext ctx = context;
+        if (ctx == null || state != State.SERVING || mayRead() == reading) {
+            return;
+        }
+        reading = !reading;
+        ctx.channel().config().setAutoRead(reading);
+        if (reading) {
+            try {
+                channelRead(ctx, Unpooled.EMPTY_BUFFER);
+                channelReadComplete(ctx);
+            } catch (Exception failed) {
+                exceptionCaught(ctx, failed);
+            }
+        }
+    }
+
+    /** Sends pongs while the node is overloaded. Pings are not read then, and the client would assume a dead node. */
+    private void scheduleBusyPong(ChannelHandlerContext ctx) {
+        if (!busyPongScheduled) {
+            busyPongScheduled = true;
+            ctx.executor().schedule(() -> sendBusyPong(ctx), EndpointLimits.BUSY_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void sendBusyPong(ChannelHandlerContext ctx) {
+        busyPongScheduled = false;
+        if (state != State.SERVING || !intake.isRefused()) {
+            return;
+        }
+        if (ctx.channel().isWritable()) { // otherwise the unread answers show that the node is alive
+            frames.add(new ClientMessage.Pong(0, endpoint.gateway().agreedTimeMillis()));
+            frames.flush(ctx.channel());
+        }
+        scheduleBusyPong(ctx);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) throws Exception {
+        resumeDeferredReads(ctx);
+        updateAutoRead();
+        super.channelWritabilityChanged(ctx);
+    }
+
+    // ---- answers ----------------------------------------------------------------------------------------------------
+
+    /** Queues an update for the client. Any thread may call this. One task sends all updates that have accumulated. */
+    void enqueue(Object update) {
+        updates.add(update);
+        if (sendScheduled.compareAndSet(false, true)) {
+            onLoop(this::sendUpdates);
+        }
+    }
+
+    private void onLoop(Consumer<ChannelHandlerContext> task) {
+        Channel current = channel;
+        if (current == null) {
+            return;
+        }
+        try {
+            current.eventLoop().execute(() -> {
+                ChannelHandlerContext ctx = context;
+                if (ctx != null) {
+                    task.accept(ctx);
+                }
+            });
+        } catch (RejectedExecutionException shutDown) {
+            LOG.debug("{}: the event loop of {} is shut down", endpoint.name(), remote);
+        }
+    }
+
+    private void sendUpdates(ChannelHandlerContext ctx) {
+        sendScheduled.set(false);
+        ResponsePacker answers =
+                new ResponsePacker(frames, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
+        for (Object next = updates.poll(); next != null; next = updates.poll()) {
+            if (state == State.SERVING) {
+                pack(next, answers);
+            }
+        }
+        if (state != State.SERVING) {
+            return;
+        }
+        answers.finish();
+        frames.flush(ctx.channel());
+        if (frames.unsentBytes() > endpoint.limits().answerBytesMax()) {
+            closeUnread(ctx);
+        }
+        resumeDeferredReads(ctx);
+        updateAutoRead();
+    }
+
+    /** Closes the connection if the client has stopped reading. Any thread may call this. */
+    void closeIfStalled() {
+        onLoop(ctx -> {
+            if (stalls.check(ctx.channel(), frames)) {
+                closeUnread(ctx);
+            }
+        });
+    }
+
+    private void closeUnread(ChannelHandlerContext ctx) {
+        warn(
+                RateLimitedLog.Kind.MISBEHAVING_PEER,
+                "closed the connection of client '" + name + "' from " + remote + ": it leaves " + frames.unsentBytes()
+                        + " bytes of answers unread");
+        close(ctx);
+    }
+
+    private void resumeDeferredReads(ChannelHandlerContext ctx) {
+        if (state == State.SERVING && ctx.channel().isWritable()) {
+            reads.resume();
+        }
+    }
+
+    private void pack(Object next, ResponsePacker answers) {
+        if (next instanceof EndpointReads.GroupResult group) {
+            reads.answered(group);
+            group.answers().forEach(answers::read);
+        } else if (next instanceof ClientMessage message) {
+            answers.message(message);
+        } else if (next instanceof EndpointSession.Update ofSession) {
+            sessions.report(ofSession, answers);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.paxos.ClientGateway;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.client.wire.ClientMessage.Welcome;
+import io.paxos.transport.netty.client.wire.FramePacker;
+import io.paxos.transport.netty.connect.Address;
+import io.paxos.transport.netty.guard.RateLimitedLog;
+import io.paxos.transport.netty.guard.UnidentifiedConnections;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** The state that all connections of an endpoint share. Thread-safe. */
+public final class EndpointContext {
+    private final ClientGateway gateway;
+    private final EndpointLimits limits;
+    private final Map<NodeId, Address> addresses;
+    private final RateLimitedLog warnings;
+    private final UnidentifiedConnections unidentified;
+    private final Set<EndpointConnection> welcomed = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    /**
+     * Creates the state of an endpoint without connections.
+     *
+     * @param addresses the client addresses of other nodes, as far as they are configured
+     */
+    public EndpointContext(ClientGateway gateway, EndpointLimits limits, Map<NodeId, Address> addresses, RateLimitedLog warnings) {
+        this.gateway = gateway;
+        this.limits = limits;
+        this.addresses = addresses;
+        this.warnings = warnings;
+        this.unidentified = new UnidentifiedConnections(limits.unidentifiedMax());
+    }
+
+    public ClientGateway gateway() {
+        return gateway;
+    }
+
+    public EndpointLimits limits() {
+        return limits;
+    }
+
+    RateLimitedLog warnings() {
+        return warnings;
+    }
+
+    UnidentifiedConnections unidentified() {
+        return unidentified;
+    }
+
+    public String name() {
+        return gateway.node() + " for clients";
+    }
+
+    /** Marks the endpoint as closed. Returns false if it was already closed. */
+    public boolean close() {
+        return closed.compareAndSet(false, true);
+    }
+
+    public boolean isClosed() {
+        return closed.get();
+    }
+
+    /** Registers a connection. Returns false if {@code connectionsMax} is reached. */
+    synchronized boolean admit(EndpointConnection connection) {
+        if (welcomed.size() >= limits.connectionsMax()) {
+            return false;
+        }
+        return welcomed.add(connection);
+    }
+
+    void leave(EndpointConnection connection) {
+        welcomed.remove(connection);
+    }
+
+    public int connections() {
+        return welcomed.size();
+    }
+
+    public void announceLeader(@Nullable NodeId leader) {
+        LeaderHint hint = hint(leader);
+        for (EndpointConnection connection : welcomed) {
+            connection.enqueue(new ClientMessage.Leader(hint));
+        }
+    }
+
+    /** Closes the connections whose clients have stopped reading. See {@link EndpointLimits#STALL_CHECK_SECONDS}. */
+    public void closeStalledConnections() {
+        welcomed.forEach(EndpointConnection::closeIfStalled);
+    }
+
+    LeaderHint hint(@Nullable NodeId leader) {
+        if (leader == null) {
+            return LeaderHint.NONE;
+        }
+        Address address = addresses.get(leader);
+        return address == null ? new LeaderHint(leader, "", 0) : new LeaderHint(leader, address.host(), address.port());
+    }
+
+    Welcome welcome(int version) {
+        return new Welcome(
+                version,
+                gateway.cluster().name(),
+                gateway.node(),
+                limits.frameBytesMax(),
+                limits.commandsMax(),
+                limits.commandBytesMax(),
+                Math.min(limits.readsMax(), gateway.readsMax()),
+                Math.max(1, Math.min(gateway.commandBytesMax(), FramePacker.commandBytesMax(limits.frameBytesMax()))),
+                gateway.agreedTimeMillis(),
+                hint(gateway.leader().orElse(null)));
+    }
+}

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.paxos.ClientGateway;
+import io.paxos.ReadReceiver;
+import io.paxos.ReadRefusal;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The open reads of one connection. Similar consecutive reads go to the node as a group, which costs the node about as
+ * much as one read. If the answers of a group grow too large, the node skips its remaining reads. These are deferred
+ * until the client has received the answers. Runs on the event loop.
+ */
+final class EndpointReads {
+
+    /** Maximum number of reads in a group. The node applies no slot while it serves a group. */
+    private static final int GROUP_MAX = 256;
+
+    /** Maximum difference from the first timeout of a group. The group uses the longest timeout. */
+    private static final int GROUP_MILLIS = 10;
+
+    /**
+     * The result of a group.
+     *
+     * @param answers the answers and refusals
+     * @param skipped the reads that the node skipped
+     */
+    record GroupResult(List<ReadAnswer> answers, List<ReadRequest> skipped) {}
+
+    private final ClientGateway gateway;
+    private final Consumer<GroupResult> listener;
+    private final ArrayDeque<ReadRequest> deferred = new ArrayDeque<>();
+    private int open;
+
+    /**
+     * Creates an instance without reads.
+     *
+     * @param listener receives the result of each group, on a thread of the node
+     */
+    EndpointReads(ClientGateway gateway, Consumer<GroupResult> listener) {
+        this.gateway = gateway;
+        this.listener = listener;
+    }
+
+    /** Returns the number of reads without an answer. */
+    int open() {
+        return open;
+    }
+
+    /** Records the result of a group, and defers its skipped reads. */
+    void answered(GroupResult group) {
+        open -= group.answers().size();
+        deferred.addAll(group.skipped());
+    }
+
+    /** Forwards reads to the node, or queues them after the deferred ones. */
+    void submit(List<ReadRequest> reads) {
+        open += reads.size();
+        if (deferred.isEmpty()) {
+            forward(reads);
+        } else {
+            deferred.addAll(reads);
+        }
+    }
+
+    /** Forwards some deferred reads. Call it when the client can receive more answers. */
+    void resume() {
+        if (deferred.isEmpty()) {
+            return;
+        }
+        List<ReadRequest> reads = new ArrayList<>();
+        int groupMax = Math.min(GROUP_MAX, gateway.readsMax());
+        while (!deferred.isEmpty() && reads.size() < groupMax) {
+            reads.add(deferred.remove());
+        }
+        forward(reads);
+    }
+
+    /** Drops the deferred reads. */
+    void clear() {
+        deferred.clear();
+    }
+
+    private void forward(List<ReadRequest> reads) {
+        int groupMax = Math.min(GROUP_MAX, gateway.readsMax());
+        int from = 0;
+        while (from < reads.size()) {
+            ReadRequest first = reads.get(from);
+            int timeoutMillis = first.timeoutMillis();
+            int to = from + 1;
+            while (to < reads.size() && to - from < groupMax && isSimilar(first, reads.get(to))) {
+                timeoutMillis = Math.max(timeoutMillis, reads.get(to).timeoutMillis());
+                to++;
+            }
+            forward(reads.subList(from, to), timeoutMillis);
+            from = to;
+        }
+    }
+
+    private static boolean isSimilar(ReadRequest one, ReadRequest other) {
+        return one.level().equals(other.level())
+                && Math.abs((long) one.timeoutMillis() - other.timeoutMillis()) <= GROUP_MILLIS;
+    }
+
+    private void forward(List<ReadRequest> group, int timeoutMillis) {
+        List<byte[]> queries = new ArrayList<>(group.size());
+        for (ReadRequest read : group) {
+            queries.add(read.query());
+        }
+        try {
+            int millis = Math.min(timeoutMillis, EndpointLimits.READ_MILLIS_MAX);
+            gateway.read(group.get(0).level(), queries, millis, new GroupReceiver(group));
+        } catch (RuntimeException impossible) {
+            List<ReadAnswer> answers = new ArrayList<>(group.size());
+            for (ReadRequest read : group) {
+                answers.add(refusal(read, ReadRefusal.THREW, String.valueOf(impossible)));
+            }
+            listener.accept(new GroupResult(answers, List.of()));
+        }
+    }
+
+    private static ReadAnswer refusal(ReadRequest read, ReadRefusal refusal, String detail) {
+        return new ReadAnswer(read.id(), ReadStatus.of(refusal), 0, -1, detail.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Collects the answers of a group, on a thread of the node. */
+    private final class GroupReceiver implements ReadReceiver {
+        private final List<ReadRequest> group;
+        private final List<ReadAnswer> answers;
+        private final List<ReadRequest> skipped = new ArrayList<>();
+
+        /** Distinguishes skipped reads from an overloaded node, which refuses the whole group. */
+        private boolean hasAnswer;
+
+        GroupReceiver(List<ReadRequest> group) {
+            this.group = group;
+            this.answers = new ArrayList<>(group.size());
+        }
+
+        @Override
+        public void answered(int query, byte[] result, long slot, long ageMillis) {
+            hasAnswer = true;
+            add(new ReadAnswer(group.get(query).id(), ReadStatus.ANSWERED, slot, ageMillis, result));
+        }
+
+        @Override
+        public void refused(int query, ReadRefusal reason, String detail) {
+            if (reason == ReadRefusal.OVERLOADED && hasAnswer) {
+                skipped.add(group.get(query));
+                reportIfComplete();
+            } else {
+                add(refusal(group.get(query), reason, detail));
+            }
+        }
+
+        private void add(ReadAnswer answer) {
+            answers.add(answer);
+            reportIfComplete();
+        }
+
+        private void reportIfComplete() {
+            if (answers.size() + skipped.size() == group.size()) {
+                listener.accept(new GroupResult(answers, skipped));
+            }
+        }
+    }
+}

@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.client.RejectionFence;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attachment of a session. It forwards the node's reports to the connection, and counts the commands in flight. The
+ * node's threads call the methods of {@link SessionReceiver}. The event loop calls all others.
+ */
+final class EndpointSession implements SessionReceiver {
+
+    /** A report about a session, queued for the event loop. */
+    sealed interface Update {
+
+        /** Returns the attachment that the report belongs to. */
+        EndpointSession session();
+
+        record Attached(EndpointSession session, long due, List<SessionResult> cached) implements Update {}
+
+        record Results(EndpointSession session, List<SessionResult> results) implements Update {}
+
+        record Gap(EndpointSession session, long due) implements Update {}
+
+        record Refused(EndpointSession session, long first, Refusal why) implements Update {}
+
+        record Rejected(EndpointSession session, ClientMessage.Rejected message) implements Update {}
+
+        record Ended(EndpointSession session, String why) implements Update {}
+    }
+
+    /** Consecutive commands in flight that arrived together. */
+    private static final class Run {
+        private long last;
+        private int commands;
+        private long bytes;
+    }
+
+    private final SessionId id;
+    private final EndpointConnection connection;
+    private final ArrayDeque<Run> inFlight = new ArrayDeque<>();
+
+    /** The highest sequence that has been counted. */
+    private long lastSent;
+
+    private final RejectionFence fence = new RejectionFence();
+
+    /** The next sequence that the log expects, as far as it has been reported to the client. */
+    private long due;
+
+    /** A rejection for a client of protocol version 1 that waits for the results of earlier commands. */
+    private ClientMessage.@Nullable Rejected deferredRejection;
+
+    EndpointSession(SessionId id, EndpointConnection connection) {
+        this.id = id;
+        this.connection = connection;
+    }
+
+    SessionId id() {
+        return id;
+    }
+
+    // ---- threads of the node ----------------------------------------------------------------------------------------
+
+    @Override
+    public void attached(long due, List<SessionResult> cached) {
+        connection.enqueue(new Update.Attached(this, due, cached));
+    }
+
+    @Override
+    public void results(List<SessionResult> results) {
+        connection.enqueue(new Update.Results(this, results));
+    }
+
+    @Override
+    public void gap(long due) {
+        connection.enqueue(new Update.Gap(this, due));
+    }
+
+    @Override
+    public void refused(long firstSequence, Refusal reason) {
+        connection.enqueue(new Update.Refused(this, firstSequence, reason));
+    }
+
+    @Override
+    public void ended(String reason) {
+        connection.enqueue(new Update.Ended(this, reason));
+    }
+
+    // ---- the event loop ---------------------------------------------------------------------------------------------
+
+    /**
+     * Counts a command as in flight, unless it is a resend.
+     *
+     * @param begins whether the command begins a new run
+     */
+    void sent(long sequence, int bytes, boolean begins, Load load) {
+        if (sequence <= lastSent) {
+            return;
+        }
+        lastSent = sequence;
+        Run run = begins ? null : inFlight.peekLast();
+        if (run == null) {
+            run = new Run();
+            inFlight.add(run);
+        }
+        run.last = sequence;
+        run.commands++;
+        run.bytes += bytes;
+        load.add(1, bytes);
+    }
+
+    RejectionFence fence() {
+        return fence;
+    }
+
+    /** Rejects an invalid command, and blocks the later ones. */
+    void reject(long sequence, String reason) {
+        connection.enqueue(
+                new Update.Rejected(this, new ClientMessage.Rejected(id, sequence, fence.block(sequence), reason)));
+    }
+
+    void advanceDue(long sequence) {
+        due = Math.max(due, sequence);
+    }
+
+    void deferRejection(ClientMessage.Rejected rejection) {
+        deferredRejection = rejection;
+    }
+
+    /**
+     * Reports a deferred rejection as an expired session, because protocol version 1 has no better message. The client
+     * then refuses all commands without a result. That is correct only after the earlier commands have their results.
+     */
+    void reportDeferredRejection(ResponsePacker answers) {
+        ClientMessage.Rejected rejection = deferredRejection;
+        if (rejection == null || due < rejection.sequence()) {
+            return;
+        }
+        deferredRejection = null;
+        if (!rejection.neverForwarded()) {
+            answers.attached(id, due, List.of()); // makes the client report "unknown" instead of "refused"
+        }
+        answers.results(
+                id, List.of(new SessionResult(rejection.sequence(), SessionResult.Status.EXPIRED, null, new byte[0])));
+    }
+
+    /** Stops counting the commands up to this sequence. */
+    void answered(long sequence, Load load) {
+        Run head = inFlight.peekFirst();
+        while (head != null && head.last <= sequence) {
+            inFlight.remove();
+            load.add(-head.commands, -head.bytes);
+            head = inFlight.peekFirst();
+        }
+        if (head != null) {
+            shrink(head, sequence, load);
+        }
+    }
+
+    /** Removes the answered part of a run. Assumes that all of its commands have the same size. */
+    private static void shrink(Run run, long sequence, Load load) {
+        int commands = (int) Math.max(0, run.commands - (run.last - sequence));
+        if (commands > 0) {
+            long bytes = run.bytes * commands / run.commands;
+            run.commands -= commands;
+            run.bytes -= bytes;
+            load.add(-commands, -bytes);
+        }
+    }
+
+    /** Stops counting all commands of this session. */
+    void forget(Load load) {
+        answered(Long.MAX_VALUE, load);
+        lastSent = 0;
+    }
+
+    /** The commands and payload bytes that one connection has in flight. */
+    static final class Load {
+        private int commands;
+        private long bytes;
+
+        int commands() {
+            return commands;
+        }
+
+        long bytes() {
+            return bytes;
+        }
+
+        void add(int moreCommands, long moreBytes) {
+            commands += moreCommands;
+            bytes += moreBytes;
+        }
+    }
+}

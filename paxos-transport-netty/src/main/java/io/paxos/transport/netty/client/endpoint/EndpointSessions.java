@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.client.wire.ClientCodec;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.connect.FailureText;
+import io.paxos.transport.netty.guard.RateLimitedLog;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The sessions that are attached through one connection. Runs on the event loop. */
+final class EndpointSessions {
+    private final EndpointContext endpoint;
+    private final EndpointConnection connection;
+    private final CommandIntake intake;
+    private final Map<SessionId, EndpointSession> sessions = new LinkedHashMap<>();
+    private final EndpointSession.Load load = new EndpointSession.Load();
+
+    /**
+     * Creates an instance without sessions.
+     *
+     * @param connection receives the node's reports, on the node's threads
+     * @param intake receives the commands
+     */
+    EndpointSessions(EndpointContext endpoint, EndpointConnection connection, CommandIntake intake) {
+        this.endpoint = endpoint;
+        this.connection = connection;
+        this.intake = intake;
+    }
+
+    /** Returns what all sessions together have in flight. */
+    EndpointSession.Load load() {
+        return load;
+    }
+
+    /**
+     * Attaches a session that is not attached.
+     *
+     * @return a description of the client's protocol violation, or null
+     */
+    @Nullable
+    String attach(SessionId id, long boot) {
+        if (id.owner() != 0 || id.tag() == 0) {
+            return "session " + id + ", which is not a client session";
+        }
+        if (sessions.size() >= endpoint.limits().sessionsMax()) {
+            return "more than " + endpoint.limits().sessionsMax() + " sessions";
+        }
+        EndpointSession session = new EndpointSession(id, connection);
+        sessions.put(id, session);
+        try {
+            endpoint.gateway().attach(id, boot, session);
+        } catch (IllegalArgumentException refused) {
+            return "session " + id + ", " + refused.getMessage();
+        }
+        return null;
+    }
+
+    void detach(SessionId id) {
+        EndpointSession session = sessions.get(id);
+        if (session != null) {
+            forget(session);
+            endpoint.gateway().detach(id, session);
+        }
+    }
+
+    /** Detaches all sessions, after the connection has closed. */
+    void detachAll() {
+        for (EndpointSession session : sessions.values()) {
+            endpoint.gateway().detach(session.id(), session);
+        }
+        sessions.clear();
+    }
+
+    /** Removes the session, including its commands that the node has not accepted yet. */
+    private void forget(EndpointSession session) {
+        sessions.remove(session.id());
+        session.forget(load);
+        intake.forget(session.id());
+    }
+
+    /**
+     * Accepts the commands of one frame. Drops those of sessions that are not attached, and those after a rejected
+     * command. The client resends them after its next attachment.
+     *
+     * @return a description of the client's protocol violation, or null
+     */
+    @Nullable
+    String submit(List<Command> commands) {
+        EndpointSession session = null;
+        for (Command command : commands) {
+            boolean same = session != null && session.id().equals(command.session());
+            session = same ? session : sessions.get(command.session());
+            if (session == null || session.fence().isBlocked(command.sequence())) {
+                continue;
+            }
+            if (!isAllowedFromClient(command)) {
+                return "a " + command;
+            }
+            session.sent(command.sequence(), command.payload().length, !same, load);
+            intake.add(command);
+        }
+        return null;
+    }
+
+    /** Rejects the first invalid command of each session. Returns the commands that may still reach the log. */
+    List<Command> rejectInvalid(List<Command> commands) {
+        List<Command> valid = new ArrayList<>();
+        for (Command command : commands) {
+            EndpointSession session = sessions.get(command.session());
+            if (session == null || session.fence().isBlocked(command.sequence())) {
+                continue;
+            }
+            Optional<String> reason = command.kind() == Command.Kind.COMMAND
+                    ? endpoint.gateway().validate(command.payload())
+                    : Optional.empty();
+            if (reason.isPresent()) {
+                session.reject(command.sequence(), reason.get());
+            } else {
+                session.fence().onForwarded(command.sequence());
+                valid.add(command);
+            }
+        }
+        return valid;
+    }
+
+    /** Records that the node has accepted the commands. */
+    void onForwarded(List<Command> commands) {
+        EndpointSession session = null;
+        for (int i = 0; i < commands.size(); i++) {
+            Command command = commands.get(i);
+            if (session == null || !session.id().equals(command.session())) {
+                session = sessions.get(command.session());
+            }
+            if (session != null) {
+                session.fence().onForwarded(command.sequence());
+            }
+        }
+    }
+
+    private boolean isAllowedFromClient(Command command) {
+        return switch (command.kind()) {
+            case COMMAND, SESSION_OPEN, SESSION_CLOSE ->
+                command.payload().length <= endpoint.gateway().commandBytesMax();
+            case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL -> false;
+        };
+    }
+
+    private static long highest(List<SessionResult> results) {
+        long highest = 0;
+        for (SessionResult result : results) {
+            highest = Math.max(highest, result.sequence());
+        }
+        return highest;
+    }
+
+    /** Converts a report into messages. Ignores it if its attachment has ended. */
+    void report(EndpointSession.Update update, ResponsePacker answers) {
+        EndpointSession session = update.session();
+        if (sessions.get(session.id()) != session) {
+            return;
+        }
+        if (update instanceof EndpointSession.Update.Results results) {
+            long highest = highest(results.results());
+            session.answered(highest, load);
+            session.advanceDue(highest + 1);
+            answers.results(session.id(), results.results());
+        } else if (update instanceof EndpointSession.Update.Attached attached) {
+            session.forget(load);
+            session.advanceDue(attached.due());
+            answers.attached(session.id(), attached.due(), attached.cached());
+        } else if (update instanceof EndpointSession.Update.Gap gap) {
+            session.forget(load);
+            answers.message(new ClientMessage.Gap(session.id(), gap.due()));
+        } else if (update instanceof EndpointSession.Update.Refused refused) {
+            session.forget(load);
+            answers.message(new ClientMessage.Refused(session.id(), refused.first(), refused.why()));
+        } else if (update instanceof EndpointSession.Update.Ended ended) {
+            forget(session);
+            answers.message(new ClientMessage.Ended(session.id(), ended.why()));
+        } else if (update instanceof EndpointSession.Update.Rejected rejected) {
+            session.forget(load);
+            if (connection.version() >= ClientCodec.VERSION_WITH_REJECTED) {
+                answers.message(rejected.message());
+            } else {
+                endpoint.warnings()
+                        .warn(
+                                RateLimitedLog.Kind.REFUSED,
+                                endpoint.name() + ": ended session " + session.id()
+                                        + " of an old client, which sees SESSION_EXPIRED: "
+                                        + FailureText.printable(
+                                                rejected.message().text()));
+                session.deferRejection(rejected.message());
+            }
+        }
+        session.reportDeferredRejection(answers);
+    }
+}

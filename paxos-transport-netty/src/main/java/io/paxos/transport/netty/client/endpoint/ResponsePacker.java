@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import io.paxos.ReadRefusal;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.client.wire.ClientFields;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.client.wire.FramePacker;
+import io.paxos.transport.netty.client.wire.OutgoingFrames;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Packs the answers for one client into as few frames as possible. A result that exceeds the client's frame limit
+ * becomes {@code RESULT_GONE}, and such an answer to a read becomes {@code TOO_LARGE}.
+ */
+final class ResponsePacker {
+    private static final byte[] NOTHING = {};
+
+    private final OutgoingFrames frames;
+    private final int frameBytesMax;
+    private final int bodyBytesMax;
+    private final long agreedTimeMillis;
+    private List<ReadAnswer> reads = new ArrayList<>();
+    private long readBytes;
+
+    ResponsePacker(OutgoingFrames frames, int frameBytesMax, long agreedTimeMillis) {
+        this.frames = frames;
+        this.frameBytesMax = frameBytesMax;
+        this.bodyBytesMax = FramePacker.bodyBytesMax(frameBytesMax);
+        this.agreedTimeMillis = agreedTimeMillis;
+    }
+
+    void message(ClientMessage message) {
+        frames.add(message);
+    }
+
+    void results(SessionId session, List<SessionResult> results) {
+        List<SessionResult> fitting = new ArrayList<>(results.size());
+        for (SessionResult result : results) {
+            fitting.add(fitting(result));
+        }
+        FramePacker.results(session, fitting, frameBytesMax, frames::add);
+    }
+
+    private SessionResult fitting(SessionResult result) {
+        return ClientFields.RESULT_BYTES + (long) result.result().length <= bodyBytesMax
+                ? result
+                : new SessionResult(result.sequence(), SessionResult.Status.RESULT_GONE, result.position(), NOTHING);
+    }
+
+    /** Adds the stored results of the session, followed by the confirmation of its attachment. */
+    void attached(SessionId session, long due, List<SessionResult> cached) {
+        results(session, cached);
+        frames.add(new ClientMessage.Attached(session, due, agreedTimeMillis));
+    }
+
+    void read(ReadAnswer answer) {
+        ReadAnswer fitting = fitting(answer);
+        long length = ClientFields.ANSWER_BYTES + (long) fitting.bytes().length;
+        if (readBytes + length > bodyBytesMax) {
+            finish();
+        }
+        reads.add(fitting);
+        readBytes += length;
+    }
+
+    private ReadAnswer fitting(ReadAnswer answer) {
+        if (ClientFields.ANSWER_BYTES + (long) answer.bytes().length <= bodyBytesMax) {
+            return answer;
+        }
+        String text = "the answer has " + answer.bytes().length + " bytes, and a frame holds " + bodyBytesMax;
+        return new ReadAnswer(
+                answer.id(), ReadStatus.of(ReadRefusal.TOO_LARGE), 0, -1, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Packs the collected answers to reads into a frame. */
+    void finish() {
+        if (!reads.isEmpty()) {
+            frames.add(new ClientMessage.Answers(reads));
+            reads = new ArrayList<>();
+            readBytes = 0;
+        }
+    }
+}

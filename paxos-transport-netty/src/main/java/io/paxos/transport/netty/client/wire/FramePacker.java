@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.wire;
+
+import io.paxos.model.Command;
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+
+/** Splits lists of commands, reads and results into as few frames as the receiver's frame limit allows. */
+public final class FramePacker {
+
+    private FramePacker() {}
+
+    public static void commands(List<Command> all, int frameBytesMax, Consumer<ClientMessage> to) {
+        pack(all, Command::encodedLength, frameBytesMax, part -> to.accept(new ClientMessage.Submit(part)));
+    }
+
+    public static void reads(List<ReadRequest> all, int frameBytesMax, Consumer<ClientMessage> to) {
+        pack(
+                all,
+                read -> ClientFields.READ_BYTES + (long) read.query().length,
+                frameBytesMax,
+                part -> to.accept(new ClientMessage.Reads(part)));
+    }
+
+    public static void results(
+            SessionId session, List<SessionResult> all, int frameBytesMax, Consumer<ClientMessage> to) {
+        pack(
+                all,
+                result -> ClientFields.RESULT_BYTES + (long) result.result().length,
+                frameBytesMax,
+                part -> to.accept(new ClientMessage.Results(session, part)));
+    }
+
+    /** Returns how many bytes of list elements fit into a frame. */
+    public static int bodyBytesMax(int frameBytesMax) {
+        return frameBytesMax - ClientCodec.HEADER_BYTES - ClientFields.LIST_BYTES;
+    }
+
+    /** Returns the longest command payload that fits into a frame. */
+    public static int commandBytesMax(int frameBytesMax) {
+        return bodyBytesMax(frameBytesMax) - Command.OVERHEAD_BYTES;
+    }
+
+    /** Returns the longest query that fits into a frame. */
+    public static int queryBytesMax(int frameBytesMax) {
+        return bodyBytesMax(frameBytesMax) - ClientFields.READ_BYTES;
+    }
+
+    /** An element that exceeds the limit gets an oversized frame of its own. Callers must filter such elements out. */
+    private static <T> void pack(List<T> all, ToLongFunction<T> length, int frameBytesMax, Consumer<List<T>> to) {
+        long bytesMax = bodyBytesMax(frameBytesMax);
+        int from = 0;
+        long bytes = 0;
+        for (int i = 0; i < all.size(); i++) {
+            long next = length.applyAsLong(all.get(i));
+            if (i > from && bytes + next > bytesMax) {
+                to.accept(all.subList(from, i));
+                from = i;
+                bytes = 0;
+            }
+            bytes += next;
+        }
+        if (!all.isEmpty()) {
+            to.accept(from == 0 ? all : all.subList(from, all.size()));
+        }
+    }
+}

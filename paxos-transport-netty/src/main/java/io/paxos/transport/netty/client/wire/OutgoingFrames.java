@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.wire;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Collects the outgoing messages of a connection, encodes them into few buffers, and flushes them together. Runs on the
+ * event loop.
+ */
+public final class OutgoingFrames {
+    /** Frames share buffers of up to this size. A larger frame gets its own buffer. */
+    private static final int BUFFER_BYTES = 256 << 10;
+
+    private final List<ClientMessage> collected = new ArrayList<>();
+    private long bytesWritten;
+    private long bytesSent;
+
+    public void add(ClientMessage message) {
+        collected.add(message);
+    }
+
+    /** Drops the collected messages. */
+    public void clear() {
+        collected.clear();
+    }
+
+    /** Returns how many written bytes the operating system has not accepted yet. */
+    public long unsentBytes() {
+        return bytesWritten - bytesSent;
+    }
+
+    /** Returns how many bytes the operating system has accepted so far. */
+    public long bytesSent() {
+        return bytesSent;
+    }
+
+    /** Writes and flushes the collected messages. */
+    public void flush(Channel channel) {
+        if (collected.isEmpty()) {
+            return;
+        }
+        int from = 0;
+        while (from < collected.size()) {
+            int to = from;
+            long bytes = 0;
+            long next = ClientCodec.encodedLength(collected.get(from));
+            while (to == from || (to < collected.size() && bytes + next <= BUFFER_BYTES)) {
+                bytes += next;
+                to++;
+                next = to < collected.size() ? ClientCodec.encodedLength(collected.get(to)) : 0;
+            }
+            write(channel, from, to, Math.toIntExact(bytes));
+            from = to;
+        }
+        collected.clear();
+        channel.flush();
+    }
+
+    private void write(Channel channel, int from, int to, int bytes) {
+        ByteBuf buffer = channel.alloc().directBuffer(bytes, bytes);
+        try {
+            ByteBuffer out = buffer.internalNioBuffer(0, bytes);
+            for (int i = from; i < to; i++) {
+                ClientCodec.encode(collected.get(i), out);
+            }
+            buffer.writerIndex(bytes - out.remaining());
+        } catch (RuntimeException failed) {
+            buffer.release();
+            throw failed;
+        }
+        bytesWritten += bytes;
+        ChannelFuture written = channel.write(buffer);
+        ChannelFuture unused = written.addListener(done -> bytesSent += bytes);
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.connect;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens connections and reports failures on their event loop. Netty itself uses another thread if it cannot create a
+ * socket, for example when file descriptors run out.
+ */
+public final class Connector {
+
+    private Connector() {}
+
+    /**
+     * Starts to connect. The caller must run on the event loop.
+     *
+     * @param connection a bootstrap without event loop and remote address
+     * @param failed called once after this method returns, if the attempt fails and the event loop still runs
+     * @return the connecting channel, or null if no socket could be created
+     */
+    public static @Nullable Channel connect(
+            Bootstrap connection, EventLoop loop, InetSocketAddress address, Consumer<Throwable> failed) {
+        ChannelFuture connecting = connection.group(loop).connect(address);
+        connecting.addListener((ChannelFutureListener) connected -> {
+            Throwable why = connected.isSuccess() ? null : connected.cause();
+            if (why != null) {
+                try {
+                    loop.execute(() -> failed.accept(why));
+                } catch (RejectedExecutionException shutDown) {
+                    // The caller ended with its event loop.
+                }
+            }
+        });
+        Channel channel = connecting.channel();
+        return channel.isRegistered() ? channel : null;
+    }
+}
