@@ -2,7 +2,6 @@
 package io.paxos;
 
 import io.paxos.driver.DriverOptions;
-import io.paxos.journal.FileStorage;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalDamage;
 import io.paxos.journal.JournalException;
@@ -15,6 +14,7 @@ import io.paxos.model.NodeId;
 import io.paxos.runtime.NodeComponents;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.snapshot.SnapshotStore;
+import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

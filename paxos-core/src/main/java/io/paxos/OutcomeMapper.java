@@ -2,8 +2,8 @@
 package io.paxos;
 
 import io.paxos.Outcome.Reason;
+import io.paxos.apply.ReadFailure;
 import io.paxos.driver.NodeOutcomes;
-import io.paxos.driver.ReadFailure;
 import io.paxos.session.client.CommandOutcome;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.driver.Application;
-import io.paxos.driver.CapturedState;
+import io.paxos.apply.Application;
+import io.paxos.apply.CapturedState;
 import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.IOException;

@@ -62,7 +62,9 @@ final class DiskMonitor {
 
     /** Returns the event for the core, or null if nothing has changed since the last one. */
     Event.@Nullable HealthChanged takeChange() {
-        if (health.isFitToLead() == reportedFit && health.mayVote() == reportedMayVote && isBehind() != reportedKeepsUp) {
+        if (health.isFitToLead() == reportedFit
+                && health.mayVote() == reportedMayVote
+                && isBehind() != reportedKeepsUp) {
             return null;
         }
         reportedFit = health.isFitToLead();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.StateDigest;
 import io.paxos.message.Message;
 import io.paxos.message.Message.StateHashes;
 import io.paxos.model.MemberId;
@@ -96,13 +97,13 @@ final class DivergenceDetector {
     void onHashes(MemberId from, StateHashes message) {
         OwnHashes here = own.get(message.slot());
         if (here != null && message.wantsReply() && message.slot() > floor) {
-            send.accept(from.node(), here.digest.toMessage(false));
+            send.accept(from.node(), toMessage(here.digest, false));
         }
         if (membership == null || !membership.isVoter(from)) {
             return;
         }
         TreeMap<Long, StateDigest> ofSender = received.computeIfAbsent(from, member -> new TreeMap<>());
-        ofSender.put(message.slot(), StateDigest.of(message));
+        ofSender.put(message.slot(), fromMessage(message));
         if (ofSender.size() > REMEMBERED_MAX) {
             ofSender.pollFirstEntry();
         }
@@ -153,7 +154,7 @@ final class DivergenceDetector {
             TreeMap<Long, StateDigest> ofVoter = received.get(voter);
             boolean missing = ofVoter == null || !ofVoter.containsKey(digest.slot());
             if (!voter.node().equals(self.node()) && (missing || !onlyIfMissing)) {
-                send.accept(voter.node(), digest.toMessage(missing));
+                send.accept(voter.node(), toMessage(digest, missing));
             }
         }
     }
@@ -175,5 +176,14 @@ final class DivergenceDetector {
     @Nullable
     Divergence divergence() {
         return comparison.divergence();
+    }
+
+    static StateHashes toMessage(StateDigest hashes, boolean wantsReply) {
+        return new StateHashes(
+                hashes.slot(), hashes.release(), hashes.log(), hashes.results(), hashes.digest(), wantsReply);
+    }
+
+    private static StateDigest fromMessage(StateHashes message) {
+        return new StateDigest(message.slot(), message.release(), message.log(), message.results(), message.digest());
     }
 }

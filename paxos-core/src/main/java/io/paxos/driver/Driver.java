@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.AppliedReport;
+import io.paxos.apply.InstallResult;
+import io.paxos.apply.ReadBatchResult;
+import io.paxos.apply.ReadTask;
+import io.paxos.apply.RestorePoint;
+import io.paxos.apply.StateDigest;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.message.Message.AppliedDigest;
@@ -373,7 +379,8 @@ public final class Driver {
         if (leader.isHere() && of != null && of.membership().voters().size() == 1) {
             leader.leadsAlone(feed.knownChosen());
         }
-        reads.endIteration(clock.iterationMillis(), leader.isKnown(), feed.lastFedSlot(), leader.freshMillis(feed.applied()));
+        reads.endIteration(
+                clock.iterationMillis(), leader.isKnown(), feed.lastFedSlot(), leader.freshMillis(feed.applied()));
     }
 
     private void reportHealth() {

@@ -50,7 +50,11 @@ public record DriverOptions(
 
     /** Derives the retry delays from the timing: one election timeout at first, and eight at most. */
     public static DriverOptions of(
-            Timing timing, ProtocolLimits limits, long applyBacklogBytesMax, long journalBacklogBytesMax, DiskTimeouts disk) {
+            Timing timing,
+            ProtocolLimits limits,
+            long applyBacklogBytesMax,
+            long journalBacklogBytesMax,
+            DiskTimeouts disk) {
         long retryMillis = Math.min(3_600_000, timing.electionTimeoutMaxMillis());
         return new DriverOptions(
                 timing,

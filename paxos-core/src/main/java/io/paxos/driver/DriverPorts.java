@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.ApplyTask;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.DurableRecord;
@@ -32,7 +33,7 @@ public interface DriverPorts {
     }
 
     /**
-     * Passes the values to {@link LogApplier#apply} in call order, and then calls {@link Driver#applied}.
+     * Passes the values to {@link io.paxos.apply.LogApplier#apply} in call order, and then calls {@link Driver#applied}.
      *
      * @param chosen consecutive slots that continue those of the previous call
      */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.StateDigest;
 import io.paxos.driver.Divergence.Subject;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
@@ -8,6 +9,7 @@ import io.paxos.model.NodeId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -64,7 +66,7 @@ final class HashComparison {
     /** @param others the hashes of the same slot that other voters have sent so far */
     void compare(Membership membership, StateDigest own, Map<MemberId, StateDigest> others) {
         for (Finding finding : findings) {
-            if (own.hashOf(finding.subject).isPresent() && !compare(finding, membership, own, others)) {
+            if (hashOf(own, finding.subject).isPresent() && !compare(finding, membership, own, others)) {
                 return;
             }
         }
@@ -74,7 +76,7 @@ final class HashComparison {
     private boolean compare(
             Finding finding, Membership membership, StateDigest own, Map<MemberId, StateDigest> others) {
         Subject subject = finding.subject;
-        long here = own.hashOf(subject).getAsLong();
+        long here = hashOf(own, subject).getAsLong();
         int majority = membership.voters().size() / 2 + 1;
         Map<MemberId, Long> hashes = comparableHashes(subject, own, others);
         Divergence found = null;
@@ -104,7 +106,7 @@ final class HashComparison {
         Map<MemberId, Long> hashes = new TreeMap<>();
         others.forEach((member, other) -> {
             if (subject == Subject.LOG || other.release() == own.release()) {
-                other.hashOf(subject).ifPresent(hash -> hashes.put(member, hash));
+                hashOf(other, subject).ifPresent(hash -> hashes.put(member, hash));
             }
         });
         return hashes;
@@ -152,5 +154,14 @@ final class HashComparison {
             }
         }
         return null;
+    }
+
+    /** Returns the hash to compare, if there is one. A digest replaces the results. */
+    private static OptionalLong hashOf(StateDigest hashes, Divergence.Subject subject) {
+        return switch (subject) {
+            case LOG -> hashes.log();
+            case DIGEST -> hashes.digest();
+            case RESULTS -> hashes.digest().isPresent() ? OptionalLong.empty() : hashes.results();
+        };
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.AppliedReport;
+import io.paxos.apply.InstallResult;
+import io.paxos.apply.NodeProcesses;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
 import io.paxos.model.SessionId;
@@ -69,7 +72,12 @@ final class NodeSession {
     private final TreeMap<Long, CommandOutcome> lateOutcomes = new TreeMap<>();
 
     NodeSession(
-            SessionId id, long boot, long processId, int chunkBytesMax, SubmissionLimiter window, RetryBackoff backoff) {
+            SessionId id,
+            long boot,
+            long processId,
+            int chunkBytesMax,
+            SubmissionLimiter window,
+            RetryBackoff backoff) {
         this.id = id;
         this.boot = boot;
         this.processId = processId;
@@ -416,7 +424,11 @@ final class NodeSession {
         private @Nullable Command command;
         private boolean handedOn;
 
-        Pending(Command.Kind kind, byte[] payload, SubmittedCommand.@Nullable Completion completion, long deadlineMillis) {
+        Pending(
+                Command.Kind kind,
+                byte[] payload,
+                SubmittedCommand.@Nullable Completion completion,
+                long deadlineMillis) {
             this.kind = kind;
             this.payload = payload;
             this.completion = completion;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.ReadBatchResult;
+import io.paxos.apply.ReadFailure;
+import io.paxos.apply.ReadTask;
 import io.paxos.protocol.Event;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,7 +73,8 @@ final class ReadScheduler {
      * @param retryMillis delay before an unanswered request is retried
      * @param nonce the start of the nonce sequence, which must not overlap that of another boot
      */
-    ReadScheduler(Consumer<Event.ReadPointWanted> step, Consumer<ApplyTask.Reads> execute, long retryMillis, long nonce) {
+    ReadScheduler(
+            Consumer<Event.ReadPointWanted> step, Consumer<ApplyTask.Reads> execute, long retryMillis, long nonce) {
         this.step = step;
         this.execute = execute;
         this.retryMillis = retryMillis;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.AppliedReport;
+import io.paxos.apply.InstallResult;
+import io.paxos.apply.RestorePoint;
+import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.DurableState;

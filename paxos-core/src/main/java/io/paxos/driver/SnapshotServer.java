@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.NodeId;
@@ -39,7 +40,8 @@ final class SnapshotServer {
         }
         lastId++;
         asked.put(lastId, new Asked(by, request.nonce()));
-        return new SnapshotReadRequest(lastId, request.wanted(), request.offset(), Math.min(request.length(), pieceBytesMax));
+        return new SnapshotReadRequest(
+                lastId, request.wanted(), request.offset(), Math.min(request.length(), pieceBytesMax));
     }
 
     /** Returns the answer for a finished read, or null if the read is unknown. */

@@ -2,17 +2,17 @@
 /**
  * Connects the protocol core to its environment. Decides what to write, when to send, what to apply and what to retry.
  * The runtime runs this code with real threads and clocks, and the simulator runs it in virtual time.
+ *
  * <pre>
  *   frames, submissions, "forced", "applied"        records to the journal, frames to the transport
  *              │                                                ▲
  *              ▼                                                │
- *        FrameFilter ──▶ Driver ──▶ Replica.step ──▶ Driver ──▶ ReleaseQueue
- *                        │                           │
- *                   NodeSession ◀── applied ── LogApplier ◀── ApplyFeed
+ *      FrameFilter ──▶ Driver ──▶ Replica.step ──▶ Driver ──▶ ReleaseQueue
+ *                        │                           └──────────┐
+ *                  NodeSession ◀── applied ── LogApplier ◀── ApplyFeed
  * </pre>
  *
- * <p>One thread at a time uses these classes, with two exceptions. {@link io.paxos.driver.LogApplier} belongs to the
- * applying thread, and {@link io.paxos.driver.SubmissionLimiter} is thread-safe.
+ * <p>One thread at a time uses these classes. Only {@link io.paxos.driver.SubmissionLimiter} is thread-safe.
  *
  * <p>What must never happen here: using a clock, thread, file or logger; blocking; sending a message before the writes
  * that it reveals are forced; applying a slot twice or out of order.

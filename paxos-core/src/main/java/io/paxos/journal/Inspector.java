@@ -15,6 +15,11 @@ import io.paxos.journal.RecoveryCase.Place;
 import io.paxos.journal.RecoveryCase.Proof;
 import io.paxos.journal.RecoveryCase.RecordState;
 import io.paxos.journal.RecoveryCase.SegmentState;
+import io.paxos.storage.ReadOnlyStorage;
+import io.paxos.storage.ResourceShortageException;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
+import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
@@ -125,7 +130,8 @@ final class Inspector implements RecoveryObserver {
         } catch (JournalException refused) {
             DirectoryState look =
                     switch (refused.kind()) {
-                        case NOT_FORMATTED -> segments.isEmpty() ? DirectoryState.EMPTY : DirectoryState.IDENTITY_MISSING;
+                        case NOT_FORMATTED ->
+                            segments.isEmpty() ? DirectoryState.EMPTY : DirectoryState.IDENTITY_MISSING;
                         case UNSUPPORTED -> DirectoryState.IDENTITY_NEWER;
                         default -> DirectoryState.IDENTITY_DAMAGED;
                     };
@@ -204,7 +210,8 @@ final class Inspector implements RecoveryObserver {
         }
         ChosenValueReader reader = new ChosenValueReader(
                 directory.storage(), directory.identity().self().incarnation(), log.index());
-        return JournalReadView.lastAgreedTime(directory.storage(), reader, log.fold().knownChosen(), log.fold());
+        return JournalReadView.lastAgreedTime(
+                directory.storage(), reader, log.fold().knownChosen(), log.fold());
     }
 
     private void refuse(IOException refused) {

@@ -3,6 +3,13 @@ package io.paxos.journal;
 
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import io.paxos.storage.DirectoryLockedException;
+import io.paxos.storage.FileStatus;
+import io.paxos.storage.IoFailures;
+import io.paxos.storage.ReadOnlyStorage;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
+import io.paxos.storage.StorageIo;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -164,7 +171,8 @@ final class JournalDirectory implements Closeable {
 
     private void removeLeftovers() throws IOException {
         for (String file : storage.list()) {
-            String name = file.endsWith(TEMPORARY_SUFFIX) ? file.substring(0, file.length() - TEMPORARY_SUFFIX.length()) : "";
+            String name =
+                    file.endsWith(TEMPORARY_SUFFIX) ? file.substring(0, file.length() - TEMPORARY_SUFFIX.length()) : "";
             if (name.equals(IDENTITY) || SegmentHeader.sequenceOf(name) > 0) {
                 storage.delete(file);
             }

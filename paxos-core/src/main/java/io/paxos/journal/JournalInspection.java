@@ -6,6 +6,8 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,6 +5,7 @@ import io.paxos.model.Batch;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -75,7 +76,8 @@ final class JournalReadView {
     }
 
     /** Returns the agreed time of the last known-chosen slot, or 0 if the log does not hold it. */
-    static long lastAgreedTime(Storage storage, ChosenValueReader reader, long slot, DurableStateBuilder fold) throws IOException {
+    static long lastAgreedTime(Storage storage, ChosenValueReader reader, long slot, DurableStateBuilder fold)
+            throws IOException {
         if (slot <= fold.marks().floor()) {
             return 0;
         }

@@ -7,6 +7,7 @@ import io.paxos.journal.RecoveryCase.Proof;
 import io.paxos.journal.RecoveryCase.RecordState;
 import io.paxos.journal.RecoveryCase.SegmentState;
 import io.paxos.model.SlotRange;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -145,7 +146,8 @@ final class Recovery {
             try (SegmentReader reader = open(sequence)) {
                 RecordState look = reader.inspect(SegmentHeader.BYTES, 1).state();
                 findings.decide(
-                        new RecoveryCase(DirectoryState.NOT_ACTIVATED, SegmentState.WHOLE, Place.LAST, look, Proof.NONE),
+                        new RecoveryCase(
+                                DirectoryState.NOT_ACTIVATED, SegmentState.WHOLE, Place.LAST, look, Proof.NONE),
                         reader.name(),
                         SegmentHeader.BYTES,
                         "there are records, but the identity file has no activated founding");

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.storage.IoFailures;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
+import io.paxos.storage.StorageIo;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;

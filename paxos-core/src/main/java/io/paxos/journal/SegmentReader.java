@@ -6,6 +6,9 @@ import io.paxos.model.CorruptValueException;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Incarnation;
 import io.paxos.model.Value;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
+import io.paxos.storage.StorageIo;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -183,7 +186,8 @@ final class SegmentReader implements Closeable {
         try {
             record = recordAt(offset, header);
         } catch (JournalException damaged) {
-            return new Found(RecordState.PAYLOAD_DAMAGED, header, null, null, "the payload does not match its checksum");
+            return new Found(
+                    RecordState.PAYLOAD_DAMAGED, header, null, null, "the payload does not match its checksum");
         }
         try {
             return new Found(RecordState.WHOLE, header, record, record.decode(), "");

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
-import io.paxos.journal.RecoveryTable.Decision;
 import io.paxos.journal.RecoveryCase.DirectoryState;
 import io.paxos.journal.RecoveryCase.Place;
 import io.paxos.journal.RecoveryCase.Proof;
 import io.paxos.journal.RecoveryCase.RecordState;
 import io.paxos.journal.RecoveryCase.SegmentState;
+import io.paxos.journal.RecoveryTable.Decision;
 import io.paxos.model.SlotRange;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -202,7 +202,8 @@ final class SegmentScan {
     }
 
     private JournalException impossible(String detail) {
-        RecoveryCase situation = new RecoveryCase(DirectoryState.ACTIVATED, state, place, RecordState.IMPOSSIBLE, Proof.NONE);
+        RecoveryCase situation =
+                new RecoveryCase(DirectoryState.ACTIVATED, state, place, RecordState.IMPOSSIBLE, Proof.NONE);
         return findings.refusal(RecoveryTable.rowFor(situation), reader.name(), offset, detail);
     }
 

@@ -3,6 +3,8 @@ package io.paxos.journal;
 
 import io.paxos.model.Ballot;
 import io.paxos.model.Value;
+import io.paxos.storage.StorageFile;
+import io.paxos.storage.StorageIo;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

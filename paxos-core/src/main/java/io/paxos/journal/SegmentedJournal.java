@@ -12,6 +12,8 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -84,7 +84,12 @@ final class NonVotingReplica {
     private long lastKnownChosen;
 
     NonVotingReplica(
-            DurableState remembered, FoundingPlan plan, Timing timing, ProtocolLimits limits, MemberHealth fitness, long seed) {
+            DurableState remembered,
+            FoundingPlan plan,
+            Timing timing,
+            ProtocolLimits limits,
+            MemberHealth fitness,
+            long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         this.self = remembered.self();
         this.plan = plan;
@@ -99,7 +104,8 @@ final class NonVotingReplica {
         followed = new FollowedLeader(timing);
         learner = new Learner(remembered, new OpenVotes(List.of()), limits.openVotesMax(), fitness);
         catchUp = new CatchUp(timing, limits, self, learner, random.split());
-        repair = new LostValueRepair(remembered, timing, limits, learner, catchUp, fitness, new LostValues(), random.split());
+        repair = new LostValueRepair(
+                remembered, timing, limits, learner, catchUp, fitness, new LostValues(), random.split());
         lastKnownChosen = learner.knownChosen();
     }
 
@@ -144,7 +150,10 @@ final class NonVotingReplica {
         } else if (message instanceof FoundingActivation activation && from.equals(self)) {
             if (!active && activation.id().equals(adoptedId())) {
                 active = true;
-                out.notice(isLearner() ? new Notice.FollowsAsLearner(activation.id()) : new Notice.FollowsWithoutVote(activation.id()));
+                out.notice(
+                        isLearner()
+                                ? new Notice.FollowsAsLearner(activation.id())
+                                : new Notice.FollowsWithoutVote(activation.id()));
             }
         } else if (active && isLearner() && message instanceof CatchUpRequest request) {
             catchUp.onRequest(from, request, out);

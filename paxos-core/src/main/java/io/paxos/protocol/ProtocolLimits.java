@@ -23,7 +23,8 @@ public record ProtocolLimits(
         int openVotesMax) {
 
     /** 64 slots in flight, batches of 1 MiB and 4,096 commands, 32 MiB pending, pages of 2 MiB and 1,024 slots. */
-    public static final ProtocolLimits DEFAULT = new ProtocolLimits(64, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192);
+    public static final ProtocolLimits DEFAULT =
+            new ProtocolLimits(64, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192);
 
     public ProtocolLimits {
         require("inFlightSlotsMax", inFlightSlotsMax, 1, 65_536);

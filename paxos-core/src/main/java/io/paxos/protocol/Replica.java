@@ -12,15 +12,15 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.Event.CommandsSubmitted;
 import io.paxos.protocol.Event.HealthChanged;
-import io.paxos.protocol.Event.TransferRequested;
 import io.paxos.protocol.Event.MessageArrived;
 import io.paxos.protocol.Event.NextExpiry;
+import io.paxos.protocol.Event.PauseDetected;
 import io.paxos.protocol.Event.PeerStarted;
 import io.paxos.protocol.Event.ReadPointWanted;
 import io.paxos.protocol.Event.SnapshotInstalled;
 import io.paxos.protocol.Event.SnapshotTaken;
 import io.paxos.protocol.Event.TimeIsNow;
-import io.paxos.protocol.Event.PauseDetected;
+import io.paxos.protocol.Event.TransferRequested;
 import io.paxos.protocol.Event.ValuesUnknown;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -176,7 +176,8 @@ public final class Replica {
         if (follower != null) {
             follower.onSubmitted(submitted.commands(), out);
         } else if (member == null) {
-            CommandForwarder.refuseHere(CommandForwarder.firstOfEach(submitted.commands()), RefusalReason.NO_LEADER, out);
+            CommandForwarder.refuseHere(
+                    CommandForwarder.firstOfEach(submitted.commands()), RefusalReason.NO_LEADER, out);
         } else {
             member.forwarding().onSubmitted(submitted.commands(), out);
         }

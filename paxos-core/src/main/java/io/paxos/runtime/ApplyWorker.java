@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.AppliedReport;
-import io.paxos.driver.LogApplier;
-import io.paxos.driver.ApplyTask;
-import io.paxos.driver.InstallResult;
-import io.paxos.driver.ReadBatchResult;
+import io.paxos.apply.AppliedReport;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.InstallResult;
+import io.paxos.apply.LogApplier;
+import io.paxos.apply.ReadBatchResult;
 import io.paxos.model.Proposal;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -36,7 +36,8 @@ final class CallbackExecutor {
     private final Queue<Runnable> awaitingStatus = new ConcurrentLinkedQueue<>();
 
     /** @param backlogMax number of undelivered results from which the node {@link #isOverloaded} */
-    CallbackExecutor(String node, @Nullable Executor executor, int backlogMax, RuntimeListener listener, StopSignal stop) {
+    CallbackExecutor(
+            String node, @Nullable Executor executor, int backlogMax, RuntimeListener listener, StopSignal stop) {
         this.node = node;
         this.listener = listener;
         this.stop = stop;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.ApplyTask;
+import io.paxos.apply.ApplyTask;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.ApplyTask;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverPorts;
@@ -9,7 +10,6 @@ import io.paxos.driver.DriverStatus;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
 import io.paxos.driver.SnapshotPorts;
-import io.paxos.driver.SnapshotReadRequest;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.DurableRecord;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
+import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.driver.JournalRead;
-import io.paxos.driver.SnapshotReadRequest;
 import io.paxos.journal.Journal;
 import io.paxos.journal.UnknownSlotsException;
 import io.paxos.model.Proposal;

@@ -4,18 +4,18 @@ package io.paxos.runtime;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.paxos.driver.LogApplier;
-import io.paxos.driver.ApplyTask;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.CommandStatus;
+import io.paxos.apply.LogApplier;
+import io.paxos.apply.ReadFailure;
+import io.paxos.apply.ReadTask;
+import io.paxos.apply.RestorePoint;
+import io.paxos.apply.StartupState;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.NodeOutcomes;
-import io.paxos.driver.ReadTask;
-import io.paxos.driver.ReadFailure;
-import io.paxos.driver.RestorePoint;
-import io.paxos.driver.CommandStatus;
-import io.paxos.driver.StartupState;
-import io.paxos.driver.SubmittedCommand;
 import io.paxos.driver.SubmissionLimiter;
+import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.DurableState;
 import io.paxos.model.FoundingId;
@@ -91,12 +91,18 @@ public final class NodeRuntime {
         SessionId session = SessionId.ofNode(recovered.self());
         LogApplier sequence = new LogApplier(parts.application(), session, recovered.boot());
         this.snapshotWorker = new SnapshotWorker(
-                node, parts.snapshots(), callbacks, inbox, stop, new DutyCycleThrottle(parts.snapshotWritePercentMax(), stop));
+                node,
+                parts.snapshots(),
+                callbacks,
+                inbox,
+                stop,
+                new DutyCycleThrottle(parts.snapshotWritePercentMax(), stop));
         StartupState found = StartupState.find(parts.snapshots(), recovered);
         RestorePoint restored = StartupRestore.restore(sequence, node, found, snapshotWorker.files(), recovered);
         NodeClock clock = new NodeClock();
         JournalWriter writer = new JournalWriter(parts.journal(), inbox, stop);
-        this.applier = new ApplyWorker(node, sequence, parts.application().isQuick(), snapshotWorker, inbox, stop, clock);
+        this.applier =
+                new ApplyWorker(node, sequence, parts.application().isQuick(), snapshotWorker, inbox, stop, clock);
         DiskReader reading = new DiskReader(parts.journal(), snapshotWorker, inbox, stop);
 
         SecureRandom random = new SecureRandom();
@@ -132,7 +138,8 @@ public final class NodeRuntime {
         this.coreLock = loop.coreLock(driver, publication);
         this.threads = new NodeThreads(node, stop);
         var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, clients, publication);
-        List<NodeThreads.Body> queueClosers = List.of(writer::close, applier::close, reading::close, snapshotWorker::close);
+        List<NodeThreads.Body> queueClosers =
+                List.of(writer::close, applier::close, reading::close, snapshotWorker::close);
         this.shutdown = new NodeShutdown(node, parts, stop, callbacks, requests, threads, queueClosers);
         threads.add(ThreadRole.CORE, () -> loop.run(driver, coreLock));
         threads.add(ThreadRole.JOURNAL, writer::run);
@@ -258,7 +265,8 @@ public final class NodeRuntime {
      *
      * @param completion receives one outcome by the timeout, on the completion executor
      */
-    public void ask(SessionId session, long boot, long sequence, long timeoutMillis, SubmittedCommand.Completion completion) {
+    public void ask(
+            SessionId session, long boot, long sequence, long timeoutMillis, SubmittedCommand.Completion completion) {
         OpenSubmissions.Ticket ticket = submissions.open(completion);
         CommandOutcome unknown = NodeOutcomes.timedOut(session, boot, sequence);
         boolean own = session.equals(SessionId.ofNode(recovered.self())) && boot == recovered.boot();

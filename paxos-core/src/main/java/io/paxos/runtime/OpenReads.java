@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.ReadTask;
-import io.paxos.driver.ReadFailure;
+import io.paxos.apply.ReadFailure;
+import io.paxos.apply.ReadTask;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.ApplyTask;
-import io.paxos.driver.SnapshotContent;
-import io.paxos.driver.SnapshotFiles;
-import io.paxos.driver.SnapshotReadRequest;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.SnapshotContent;
+import io.paxos.apply.SnapshotFiles;
+import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.model.Founding;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
@@ -44,7 +44,12 @@ final class SnapshotWorker {
 
     /** @param pace throttles this node's own snapshots. The fetch rate limits received ones */
     SnapshotWorker(
-            String node, SnapshotStore store, CallbackExecutor callbacks, CoreInbox inbox, StopSignal stop, DutyCycleThrottle pace) {
+            String node,
+            SnapshotStore store,
+            CallbackExecutor callbacks,
+            CoreInbox inbox,
+            StopSignal stop,
+            DutyCycleThrottle pace) {
         this.node = node;
         this.files = new SnapshotFiles(store);
         this.callers = new WaitingCallers<>(callbacks);

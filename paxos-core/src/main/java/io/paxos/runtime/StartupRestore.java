@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.LogApplier;
-import io.paxos.driver.RestorePoint;
-import io.paxos.driver.SnapshotFiles;
-import io.paxos.driver.StartupState;
+import io.paxos.apply.LogApplier;
+import io.paxos.apply.RestorePoint;
+import io.paxos.apply.SnapshotFiles;
+import io.paxos.apply.StartupState;
 import io.paxos.model.DurableState;
 import java.io.IOException;
 import org.slf4j.Logger;

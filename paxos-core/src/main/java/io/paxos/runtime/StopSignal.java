@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import io.paxos.driver.ApplyFailedException;
+import io.paxos.apply.ApplyFailedException;
+import io.paxos.apply.ReadFailure;
 import io.paxos.driver.NodeOutcomes;
-import io.paxos.driver.ReadFailure;
 import io.paxos.session.client.CommandOutcome;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;

@@ -117,8 +117,8 @@ final class DiskFaults implements FaultScheduler.Fault {
         int free = faultScheduler.random().nextInt(FREE_BYTES_MAX);
         node.disk().limitCapacity(node.disk().bytesUsed() + free);
         record(node, Harm.FULL, free + " bytes are left");
-        cluster.scheduler()
-                .after(1_000 * faultScheduler.spread(50, 2_000), () -> node.disk().limitCapacity(Long.MAX_VALUE));
+        cluster.scheduler().after(1_000 * faultScheduler.spread(50, 2_000), () -> node.disk()
+                .limitCapacity(Long.MAX_VALUE));
     }
 
     // ---- loss of data --------------------------------------------------------------------------------------

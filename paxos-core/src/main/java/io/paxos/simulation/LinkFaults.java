@@ -158,8 +158,9 @@ final class LinkFaults implements FaultScheduler.Fault {
 
     /** Isolates nodes one by one, and reconnects them in another order (FoundationDB's swizzle-clogging). */
     private void swizzle() {
-        List<SimulatedNode> some =
-                faultScheduler.shuffled(cluster.nodes()).subList(0, faultScheduler.random().nextInt(1, nodes + 1));
+        List<SimulatedNode> some = faultScheduler
+                .shuffled(cluster.nodes())
+                .subList(0, faultScheduler.random().nextInt(1, nodes + 1));
         List<Long> ids = new ArrayList<>();
         long atMicros = 0;
         for (SimulatedNode node : some) {

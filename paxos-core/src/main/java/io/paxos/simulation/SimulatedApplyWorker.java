@@ -3,16 +3,16 @@ package io.paxos.simulation;
 
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
-import io.paxos.driver.Application;
-import io.paxos.driver.AppliedReport;
-import io.paxos.driver.ApplyFailedException;
-import io.paxos.driver.LogApplier;
-import io.paxos.driver.ApplyTask;
-import io.paxos.driver.CapturedState;
-import io.paxos.driver.InstallResult;
-import io.paxos.driver.ReadBatchResult;
-import io.paxos.driver.RestorePoint;
-import io.paxos.driver.StartupState;
+import io.paxos.apply.Application;
+import io.paxos.apply.AppliedReport;
+import io.paxos.apply.ApplyFailedException;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.CapturedState;
+import io.paxos.apply.InstallResult;
+import io.paxos.apply.LogApplier;
+import io.paxos.apply.ReadBatchResult;
+import io.paxos.apply.RestorePoint;
+import io.paxos.apply.StartupState;
 import io.paxos.model.DurableState;
 import io.paxos.model.Entry;
 import io.paxos.model.Proposal;
@@ -65,8 +65,8 @@ final class SimulatedApplyWorker {
         this.release = release;
         this.boot = remembered.boot();
         this.machine = cluster.newStateMachine();
-        this.sequence = new LogApplier(
-                new Executing(machine), SessionId.ofNode(remembered.self()), boot, DIGEST_EVERY_SLOTS);
+        this.sequence =
+                new LogApplier(new Executing(machine), SessionId.ofNode(remembered.self()), boot, DIGEST_EVERY_SLOTS);
         StartupState found = StartupState.find(snapshots.files().store(), remembered);
         this.partly = found.partly();
         this.restored = found.snapshot().isNone()
@@ -92,7 +92,8 @@ final class SimulatedApplyWorker {
     void begin() {
         if (!applying && !waiting.isEmpty()) {
             applying = true;
-            cluster.scheduler().after(node.random().nextLong(1, cluster.conditions().applyMostMicros + 1), this::finish);
+            cluster.scheduler()
+                    .after(node.random().nextLong(1, cluster.conditions().applyMostMicros + 1), this::finish);
         }
     }
 
@@ -160,7 +161,8 @@ final class SimulatedApplyWorker {
                 snapshots.unsupported();
             }
         } else if (work instanceof ApplyTask.Reads reads) {
-            ReadBatchResult report = reads.readAll(sequence.applied(), () -> node.clock().millisAt(cluster.nowMicros()));
+            ReadBatchResult report =
+                    reads.readAll(sequence.applied(), () -> node.clock().millisAt(cluster.nowMicros()));
             process.give(driver -> driver.readsDone(report));
         } else if (work instanceof ApplyTask.Install install) {
             InstallResult report = restore(install.id());
@@ -197,7 +199,10 @@ final class SimulatedApplyWorker {
         public byte[] apply(Entry entry) {
             long operation = OperationPayload.operationOf(entry.command());
             byte[] result = machine.apply(new Entry(
-                    entry.position(), entry.agreedTimeMillis(), entry.session(), OperationPayload.commandOf(entry.command())));
+                    entry.position(),
+                    entry.agreedTimeMillis(),
+                    entry.session(),
+                    OperationPayload.commandOf(entry.command())));
             cluster.recorder()
                     .record(new TraceEvent.Executed(
                             cluster.nowMicros(),

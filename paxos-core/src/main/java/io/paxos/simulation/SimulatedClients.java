@@ -181,7 +181,8 @@ final class SimulatedClients<I, O> {
             left++;
         }
         cluster.recorder()
-                .record(new TraceEvent.ClientAnswered(scheduler.nowMicros(), operation, client, node.id(), answer, shown));
+                .record(new TraceEvent.ClientAnswered(
+                        scheduler.nowMicros(), operation, client, node.id(), answer, shown));
     }
 
     /** Returns whether all operations have been submitted, and have their outcomes. */

@@ -29,7 +29,11 @@ final class SimulatedCluster {
     private final SnapshotCounters tally = new SnapshotCounters();
 
     /** Creates the nodes and formats their directories, without starting them. */
-    SimulatedCluster(VirtualTimeScheduler scheduler, EventRecorder recorder, RunConfig config, Supplier<? extends StateMachine> stateMachines) {
+    SimulatedCluster(
+            VirtualTimeScheduler scheduler,
+            EventRecorder recorder,
+            RunConfig config,
+            Supplier<? extends StateMachine> stateMachines) {
         this.scheduler = scheduler;
         this.recorder = recorder;
         this.config = config;

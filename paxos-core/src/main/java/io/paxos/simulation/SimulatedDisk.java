@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.journal.Storage;
-import io.paxos.journal.StorageFile;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;

@@ -38,7 +38,12 @@ final class SimulatedNetwork {
     private long frames;
 
     /** @param encodes whether frames pass through the codec */
-    SimulatedNetwork(VirtualTimeScheduler scheduler, EventRecorder recorder, List<SimulatedNode> nodes, EnvironmentConditions conditions, boolean encodes) {
+    SimulatedNetwork(
+            VirtualTimeScheduler scheduler,
+            EventRecorder recorder,
+            List<SimulatedNode> nodes,
+            EnvironmentConditions conditions,
+            boolean encodes) {
         this.scheduler = scheduler;
         this.recorder = recorder;
         this.random = scheduler.newRandom();
@@ -66,7 +71,8 @@ final class SimulatedNetwork {
 
     void send(SimulatedNode from, NodeId address, Frame frame) {
         SimulatedNode to = nodes.get(address.number() - 1);
-        Frame carried = conditions.damagedPiecesPerMille > 0 ? pieces.of(frame, conditions.damagedPiecesPerMille) : frame;
+        Frame carried =
+                conditions.damagedPiecesPerMille > 0 ? pieces.of(frame, conditions.damagedPiecesPerMille) : frame;
         int bytes;
         if (encodes) {
             carried = throughBytes(carried);

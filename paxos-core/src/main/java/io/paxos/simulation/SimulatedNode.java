@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.apply.ReadTask;
 import io.paxos.driver.NodeOutcomes;
-import io.paxos.driver.ReadTask;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.message.Frame;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.driver.ApplyTask;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.ReadFailure;
+import io.paxos.apply.ReadTask;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverPorts;
@@ -9,11 +11,9 @@ import io.paxos.driver.DriverStatus;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
 import io.paxos.driver.NodeOutcomes;
-import io.paxos.driver.ReadTask;
-import io.paxos.driver.ReadFailure;
 import io.paxos.driver.SnapshotPorts;
-import io.paxos.driver.SubmittedCommand;
 import io.paxos.driver.SubmissionLimiter;
+import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.Journal;
 import io.paxos.message.Frame;
 import io.paxos.model.Command;
@@ -347,7 +347,8 @@ final class SimulatedProcess implements DriverPorts {
 
     @Override
     public void readChosen(JournalRead read) {
-        scheduler.after(node.random().nextLong(1, cluster.conditions().forceMostMicros + 1), () -> journaling.read(read));
+        scheduler.after(
+                node.random().nextLong(1, cluster.conditions().forceMostMicros + 1), () -> journaling.read(read));
     }
 
     @Override

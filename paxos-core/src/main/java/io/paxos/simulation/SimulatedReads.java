@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.driver.ReadTask;
-import io.paxos.driver.ReadFailure;
+import io.paxos.apply.ReadFailure;
+import io.paxos.apply.ReadTask;
 import io.paxos.simulation.check.History;
 import io.paxos.simulation.property.Judges;
 import java.util.HashMap;
@@ -107,7 +107,10 @@ final class SimulatedReads<I, O> {
 
     /** @param random a separate stream, so that readers do not affect other random choices */
     SimulatedReads(
-            SimulatedCluster cluster, Workload<?, I, O> workload, History.Builder<I, O> history, SplittableRandom random) {
+            SimulatedCluster cluster,
+            Workload<?, I, O> workload,
+            History.Builder<I, O> history,
+            SplittableRandom random) {
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.workload = workload;
@@ -207,7 +210,8 @@ final class SimulatedReads<I, O> {
                     "a " + kind + " read at " + node.id() + " saw slot " + slot + ", but slot " + floor
                             + " was already acknowledged or was requested");
         }
-        Integer before = answers.putIfAbsent(new Question(slot, OperationPayload.checksumOf(query)), OperationPayload.checksumOf(result));
+        Integer before = answers.putIfAbsent(
+                new Question(slot, OperationPayload.checksumOf(query)), OperationPayload.checksumOf(result));
         if (before != null && before != OperationPayload.checksumOf(result)) {
             report(
                     "ReadsSeeOneState",

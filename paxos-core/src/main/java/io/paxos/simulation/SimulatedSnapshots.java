@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.driver.ApplyTask;
-import io.paxos.driver.SnapshotContent;
-import io.paxos.driver.SnapshotFiles;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.SnapshotContent;
+import io.paxos.apply.SnapshotFiles;
+import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.driver.SnapshotPorts;
-import io.paxos.driver.SnapshotReadRequest;
 import io.paxos.model.Founding;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;

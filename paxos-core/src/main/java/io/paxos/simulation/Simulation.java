@@ -109,7 +109,8 @@ public final class Simulation<S, I, O> {
             this.seed = seed;
             this.scheduler = new VirtualTimeScheduler(seed);
             this.config = new RunConfig(options, scheduler.newRandom(), scheduler.randomApart("config"));
-            this.recorder = new EventRecorder(scheduler, new Trace(options.traceEventsMax()), new Judges(properties.get()));
+            this.recorder =
+                    new EventRecorder(scheduler, new Trace(options.traceEventsMax()), new Judges(properties.get()));
             this.cluster = new SimulatedCluster(scheduler, recorder, config, workload::newStateMachine);
             this.clients = new SimulatedClients<>(cluster, workload);
             this.reads = new SimulatedReads<>(

@@ -12,7 +12,8 @@ final class SnapshotFaults implements FaultScheduler.Fault {
 
     SnapshotFaults(SimulatedCluster cluster) {
         this.cluster = cluster;
-        this.faultScheduler = new FaultScheduler(cluster.scheduler(), cluster.scheduler().randomApart("faults of snapshots"));
+        this.faultScheduler =
+                new FaultScheduler(cluster.scheduler(), cluster.scheduler().randomApart("faults of snapshots"));
     }
 
     @Override

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import io.paxos.journal.Crc32c;
 import io.paxos.model.SnapshotId;
+import io.paxos.storage.Crc32c;
 import java.nio.ByteBuffer;
 
 /** Reads a snapshot file chunk by chunk, and verifies each chunk before exposing it. The file may still be growing. */
@@ -66,7 +66,8 @@ final class ChunkReader {
     /** Checks kind and length before the length is used for a read. */
     private byte requireHead(int head, int claimed) throws SnapshotException {
         byte next = (byte) (head >>> 24);
-        boolean isKnown = next >= SnapshotLayout.KIND_SESSIONS && next <= SnapshotLayout.KIND_END && (head & 0xffffff) == 0;
+        boolean isKnown =
+                next >= SnapshotLayout.KIND_SESSIONS && next <= SnapshotLayout.KIND_END && (head & 0xffffff) == 0;
         boolean isFitting = next == SnapshotLayout.KIND_END
                 ? claimed == SnapshotLayout.END_PAYLOAD_BYTES
                 : claimed >= 1 && claimed <= SnapshotLayout.PAYLOAD_BYTES_MAX;
@@ -135,7 +136,10 @@ final class ChunkReader {
 
     /** Returns the current chunk with its head and checksum. */
     ByteBuffer chunk() {
-        return ByteBuffer.wrap(buffer.array(), SnapshotLayout.BUFFER_HEAD, SnapshotLayout.HEAD_BYTES + length + SnapshotLayout.CRC_BYTES);
+        return ByteBuffer.wrap(
+                buffer.array(),
+                SnapshotLayout.BUFFER_HEAD,
+                SnapshotLayout.HEAD_BYTES + length + SnapshotLayout.CRC_BYTES);
     }
 
     /** Returns the id of the snapshot. Valid after the end chunk has been read. */

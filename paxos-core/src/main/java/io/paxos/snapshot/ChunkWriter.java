@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import io.paxos.journal.Crc32c;
 import io.paxos.model.SnapshotId;
+import io.paxos.storage.Crc32c;
 import java.nio.ByteBuffer;
 
 /** Writes a snapshot file sequentially through a buffer of one chunk. {@link SnapshotLayout} describes the checksums. */
@@ -67,7 +67,9 @@ final class ChunkWriter {
 
     private void writeChunk() throws SnapshotException {
         int length = buffer.position() - SnapshotLayout.BUFFER_PAYLOAD;
-        buffer.putInt(0, checksum).putInt(SnapshotLayout.BUFFER_HEAD, kind << 24).putInt(SnapshotLayout.BUFFER_HEAD + 4, length);
+        buffer.putInt(0, checksum)
+                .putInt(SnapshotLayout.BUFFER_HEAD, kind << 24)
+                .putInt(SnapshotLayout.BUFFER_HEAD + 4, length);
         checksum = Crc32c.of(buffer, 0, buffer.position());
         buffer.putInt(checksum);
         buffer.flip().position(SnapshotLayout.BUFFER_HEAD);

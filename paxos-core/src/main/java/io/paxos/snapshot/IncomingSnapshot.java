@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import io.paxos.journal.Storage;
 import io.paxos.model.SnapshotId;
+import io.paxos.storage.Storage;
 import java.io.Closeable;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,9 @@ public final class IncomingSnapshot implements Closeable {
     static IncomingSnapshot begin(SnapshotStore store, Storage storage, SnapshotId id, long forceEveryBytes)
             throws SnapshotException {
         return new IncomingSnapshot(
-                store, id, SnapshotFile.create(storage, SnapshotFileNames.part(id), forceEveryBytes, WriteThrottle.NONE));
+                store,
+                id,
+                SnapshotFile.create(storage, SnapshotFileNames.part(id), forceEveryBytes, WriteThrottle.NONE));
     }
 
     /**

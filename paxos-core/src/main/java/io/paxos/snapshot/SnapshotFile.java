@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import io.paxos.journal.Storage;
-import io.paxos.journal.StorageFile;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,7 +31,8 @@ final class SnapshotFile implements Closeable {
         this.pace = pace;
     }
 
-    static SnapshotFile create(Storage storage, String name, long forceEveryBytes, WriteThrottle pace) throws SnapshotException {
+    static SnapshotFile create(Storage storage, String name, long forceEveryBytes, WriteThrottle pace)
+            throws SnapshotException {
         String path = storage + "/" + name;
         try {
             return new SnapshotFile(storage, storage.create(name), path, forceEveryBytes, pace);

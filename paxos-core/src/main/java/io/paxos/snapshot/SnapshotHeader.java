@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import io.paxos.journal.Crc32c;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipCodec;
+import io.paxos.storage.Crc32c;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import io.paxos.journal.IoFailures;
-import io.paxos.journal.Storage;
 import io.paxos.model.SnapshotId;
+import io.paxos.storage.IoFailures;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

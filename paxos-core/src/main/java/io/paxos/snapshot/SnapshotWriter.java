@@ -31,7 +31,13 @@ public final class SnapshotWriter implements Closeable {
     private @Nullable IOException failure;
 
     /** Writes the header and the session table. If this fails, the caller deletes the file. */
-    SnapshotWriter(SnapshotStore store, SnapshotFile file, String temporaryName, SnapshotMeta meta, byte[] sessions, WriteThrottle pace)
+    SnapshotWriter(
+            SnapshotStore store,
+            SnapshotFile file,
+            String temporaryName,
+            SnapshotMeta meta,
+            byte[] sessions,
+            WriteThrottle pace)
             throws SnapshotException {
         this.store = store;
         this.file = file;

@@ -49,7 +49,7 @@ final class LayerRules {
 
     ArchRule driverUsesNoThreadClockOrIo() {
         return classes()
-                .that(areIn("the driver", Set.of("driver")))
+                .that(areIn("driver or apply", Set.of("driver", "apply")))
                 .should(BannedApis.useNone(
                         BannedApis.THREADS_BUT_FUTURES,
                         BannedApis.CLOCKS,

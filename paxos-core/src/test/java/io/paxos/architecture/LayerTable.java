@@ -14,7 +14,7 @@ import java.util.Set;
 
 /**
  * The allowed dependencies between layers. A layer is a package below the root, with its subpackages. Keep this table
- * equal to the one in docs/architecture.md, and explain a new dependency in docs/decisions.
+ * equal to the one in docs/architecture.md, and explain a new dependency in docs/decisions.md.
  */
 final class LayerTable {
     /** The root package, which is the API for applications. */
@@ -29,22 +29,21 @@ final class LayerTable {
         MAY_USE.put("model", Set.of());
         MAY_USE.put("message", Set.of("model"));
         MAY_USE.put("protocol", Set.of("model", "message"));
-        MAY_USE.put("synod", Set.of("model", "message"));
-        MAY_USE.put("journal", Set.of("model"));
-        MAY_USE.put("snapshot", Set.of("model", "journal")); // for Storage
+        MAY_USE.put("synod", Set.of("model"));
+        MAY_USE.put("storage", Set.of());
+        MAY_USE.put("journal", Set.of("model", "storage"));
+        MAY_USE.put("snapshot", Set.of("model", "storage"));
         MAY_USE.put("session", Set.of("model"));
         MAY_USE.put("transport", Set.of("model", "message"));
-        Set<String> above = new HashSet<>(MAY_USE.keySet());
-        above.add(HOST);
-        MAY_USE.put("driver", Set.copyOf(above));
-        above.add("driver");
+        MAY_USE.put("apply", Set.of("model", "session", "snapshot"));
+        MAY_USE.put("driver", Set.of("model", "message", "protocol", "session", "transport", "apply"));
         // The simulator and the runtime both run the driver, and do not know each other.
-        MAY_USE.put("simulation", Set.copyOf(above));
+        Set<String> simulated = new HashSet<>(MAY_USE.keySet());
+        simulated.add(HOST);
         MAY_USE.put("callback", Set.of());
-        above.add("callback");
-        MAY_USE.put("runtime", Set.copyOf(above));
-        Set<String> all = new HashSet<>(MAY_USE.keySet());
-        MAY_USE.put(HOST, Set.copyOf(all));
+        MAY_USE.put("runtime", Set.copyOf(MAY_USE.keySet()));
+        MAY_USE.put(HOST, Set.copyOf(MAY_USE.keySet()));
+        MAY_USE.put("simulation", Set.copyOf(simulated));
     }
 
     private final String root;

@@ -2,8 +2,8 @@
 package io.paxos.cost;
 
 import io.paxos.journal.ForwardingStorage;
-import io.paxos.journal.Storage;
-import io.paxos.journal.StorageFile;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.LongAdder;

@@ -2,12 +2,11 @@
 package io.paxos.cost;
 
 import io.paxos.callback.CallbackDispatcher;
-import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.DiskStatus;
+import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverStatus;
-import io.paxos.journal.FileStorage;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.model.Ballot;
@@ -24,6 +23,7 @@ import io.paxos.runtime.NodeRuntime;
 import io.paxos.runtime.RuntimeListener;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.snapshot.SnapshotStore;
+import io.paxos.storage.FileStorage;
 import io.paxos.transport.InProcessNetwork;
 import java.io.Closeable;
 import java.io.IOException;

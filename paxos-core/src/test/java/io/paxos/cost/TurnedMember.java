@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.cost;
 
-import io.paxos.driver.AppliedReport;
-import io.paxos.driver.LogApplier;
-import io.paxos.driver.ApplyTask;
+import io.paxos.apply.AppliedReport;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.LogApplier;
+import io.paxos.apply.RestorePoint;
+import io.paxos.apply.SnapshotReadRequest;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.DriverPorts;
 import io.paxos.driver.JournalRead;
-import io.paxos.driver.RestorePoint;
 import io.paxos.driver.SnapshotPorts;
-import io.paxos.driver.SnapshotReadRequest;
-import io.paxos.driver.SubmittedCommand;
 import io.paxos.driver.SubmissionLimiter;
-import io.paxos.journal.FileStorage;
+import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.message.Frame;
@@ -30,11 +29,12 @@ import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
-import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Notice;
+import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Replica;
 import io.paxos.protocol.ReplicaStatus;
 import io.paxos.protocol.Timing;
+import io.paxos.storage.FileStorage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -102,8 +102,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         Replica replica = new Replica(
                 remembered, plan, new FoundingId(7, number), options.timing(), options.limits(), 31L * number);
         driver = new Driver(replica, remembered, RestorePoint.NOTHING, options, window, this, 31L * number);
-        apply = new LogApplier(
-                entry -> new byte[Long.BYTES], SessionId.ofNode(remembered.self()), remembered.boot());
+        apply = new LogApplier(entry -> new byte[Long.BYTES], SessionId.ofNode(remembered.self()), remembered.boot());
         for (Part part : Part.values()) {
             allocated.put(part, 0L);
         }

@@ -18,8 +18,8 @@ final class DiskMonitorTest {
     void waitForSpaceIsNotCountedAgainstTheDisk() {
         PauseAwareClock clock = new PauseAwareClock(Long.MAX_VALUE, 1);
         DiskTimeouts limits = new DiskTimeouts(500, 1_000, 30_000);
-        DiskMonitor watch =
-                new DiskMonitor(DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, limits), clock);
+        DiskMonitor watch = new DiskMonitor(
+                DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, limits), clock);
         clock.advance(0);
         watch.onWrite(1, List.of(new DurableRecord.KnownChosen(1)));
         watch.space(false, "full");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.apply.StateDigest;
 import io.paxos.message.Message;
 import io.paxos.message.Message.StateHashes;
 import io.paxos.model.Incarnation;
@@ -60,7 +61,7 @@ class DivergenceDetectorTest {
     }
 
     private void receive(MemberId from, StateDigest hashes) {
-        agreement.onHashes(from, hashes.toMessage(true));
+        agreement.onHashes(from, DivergenceDetector.toMessage(hashes, true));
     }
 
     private void compare(StateDigest own, StateDigest ofBothOthers) {

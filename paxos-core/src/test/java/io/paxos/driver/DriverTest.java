@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.apply.AppliedReport;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.message.MessageTable;
@@ -353,8 +354,8 @@ class DriverTest {
     /** Room for four values of about 70 bytes: the state machine stands still, the rest is dropped and read again. */
     @Test
     void whatTheStateMachineHasNoRoomForIsReadFromTheJournalLater() {
-        TurnedCluster narrow =
-                new TurnedCluster(1, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 300, 1 << 20, 30_000));
+        TurnedCluster narrow = new TurnedCluster(
+                1, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 300, 1 << 20, 30_000));
         TurnedNode node = narrow.settle();
         int readsBefore = node.reads.size();
         node.applyStuck = true;
@@ -443,8 +444,8 @@ class DriverTest {
     /** Hazard V1: what waits for a slow disk is bounded; what is dropped comes again when the disk is well. */
     @Test
     void valuesAreDroppedWhileTooMuchWaitsForTheDisk() {
-        TurnedCluster slow =
-                new TurnedCluster(3, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 2_000, 30_000));
+        TurnedCluster slow = new TurnedCluster(
+                3, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 2_000, 30_000));
         slow.settle();
         TurnedNode voter = slow.followers().get(0);
         voter.diskStuck = true;

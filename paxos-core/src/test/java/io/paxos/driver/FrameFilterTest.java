@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.apply.StateDigest;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.message.MessageTable;
@@ -58,7 +59,7 @@ class FrameFilterTest {
             assertTrue(admits(LEARNER, each), each::toString);
             assertTrue(admits(new MemberId(LEARNER.node(), new Incarnation(99)), each), "whatever its incarnation");
         }
-        Message digest = StateDigest.ofOrdinarySlot(256).toMessage(true);
+        Message digest = DivergenceDetector.toMessage(StateDigest.ofOrdinarySlot(256), true);
         assertTrue(admits(LEARNER, digest), "it is to be told if that is wrong");
         assertTrue(admits(WIPED, digest), "this one too");
         for (Message each : List.of(has, page, piece)) {

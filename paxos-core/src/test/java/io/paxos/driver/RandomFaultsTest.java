@@ -49,7 +49,8 @@ class RandomFaultsTest {
         SplittableRandom random = new SplittableRandom(seed);
         long applyBacklogBytesMax = 100L + random.nextInt(2_000);
         TurnedCluster cluster = new TurnedCluster(
-                size, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, applyBacklogBytesMax, 1 << 20, 30_000));
+                size,
+                DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, applyBacklogBytesMax, 1 << 20, 30_000));
         cluster.settle();
         Map<Integer, Long> boots = new TreeMap<>();
         List<Told> told = new ArrayList<>();

@@ -3,6 +3,10 @@ package io.paxos.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.ReadBatchResult;
+import io.paxos.apply.ReadFailure;
+import io.paxos.apply.ReadTask;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ package io.paxos.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.apply.RestorePoint;
 import io.paxos.model.Batch;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;

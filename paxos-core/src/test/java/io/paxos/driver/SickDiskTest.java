@@ -218,7 +218,8 @@ class SickDiskTest {
         follower.driver.transferLeadership(null);
         Notice last = follower.notices.get(follower.notices.size() - 1);
         assertEquals(
-                Result.NOT_LEADING, assertInstanceOf(TransferFinished.class, last).result());
+                Result.NOT_LEADING,
+                assertInstanceOf(TransferFinished.class, last).result());
     }
 
     @Test

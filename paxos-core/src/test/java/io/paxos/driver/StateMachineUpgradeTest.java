@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.apply.StateDigest;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.model.FoundingId;

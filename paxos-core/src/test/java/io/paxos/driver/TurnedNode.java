@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.Application;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.LogApplier;
+import io.paxos.apply.RestorePoint;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.DurableRecord;

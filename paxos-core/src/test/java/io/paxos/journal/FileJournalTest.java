@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.SlotRange;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

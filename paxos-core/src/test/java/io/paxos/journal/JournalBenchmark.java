@@ -5,6 +5,8 @@ import com.sun.nio.file.ExtendedOpenOption;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Value;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;

@@ -18,6 +18,7 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -262,7 +263,7 @@ final class JournalCrashTest {
         }
     }
 
-    /** What {@link DirectFile} does where a kernel sets the length of a file behind a write that was to be durable. */
+    /** What {@link io.paxos.storage.DirectFile} does where a kernel sets the length of a file behind a write that was to be durable. */
     @Test
     void whatMadeItsSegmentLongerIsThereAfterAPowerLossThoughEachWriteWasDurable() throws IOException {
         MemoryStorage storage = MemoryStorage.thatWritesThrough();

@@ -24,6 +24,8 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
 import io.paxos.model.Slots;
 import io.paxos.model.Value;
+import io.paxos.storage.Crc32c;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -500,7 +502,8 @@ final class JournalDamageTest {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         SegmentHeader header = SegmentHeader.decode(ByteBuffer.wrap(bytes), FIRST);
         buffer.putInt(
-                start + RecordHeader.BYTES - 4, Crc32c.of(header.salt(), buffer, start, start + RecordHeader.BYTES - 4));
+                start + RecordHeader.BYTES - 4,
+                Crc32c.of(header.salt(), buffer, start, start + RecordHeader.BYTES - 4));
         MemoryStorage later = storage.afterKill();
         later.replace(FIRST, bytes);
         JournalException refused = assertThrows(JournalException.class, () -> open(later));

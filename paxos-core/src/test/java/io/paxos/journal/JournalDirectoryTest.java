@@ -10,6 +10,10 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
+import io.paxos.storage.Crc32c;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -184,7 +188,14 @@ final class JournalDirectoryTest {
                         DurableWatermark.NOTHING,
                         Checkpoint.EMPTY),
                 new SegmentHeader(
-                        ours.founding(), ours.cluster(), Samples.B, 1, 1, 1, DurableWatermark.NOTHING, Checkpoint.EMPTY),
+                        ours.founding(),
+                        ours.cluster(),
+                        Samples.B,
+                        1,
+                        1,
+                        1,
+                        DurableWatermark.NOTHING,
+                        Checkpoint.EMPTY),
                 new SegmentHeader(
                         ours.founding(),
                         new ClusterId("other"),

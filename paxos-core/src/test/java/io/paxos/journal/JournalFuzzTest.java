@@ -11,6 +11,8 @@ import io.paxos.FuzzSeeds;
 import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
+import io.paxos.storage.Crc32c;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

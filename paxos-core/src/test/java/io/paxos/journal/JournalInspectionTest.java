@@ -28,6 +28,8 @@ import io.paxos.model.Founding;
 import io.paxos.model.Membership;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SlotRange;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

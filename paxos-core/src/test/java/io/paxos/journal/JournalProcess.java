@@ -3,6 +3,7 @@ package io.paxos.journal;
 
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Proposal;
+import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -17,6 +17,7 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

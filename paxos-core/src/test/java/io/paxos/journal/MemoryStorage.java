@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.storage.DirectFile;
+import io.paxos.storage.DirectoryLockedException;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
+import io.paxos.storage.StorageIo;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;

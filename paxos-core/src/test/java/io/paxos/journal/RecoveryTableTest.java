@@ -4,12 +4,12 @@ package io.paxos.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.journal.RecoveryTable.Decision;
 import io.paxos.journal.RecoveryCase.DirectoryState;
 import io.paxos.journal.RecoveryCase.Place;
 import io.paxos.journal.RecoveryCase.Proof;
 import io.paxos.journal.RecoveryCase.RecordState;
 import io.paxos.journal.RecoveryCase.SegmentState;
+import io.paxos.journal.RecoveryTable.Decision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

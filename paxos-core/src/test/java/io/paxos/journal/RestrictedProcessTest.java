@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.DurableRecord;
 import io.paxos.model.SlotRange;
+import io.paxos.storage.FileStorage;
+import io.paxos.storage.ResourceShortageException;
+import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import io.paxos.storage.FileStorage;
 import java.net.URL;
 import java.net.URLClassLoader;
 

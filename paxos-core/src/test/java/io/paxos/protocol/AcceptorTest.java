@@ -219,7 +219,8 @@ class AcceptorTest {
         Proposal one = new Proposal(1, ballot(1, A), big);
         Proposal two = new Proposal(2, ballot(1, A), Value.of(new byte[24]));
         Proposal three = new Proposal(3, ballot(1, A), bigger);
-        Bench bench = new Bench(promisedFive().votes(one, two, three), new ProtocolLimits(2, 1_024, 16, 1_024, 1_024, 9, 9));
+        Bench bench =
+                new Bench(promisedFive().votes(one, two, three), new ProtocolLimits(2, 1_024, 16, 1_024, 1_024, 9, 9));
         wanted().afterWrites(
                         B, new Promise(PROMISED, ATTEMPT, slots(1, 2), 0, 0, List.of(one, two), List.of(), List.of()))
                 .of(bench.prepare(B, new Prepare(PROMISED, ATTEMPT, 1)));

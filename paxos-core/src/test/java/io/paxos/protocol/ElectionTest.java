@@ -79,7 +79,8 @@ class ElectionTest {
         long least = Long.MAX_VALUE;
         long most = 0;
         for (long seed = 0; seed < 300; seed++) {
-            Stepper a = new Stepper(memory(A, members(3)).state(), Given.plan(members(3)), ProtocolLimits.DEFAULT, seed);
+            Stepper a =
+                    new Stepper(memory(A, members(3)).state(), Given.plan(members(3)), ProtocolLimits.DEFAULT, seed);
             long waited = patience(a);
             least = Math.min(least, waited);
             most = Math.max(most, waited);

@@ -57,7 +57,8 @@ class FoundingCounterExampleTest {
         Node(DurableState remembered) {
             self = remembered.self();
             long seed = self.incarnation().bits();
-            replica = new Replica(remembered, PLAN, new FoundingId(seed, seed), Timing.DEFAULT, ProtocolLimits.DEFAULT, seed);
+            replica = new Replica(
+                    remembered, PLAN, new FoundingId(seed, seed), Timing.DEFAULT, ProtocolLimits.DEFAULT, seed);
         }
     }
 

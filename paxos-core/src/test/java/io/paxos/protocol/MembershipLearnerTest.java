@@ -215,7 +215,8 @@ class MembershipLearnerTest {
             effects.sendNow().forEach(each -> assertEquals(new FollowRequest(FOUNDING), each.message()));
             effects.sendAfterWrites().forEach(each -> assertEquals(new Learned(0), each.message()));
         }
-        wanted().notice(new Notice.TransferFinished(io.paxos.model.NodeId.NONE, Notice.TransferFinished.Result.NOT_LEADING))
+        wanted().notice(new Notice.TransferFinished(
+                        io.paxos.model.NodeId.NONE, Notice.TransferFinished.Result.NOT_LEADING))
                 .of(d.step(new Event.TransferRequested(null)));
     }
 

@@ -90,8 +90,8 @@ class RefusedLeaderTest {
     /** Its window is full of slots that nobody will choose, and commands wait behind it: they wait on. */
     @Test
     void commandsThatWaitForPlacesWaitWhileTheLeaderStandsAgain() {
-        Stepper leader =
-                Stepper.of(memory(A, members(3)), new ProtocolLimits(1, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192));
+        Stepper leader = Stepper.of(
+                memory(A, members(3)), new ProtocolLimits(1, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192));
         Ballot mine = leader.lead(B);
         wanted().of(leader.submit(command(1, "waits")));
         leader.hear(B, new HeartbeatAck(mine, 1, ballot(9, C), mine, 0, true));

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.driver.Application;
-import io.paxos.driver.LogApplier;
-import io.paxos.driver.ApplyTask;
+import io.paxos.apply.Application;
+import io.paxos.apply.ApplyTask;
+import io.paxos.apply.LogApplier;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
@@ -83,9 +83,11 @@ class ApplyWorkerTest {
     }
 
     private void start() throws IOException {
-        CallbackExecutor callbacks = new CallbackExecutor("n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop);
+        CallbackExecutor callbacks =
+                new CallbackExecutor("n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop);
         SnapshotStore store = SnapshotStore.open(new MemoryStorage());
-        SnapshotWorker keeper = new SnapshotWorker("n1", store, callbacks, inbox, stop, new DutyCycleThrottle(100, stop));
+        SnapshotWorker keeper =
+                new SnapshotWorker("n1", store, callbacks, inbox, stop, new DutyCycleThrottle(100, stop));
         LogApplier sequence = new LogApplier(machine, OWN, BOOT);
         applier = new ApplyWorker("n1", sequence, machine.isQuick(), keeper, inbox, stop, new NodeClock());
         applyThread = new Thread(() -> {

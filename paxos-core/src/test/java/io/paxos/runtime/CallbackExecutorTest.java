@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.paxos.apply.ReadFailure;
+import io.paxos.apply.ReadTask;
 import io.paxos.callback.CallbackDispatcher;
 import io.paxos.driver.NodeOutcomes;
-import io.paxos.driver.ReadTask;
-import io.paxos.driver.ReadFailure;
 import io.paxos.driver.RecordLog;
 import java.util.ArrayList;
 import java.util.List;

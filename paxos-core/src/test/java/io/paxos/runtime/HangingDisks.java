@@ -3,8 +3,8 @@ package io.paxos.runtime;
 
 import static io.paxos.Eventually.eventually;
 
-import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.DiskStatus;
+import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
 import io.paxos.driver.RecordLog;

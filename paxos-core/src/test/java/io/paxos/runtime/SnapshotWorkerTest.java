@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
-import io.paxos.journal.FileStorage;
 import io.paxos.model.Ballot;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotStore;
+import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,7 +32,8 @@ class SnapshotWorkerTest {
         CoreInbox inbox = new CoreInbox(1_000, false, stop);
         CallbackExecutor callbacks = new CallbackExecutor("n1", null, 100, new NodeListenerOfNothing(), stop);
         SnapshotStore store = SnapshotStore.open(new FileStorage(directory));
-        SnapshotWorker keeper = new SnapshotWorker("n1", store, callbacks, inbox, stop, new DutyCycleThrottle(100, stop));
+        SnapshotWorker keeper =
+                new SnapshotWorker("n1", store, callbacks, inbox, stop, new DutyCycleThrottle(100, stop));
         SnapshotId first = new SnapshotId(10, 5_000, 1);
         SnapshotId second = new SnapshotId(20, 6_000, 2);
         keeper.receive(first);

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 class MixedReleasesTest {
 
     private static int release(long seed, int node) {
-        return SimulatedRelease.draw(new VirtualTimeScheduler(seed), new NodeId(node), 1).number();
+        return SimulatedRelease.draw(new VirtualTimeScheduler(seed), new NodeId(node), 1)
+                .number();
     }
 
     @Test

@@ -18,8 +18,11 @@ import org.junit.jupiter.api.function.Executable;
 final class IncomingSnapshotTest {
 
     private static final byte[] STATE = SnapshotSamples.bytes(30, 2 * SnapshotSamples.CHUNK + 1000);
-    private static final int SECOND_CHUNK =
-            SnapshotLayout.HEADER_BYTES + 62 + SnapshotLayout.HEAD_BYTES + SnapshotSamples.CHUNK + SnapshotLayout.CRC_BYTES;
+    private static final int SECOND_CHUNK = SnapshotLayout.HEADER_BYTES
+            + 62
+            + SnapshotLayout.HEAD_BYTES
+            + SnapshotSamples.CHUNK
+            + SnapshotLayout.CRC_BYTES;
 
     private final MemoryStorage storage = new MemoryStorage();
     private SnapshotStore store = SnapshotStore.open(storage);
@@ -216,7 +219,9 @@ final class IncomingSnapshotTest {
 
     @Test
     void whatIsNotNewerIsNotReceived() throws IOException {
-        assertRefused(SnapshotException.Kind.STALE, () -> store.receive(new SnapshotId(20, SnapshotLayout.FILE_BYTES_MIN, 0)));
+        assertRefused(
+                SnapshotException.Kind.STALE,
+                () -> store.receive(new SnapshotId(20, SnapshotLayout.FILE_BYTES_MIN, 0)));
         IncomingSnapshot incoming = store.receive(id);
         assertThrows(IllegalStateException.class, () -> store.receive(id));
         SnapshotSamples.send(incoming, file, 50_000);

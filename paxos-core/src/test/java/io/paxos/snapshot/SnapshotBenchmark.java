@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import io.paxos.journal.FileStorage;
 import io.paxos.model.SnapshotId;
+import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -169,6 +169,7 @@ final class SnapshotCrashTest {
         }
         assertEquals(List.of(20L, 30L), SnapshotSamples.slots(store));
         assertEquals(20, store.floor());
-        assertEquals(List.of(SnapshotFileNames.snap(20), SnapshotFileNames.snap(30)), crashed.list(), "nothing left over");
+        assertEquals(
+                List.of(SnapshotFileNames.snap(20), SnapshotFileNames.snap(30)), crashed.list(), "nothing left over");
     }
 }

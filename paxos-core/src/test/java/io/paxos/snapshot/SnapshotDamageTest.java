@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.paxos.journal.Crc32c;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.SnapshotId;
+import io.paxos.storage.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -84,7 +84,8 @@ final class SnapshotDamageTest {
         DamagedSnapshot damaged = assertFallsBack(Arrays.copyOf(whole, whole.length + 1), "one zero more");
         assertEquals(whole.length, damaged.offset());
         byte[] endTwice = Arrays.copyOf(whole, whole.length + SnapshotLayout.END_BYTES);
-        System.arraycopy(whole, whole.length - SnapshotLayout.END_BYTES, endTwice, whole.length, SnapshotLayout.END_BYTES);
+        System.arraycopy(
+                whole, whole.length - SnapshotLayout.END_BYTES, endTwice, whole.length, SnapshotLayout.END_BYTES);
         assertFallsBack(endTwice, "the end twice");
     }
 

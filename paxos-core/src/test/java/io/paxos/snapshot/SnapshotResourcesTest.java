@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.journal.FileStorage;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.journal.ScarceStorage;
 import io.paxos.journal.ScarceStorage.Resource;
+import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.paxos.journal.FileStorage;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.model.SnapshotId;
+import io.paxos.storage.FileStorage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -2,7 +2,6 @@
 package io.paxos.benchmarks;
 
 import io.paxos.cost.CountedStorage;
-import io.paxos.journal.FileStorage;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.model.Ballot;
@@ -11,6 +10,7 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.MemberId;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
+import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

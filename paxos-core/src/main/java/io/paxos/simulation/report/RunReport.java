@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
-import io.paxos.journal.WorkingDirectory;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.SimulationResult;
 import io.paxos.simulation.property.Judges;
+import io.paxos.storage.WorkingDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -50,7 +50,8 @@ final class SpaceTimeDiagram {
     String header() {
         Markup head = new Markup();
         head.open("svg", "xmlns", "http://www.w3.org/2000/svg", "width", n(page.width()), "height", "26");
-        head.element("text", "virtual ms", "class", "col", "x", n(PageLayout.AXIS - 8), "y", "17", "text-anchor", "end");
+        head.element(
+                "text", "virtual ms", "class", "col", "x", n(PageLayout.AXIS - 8), "y", "17", "text-anchor", "end");
         head.element("text", "chosen", "class", "col", "x", n(page.chosen()), "y", "17", "text-anchor", "middle");
         for (NodeId node : timeline.nodes()) {
             head.element(
@@ -154,7 +155,14 @@ final class SpaceTimeDiagram {
             String y = n(scale.y(tick));
             out.leaf("path", "class", "grid", "d", "M" + n(PageLayout.AXIS) + " " + y + " H" + n(page.width()));
             out.element(
-                    "text", Markup.millis(tick), "class", "axis", "x", n(PageLayout.AXIS - 6), "y", n(scale.y(tick) + 3.5));
+                    "text",
+                    Markup.millis(tick),
+                    "class",
+                    "axis",
+                    "x",
+                    n(PageLayout.AXIS - 6),
+                    "y",
+                    n(scale.y(tick) + 3.5));
         }
         out.newLine();
     }

@@ -21,7 +21,10 @@ final class AcceptorMutants {
                                 "boolean raises = ballot.isAbove(promised) && !isRoundOutOfRange(ballot);",
                                 "boolean raises = !ballot.equals(promised) && !isRoundOutOfRange(ballot);"),
                 Mutant.of("accept-below-promise", "S3", "an accept below the promise is voted for")
-                        .in(ACCEPTOR, "if (promised.isAbove(ballot) || isRoundOutOfRange(ballot)) {", "if (isRoundOutOfRange(ballot)) {")
+                        .in(
+                                ACCEPTOR,
+                                "if (promised.isAbove(ballot) || isRoundOutOfRange(ballot)) {",
+                                "if (isRoundOutOfRange(ballot)) {")
                         .in(ACCEPTOR, """
                                         InvariantViolation.require(
                                                 !promised.isAbove(proposal.ballot()), "a vote below the promise", promised, proposal);

@@ -102,18 +102,18 @@ final class DriverMutants {
                                 "if (command.boot() < session.boot) {\n            return Verdict.APPLY;\n        }\n        session.activeMillis = agreedMillis;"),
                 Mutant.of("digests-shared", "V7", "a report that has left is added to by the next slots to be applied")
                         .in(
-                                "driver/LogApplier",
+                                "apply/LogApplier",
                                 "        if (digests.isEmpty()) {\n            return List.of();\n        }\n",
                                 "        if (digests.isEmpty()) {\n            return digests;\n        }\n")
                         .caughtBy(
-                                "io.paxos.driver.LogApplierTest#aReportThatHasLeftIsNotAddedTo",
+                                "io.paxos.apply.LogApplierTest#aReportThatHasLeftIsNotAddedTo",
                                 "two threads must meet in a list; the simulator has one"),
                 Mutant.of(
                                 "results-of-another-boot",
                                 "C5",
                                 "results of an earlier boot's commands are given to this one's callers")
                         .in(
-                                "driver/LogApplier",
+                                "apply/LogApplier",
                                 "if (local != null && local.boot() == command.boot()) {\n                attached.result(local, result);",
                                 "if (local != null) {\n                attached.result(local, result);"),
                 Mutant.of("unknown-called-refused", "C4", "a command that left is called refused at its deadline")

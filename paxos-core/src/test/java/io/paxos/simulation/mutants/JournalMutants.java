@@ -106,7 +106,7 @@ final class JournalMutants {
                                 "length-not-forced",
                                 "S16",
                                 "a write past the page cache that made its file longer is not forced")
-                        .in("journal/DirectFile", "            isLonger = true;\n", "")
+                        .in("storage/DirectFile", "            isLonger = true;\n", "")
                         .caughtBy(
                                 "io.paxos.journal.JournalCrashTest#whatMadeItsSegmentLongerIsThereAfterAPowerLossThoughEachWriteWasDurable",
                                 "the simulator's disk knows no writes past the page cache"),
@@ -123,7 +123,7 @@ final class JournalMutants {
                                 "!other.header.ballot().isAbove(header.ballot())",
                                 "other.header.ballot().isAbove(header.ballot())"),
                 Mutant.of("lock-not-renewed", "S21", "a lock that other code in the process released stays released")
-                        .in("journal/DirectoryLock", "lockRegions(current);", "")
+                        .in("storage/DirectoryLock", "lockRegions(current);", "")
                         .caughtBy(
                                 "io.paxos.journal.DirectoryLockTest#lockThatABackupReleasedIsTakenAgain",
                                 "the simulated disk has no POSIX locks"),
@@ -131,7 +131,7 @@ final class JournalMutants {
                                 "refusal-releases-lock",
                                 "S21",
                                 "a refused node closes the lock file and so releases the lock")
-                        .in("journal/DirectoryLock", "KEPT_OPEN.put(file, opened);", "opened.close();")
+                        .in("storage/DirectoryLock", "KEPT_OPEN.put(file, opened);", "opened.close();")
                         .caughtBy(
                                 "io.paxos.journal.DirectoryLockTest#holderWithoutAGuardKeepsItsLock",
                                 "the simulated disk has no POSIX locks"),
@@ -157,9 +157,9 @@ final class JournalMutants {
                                 "garbled-directory-used",
                                 "S21",
                                 "a relative path leads into a new directory under a wrong locale")
-                        .in("journal/WorkingDirectory", "!Files.isDirectory(workingDirectory) ||", "")
+                        .in("storage/WorkingDirectory", "!Files.isDirectory(workingDirectory) ||", "")
                         .caughtBy(
-                                "io.paxos.journal.WorkingDirectoryTest#missingWorkingDirectoryRefusesOnlyRelativePaths",
+                                "io.paxos.storage.WorkingDirectoryTest#missingWorkingDirectoryRefusesOnlyRelativePaths",
                                 "the simulated disk has no paths"),
                 Mutant.of("boot-not-raised", "S5", "two starts have the same number")
                         .in(

@@ -77,7 +77,9 @@ final class ReadMutants {
                                 "driver/ReadScheduler",
                                 "} else if (nonce >= firstNonce && nonce <= lastNonce) {",
                                 "} else if (nonce != 0) {")
-                        .caughtBy("io.paxos.driver.ReadSchedulerTest#aLateAnswerToAnEarlierRequestConfirmsNothing", NARROW),
+                        .caughtBy(
+                                "io.paxos.driver.ReadSchedulerTest#aLateAnswerToAnEarlierRequestConfirmsNothing",
+                                NARROW),
                 Mutant.of("lease-from-when-it-was-granted", "P19", "a lease counts from when the grant came")
                         .in(ROUNDS, "leased = round;\n        }", """
                                 Round later = new Round(round.number, round.point, out.nowMillis(), round.requests);
@@ -102,7 +104,10 @@ final class ReadMutants {
                                 "P19",
                                 "a leader that hands over reads by its lease all the same")
                         .in(ROUNDS, "surrendered = proposer.ballot();\n        leased = null;", "")
-                        .in(ROUNDS, "announceSurrender(surrendered, out);", "announceSurrender(proposer.ballot(), out);")
+                        .in(
+                                ROUNDS,
+                                "announceSurrender(surrendered, out);",
+                                "announceSurrender(proposer.ballot(), out);")
                         .caughtBy(LEASE_STEPS + "beforeItOffersLeadershipItSurrendersForGood", NARROW),
                 Mutant.of("grant-forgotten-at-once", "P19", "a grant binds nobody")
                         .in(GRANTS, "fresh = true;", "granted = Ballot.NONE;")

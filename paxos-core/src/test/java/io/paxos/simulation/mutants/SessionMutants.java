@@ -8,7 +8,7 @@ final class SessionMutants {
 
     private static final String TABLE = "session/SessionTable";
     private static final String CODEC = "session/SessionCodec";
-    private static final String APPLY = "driver/LogApplier";
+    private static final String APPLY = "apply/LogApplier";
     private static final String AGREEMENT = "driver/HashComparison";
     private static final String TABLE_TEST = "io.paxos.session.SessionTableTest#";
     private static final String AGREEMENT_TEST = "io.paxos.driver.DivergenceDetectorTest#";
@@ -49,7 +49,7 @@ final class SessionMutants {
                 Mutant.of("thrown-is-skipped", "C1", "what the state machine throws at is skipped")
                         .in(APPLY, "throw new ApplyFailedException(position, thrown);", "return NO_RESULT;")
                         .caughtBy(
-                                "io.paxos.driver.LogApplierTest#whatTheStateMachineThrowsLeavesTheAppliedSlotAndEndsApplying",
+                                "io.paxos.apply.LogApplierTest#whatTheStateMachineThrowsLeavesTheAppliedSlotAndEndsApplying",
                                 "the supplied state machines do not throw"),
                 Mutant.of("releases-compared", "C2", "results of different releases are compared")
                         .in("driver/HashComparison", "other.release() == own.release()", "true")
@@ -68,9 +68,9 @@ final class SessionMutants {
                                 "io.paxos.driver.DivergenceDetectorTest#logsAreComparedAcrossReleases",
                                 "simulated members do not diverge"),
                 Mutant.of("incomplete-interval-compared", "C2", "a restored node hashes part of an interval")
-                        .in("driver/StateHashChain", "= atIntervalStart;", "= true;")
+                        .in("apply/StateHashChain", "= atIntervalStart;", "= true;")
                         .caughtBy(
-                                "io.paxos.driver.LogApplierTest#"
+                                "io.paxos.apply.LogApplierTest#"
                                         + "aRestoredNodeOmitsTheHashesOfAnIncompleteIntervalAndAgreesOnTheNext",
                                 "that test needs no seed"),
                 Mutant.of("new-frames-to-old-members", "C2", "a member gets a frame version that it cannot read")
@@ -79,7 +79,7 @@ final class SessionMutants {
                                 "io.paxos.driver.StateMachineUpgradeTest#aMemberOfFrameVersionOneGetsNoHashes",
                                 "simulated members read all versions"),
                 Mutant.of("returning-member-not-compared", "C2", "a restart causes no comparison")
-                        .in("driver/LogApplier", "intervalEnds || nodeReturned", "intervalEnds")
+                        .in("apply/LogApplier", "intervalEnds || nodeReturned", "intervalEnds")
                         .caughtBy(
                                 "io.paxos.driver.StateMachineUpgradeTest#"
                                         + "aReturningMemberIsComparedBeforeTheIntervalEnds",
@@ -98,9 +98,9 @@ final class SessionMutants {
                                 "io.paxos.driver.RestoredDirectoryTest#theCopyStopsBeforeItAcknowledgesACommand",
                                 "the simulator never restores a directory"),
                 Mutant.of("process-ids-not-in-the-snapshot", "S20", "a snapshot hides the opening of another process")
-                        .in("driver/LogApplier", "NodeProcesses.readFrom(tables)", "new NodeProcesses()")
+                        .in("apply/LogApplier", "NodeProcesses.readFrom(tables)", "new NodeProcesses()")
                         .caughtBy(
-                                "io.paxos.driver.LogApplierTest#aSnapshotKeepsTheProcessIdOfAnOpening",
+                                "io.paxos.apply.LogApplierTest#aSnapshotKeepsTheProcessIdOfAnOpening",
                                 "the simulator never restores a directory"),
                 Mutant.of("refusal-without-membership", "S18", "an added node reports a wiped directory")
                         .in("protocol/FoundingAgreement", "otherPlan = answer.founding();", "")

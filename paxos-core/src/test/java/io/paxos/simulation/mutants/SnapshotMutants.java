@@ -6,7 +6,7 @@ import java.util.List;
 /** Bugs of snapshots: of taking, sending and installing them, and of letting go of the log behind them. */
 final class SnapshotMutants {
 
-    private static final String APPLY = "driver/LogApplier";
+    private static final String APPLY = "apply/LogApplier";
     private static final String FETCH = "driver/SnapshotFetch";
     private static final String LEARNER = "protocol/Learner";
     private static final String SCHEDULE = "driver/SnapshotSchedule";
@@ -63,18 +63,18 @@ final class SnapshotMutants {
                 Mutant.of("older-snapshot-installed", "R3", "a snapshot replaces a state that is newer")
                         .in(APPLY, "boolean older = id.slot() <= applied;", "boolean older = false;")
                         .caughtBy(
-                                "io.paxos.driver.LogApplierTest#anOlderSnapshotChangesNothing",
+                                "io.paxos.apply.LogApplierTest#anOlderSnapshotChangesNothing",
                                 "no transfer begins that is not needed, and apply rarely gets beyond it before it is whole"),
                 Mutant.of(
                                 "older-one-read-to-its-end",
                                 "R3",
                                 "a snapshot that is left alone is taken for one that was not restored whole")
                         .in(
-                                "driver/SnapshotFiles",
+                                "apply/SnapshotFiles",
                                 "long left = report.older() ? 0 : reader.readToEnd();",
                                 "long left = reader.readToEnd();")
                         .caughtBy(
-                                "io.paxos.driver.SnapshotFilesTest#aSnapshotThatIsNotNewerIsLeftAloneAndEndsNothing",
+                                "io.paxos.apply.SnapshotFilesTest#aSnapshotThatIsNotNewerIsLeftAloneAndEndsNothing",
                                 "the simulator comes to an install of what is applied already in none of thousands of runs"),
                 Mutant.of("restored-into-the-old-map", "R4", "a machine puts a snapshot into what it held before")
                         .in("simulation/KeyValueWorkload", "map.clear();", "")
@@ -83,9 +83,9 @@ final class SnapshotMutants {
                                 "map.put(in.readInt(), in.readLong());",
                                 "map.putIfAbsent(in.readInt(), in.readLong());"),
                 Mutant.of("half-restored", "R4", "a restore that leaves bytes of the state unread counts")
-                        .in("driver/SnapshotFiles", "if (left > 0) {", "if (left < 0) {")
+                        .in("apply/SnapshotFiles", "if (left > 0) {", "if (left < 0) {")
                         .caughtBy(
-                                "io.paxos.driver.SnapshotFilesTest#aStateMachineThatLeavesBytesHasNotRestoredAll",
+                                "io.paxos.apply.SnapshotFilesTest#aStateMachineThatLeavesBytesHasNotRestoredAll",
                                 "the supplied state machines read all they wrote"),
                 Mutant.of("pieces-of-another-snapshot", "R5", "pieces of any snapshot are put behind each other")
                         .in(
@@ -113,18 +113,18 @@ final class SnapshotMutants {
                                 "a disk would have to lose in that moment what it has just forced"),
                 Mutant.of("hole-below-the-log", "R5", "a start takes a snapshot that does not reach up to the log")
                         .in(
-                                "driver/StartupState",
+                                "apply/StartupState",
                                 "boolean isLost = good.slot() < remembered.floor();",
                                 "boolean isLost = false;")
                         .caughtBy(
-                                "io.paxos.driver.SnapshotFilesTest#aSnapshotThatDoesNotReachTheLogIsNotTaken",
+                                "io.paxos.apply.SnapshotFilesTest#aSnapshotThatDoesNotReachTheLogIsNotTaken",
                                 "the floor is the older one of two, so that a whole one below it is there only after two damages and a crash"),
                 Mutant.of("sessions-not-in-the-snapshot", "R6", "a restored node has forgotten who is done up to where")
                         .in(APPLY, "sessions = SessionTable.readFrom(tables);", "sessions = new SessionTable();"),
                 Mutant.of("agreed-time-not-in-the-snapshot", "R6", "agreed time begins anew behind a snapshot")
                         .in(APPLY, "agreedTimeMillis = slotTimeMillis;", "agreedTimeMillis = 0;")
                         .caughtBy(
-                                "io.paxos.driver.LogApplierTest#aSnapshotHoldsTheSessionsAndTheAgreedTimeToo",
+                                "io.paxos.apply.LogApplierTest#aSnapshotHoldsTheSessionsAndTheAgreedTimeToo",
                                 "the supplied workloads do not look at agreed time"),
                 Mutant.of("trim-outruns-a-transfer", "R7", "the log behind a snapshot goes while a member fetches it")
                         .in(
@@ -147,11 +147,11 @@ final class SnapshotMutants {
                                 "R8",
                                 "a snapshot holds another membership than the one in force")
                         .in(
-                                "driver/SnapshotFiles",
+                                "apply/SnapshotFiles",
                                 "founding.id(), founding.membership(), capture.slot()",
                                 "founding.id(), new io.paxos.model.Membership(1, founding.membership().voters().subList(0, 1), List.of(), new io.paxos.model.QuorumSystem.Majority(), 8), capture.slot()")
                         .caughtBy(
-                                "io.paxos.driver.SnapshotFilesTest#aSnapshotHoldsTheMembershipInForceAndItsFounding",
+                                "io.paxos.apply.SnapshotFilesTest#aSnapshotHoldsTheMembershipInForceAndItsFounding",
                                 "nothing changes the membership yet, and so nothing reads it from a snapshot"),
                 Mutant.of("promise-hides-the-prefix", "S22", "votes in snapshots are reported as none")
                         .in("protocol/Acceptor", "learner.floor(),\n                prefix,", "0,\n                0,"),

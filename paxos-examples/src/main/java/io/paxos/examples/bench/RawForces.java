@@ -64,7 +64,8 @@ final class RawForces {
         return best;
     }
 
-    private static @Nullable Histogram ifPossible(Path directory, int files, long span, WriteMode way) throws IOException {
+    private static @Nullable Histogram ifPossible(Path directory, int files, long span, WriteMode way)
+            throws IOException {
         if (way == WriteMode.WRITE_OVER_DIRECTLY
                 && ModuleLayer.boot().findModule("jdk.unsupported").isEmpty()) {
             return null;
@@ -123,7 +124,8 @@ final class RawForces {
 
     private static void force(Path file, long span, WriteMode way, Histogram histogram) throws IOException {
         try {
-            Files.write(file, new byte[way == WriteMode.APPEND_AND_FORCE ? 0 : FILE_BYTES], StandardOpenOption.CREATE_NEW);
+            Files.write(
+                    file, new byte[way == WriteMode.APPEND_AND_FORCE ? 0 : FILE_BYTES], StandardOpenOption.CREATE_NEW);
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }

@@ -2,8 +2,8 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.Main.OperatorException;
-import io.paxos.journal.WorkingDirectory;
 import io.paxos.model.NodeId;
+import io.paxos.storage.WorkingDirectory;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

@@ -4,7 +4,6 @@ package io.paxos.examples.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.journal.FileStorage;
 import io.paxos.journal.JournalInspection;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
@@ -26,6 +25,7 @@ import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotMeta;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.SnapshotWriter;
+import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -13,8 +13,8 @@ import io.paxos.message.FrameCodec;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.FailureText;
-import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.ForeignProtocol;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -288,7 +288,8 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         lastReadNanos = System.nanoTime();
         super.channelRead(ctx, msg);
         if (state == State.IDENTIFIED && receipt == null) {
-            receipt = ctx.executor().schedule(() -> confirm(ctx), TransportLimits.RECEIPT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            receipt = ctx.executor()
+                    .schedule(() -> confirm(ctx), TransportLimits.RECEIPT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -142,7 +142,8 @@ public final class NettyTransport implements Transport {
 
     private TransportContext newLocalNode(Introduction self, Receiver receiver, Set<NodeId> peers) {
         TransportLimits limits = settings.limits();
-        HandshakeInfo greeting = HandshakeInfo.of(self, new SecureRandom().nextLong(), NodeId.NONE, limits.frameBytesMax());
+        HandshakeInfo greeting =
+                HandshakeInfo.of(self, new SecureRandom().nextLong(), NodeId.NONE, limits.frameBytesMax());
         TlsSettings tls = settings.tls();
         return new TransportContext(
                 greeting,
@@ -187,7 +188,8 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    private Channel bind(TransportContext local, EventLoopGroup group, ChannelGroup accepted, Map<NodeId, OutboundLink> links)
+    private Channel bind(
+            TransportContext local, EventLoopGroup group, ChannelGroup accepted, Map<NodeId, OutboundLink> links)
             throws IOException {
         Address address = settings.bindAddress(local.greeting().self().node());
         ChannelFuture bound = new ServerBootstrap()

@@ -251,8 +251,8 @@ public final class NettyTransportBuilder {
                 reconnectMillisMin,
                 reconnectMillisMax);
         boolean plainByDefault = tlsFiles == null && tlsMode == null;
-        return new NettyTransport(
-                new TransportSettings(bind, peers, limits, allocator, sockets, eventLoopGroup, loadTls(), plainByDefault));
+        return new NettyTransport(new TransportSettings(
+                bind, peers, limits, allocator, sockets, eventLoopGroup, loadTls(), plainByDefault));
     }
 
     private @Nullable TlsSettings loadTls() {

@@ -81,7 +81,8 @@ final class PeerRegistry {
             if (refusal != null) {
                 return refusal;
             }
-            registrations.put(node, new Registration(hello.self(), hello.boot(), hello.run(), newcomer.remote(), newcomer));
+            registrations.put(
+                    node, new Registration(hello.self(), hello.boot(), hello.run(), newcomer.remote(), newcomer));
         }
         if (old != null && old.connection() != null) {
             old.connection().displace();

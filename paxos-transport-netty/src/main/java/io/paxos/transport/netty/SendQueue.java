@@ -48,7 +48,9 @@ final class SendQueue {
     /** Removes and returns the frames that fit into the channel. The caller must call {@link #taken} for each. */
     List<OutboundLink.Outgoing> next() {
         List<OutboundLink.Outgoing> next = new ArrayList<>();
-        for (OutboundLink.Outgoing first = waiting.peek(); first != null && hasCapacityFor(first); first = waiting.peek()) {
+        for (OutboundLink.Outgoing first = waiting.peek();
+                first != null && hasCapacityFor(first);
+                first = waiting.peek()) {
             waiting.remove();
             inSocketBytes += first.bytes();
             next.add(first);

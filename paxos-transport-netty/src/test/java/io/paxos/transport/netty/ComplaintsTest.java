@@ -24,7 +24,8 @@ class ComplaintsTest {
     /** Close to the end of the range, since nanoTime may be anywhere in it. */
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - SECOND);
 
-    private final RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(ComplaintsTest.class), now::get);
+    private final RateLimitedLog complaints =
+            new RateLimitedLog(LoggerFactory.getLogger(ComplaintsTest.class), now::get);
 
     @AfterEach
     void stop() {

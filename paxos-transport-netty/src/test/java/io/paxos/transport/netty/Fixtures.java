@@ -59,7 +59,8 @@ final class Fixtures {
 
     /** Node n1 with the peers n2 and n3. */
     static TransportContext local(Transport.Receiver receiver, RateLimitedLog complaints) {
-        TransportLimits limits = new TransportLimits(FRAME_BYTES_MAX, 1 << 20, 256 << 10, 2, 1, 1_000, 3_000, 1_000, 10, 100);
+        TransportLimits limits =
+                new TransportLimits(FRAME_BYTES_MAX, 1 << 20, 256 << 10, 2, 1, 1_000, 3_000, 1_000, 10, 100);
         HandshakeInfo self = HandshakeInfo.of(introduction(1, 5), 1, NodeId.NONE, FRAME_BYTES_MAX);
         return new TransportContext(
                 self,
@@ -100,7 +101,8 @@ final class Fixtures {
 
     /** The welcome for n1 of a member that reads frame versions 1 to {@code versionMax}. */
     static byte[] welcomeOf(int number, long boot, int versionMax, int frameBytesMax) {
-        HandshakeInfo greeting = new HandshakeInfo(CLUSTER, member(number), boot, 9, N1, 0, 1, versionMax, frameBytesMax);
+        HandshakeInfo greeting =
+                new HandshakeInfo(CLUSTER, member(number), boot, 9, N1, 0, 1, versionMax, frameBytesMax);
         return ControlCodec.encode(new ControlFrame.Welcome(greeting));
     }
 

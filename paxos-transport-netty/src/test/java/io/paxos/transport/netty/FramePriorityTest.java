@@ -95,7 +95,8 @@ class FramePriorityTest {
         assertEquals(FramePriority.VALUES, of(notice(1, 1)));
         assertEquals(
                 FramePriority.VALUES,
-                FramePriority.of(new Message.ChosenValues(List.of(((Message.Accept) nine.message()).proposal()), 9), 60));
+                FramePriority.of(
+                        new Message.ChosenValues(List.of(((Message.Accept) nine.message()).proposal()), 9), 60));
     }
 
     /** Those of one session: the leader would take the later ones, and all would be sent again. */

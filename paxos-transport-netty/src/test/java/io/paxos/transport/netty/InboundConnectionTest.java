@@ -163,7 +163,9 @@ class InboundConnectionTest {
     @Test
     void aHelloThatDoesNotFitIsRefusedWithTheReasonAndNothingIsHeardAfterIt() {
         Map<HandshakeInfo, Reason> table = new LinkedHashMap<>();
-        table.put(HandshakeInfo.of(new Introduction(new ClusterId("other"), member(2), 3), 1, N1, 1), Reason.OTHER_CLUSTER);
+        table.put(
+                HandshakeInfo.of(new Introduction(new ClusterId("other"), member(2), 3), 1, N1, 1),
+                Reason.OTHER_CLUSTER);
         table.put(HandshakeInfo.of(introduction(2, 3), 1, N3, 1), Reason.WRONG_NODE);
         table.put(greeting(4, 3), Reason.UNKNOWN_NODE);
         table.put(greeting(1, 3), Reason.UNKNOWN_NODE);

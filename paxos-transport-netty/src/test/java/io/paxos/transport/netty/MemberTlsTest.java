@@ -231,7 +231,8 @@ class MemberTlsTest {
                 rejections.add(tlsRejected);
             }
         };
-        TransportContext local = Fixtures.local(frame -> {}, new RateLimitedLog(LoggerFactory.getLogger(getClass()), () -> 0));
+        TransportContext local =
+                Fixtures.local(frame -> {}, new RateLimitedLog(LoggerFactory.getLogger(getClass()), () -> 0));
         SslHandler tls = new SslHandler(
                 TlsCredentials.load(issue(N2_URI, -1, 30), () -> now).newEngine(true));
         EmbeddedChannel channel = new EmbeddedChannel(tls);

@@ -65,7 +65,8 @@ class OutboundLinkTest {
         CountDownLatch asked = new CountDownLatch(3);
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try {
-            RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(OutboundLinkTest.class), System::nanoTime);
+            RateLimitedLog complaints =
+                    new RateLimitedLog(LoggerFactory.getLogger(OutboundLinkTest.class), System::nanoTime);
             TransportContext local = Fixtures.local(frame -> {}, complaints);
             OutboundLink link = new OutboundLink(local, N2, new Address("127.0.0.1", 1), loops.next(), work -> {
                 asked.countDown();

@@ -109,7 +109,8 @@ class PeerConnectionTest {
         };
         InetAddress[] addresses = {InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), InetAddress.getLoopbackAddress()
         };
-        TransportContext local = Fixtures.local(frame -> {}, new RateLimitedLog(LoggerFactory.getLogger(getClass()), () -> 0));
+        TransportContext local =
+                Fixtures.local(frame -> {}, new RateLimitedLog(LoggerFactory.getLogger(getClass()), () -> 0));
         var loops = EventLoops.of(1, "connector", Sockets.NIO.ioHandlers());
         try (FakePeer peer = peer(() -> 1)) {
             Address address = new Address("two-addresses", peer.port());

@@ -17,8 +17,8 @@ import io.paxos.ClientGateway;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.endpoint.EndpointConnection;
-import io.paxos.transport.netty.client.endpoint.EndpointLimits;
 import io.paxos.transport.netty.client.endpoint.EndpointContext;
+import io.paxos.transport.netty.client.endpoint.EndpointLimits;
 import io.paxos.transport.netty.client.wire.HandshakeExecutor;
 import io.paxos.transport.netty.client.wire.TlsFactory;
 import io.paxos.transport.netty.connect.Address;
@@ -78,7 +78,8 @@ public final class NettyClientEndpoint implements AutoCloseable {
             @Nullable EventLoopGroup sharedGroup)
             throws IOException {
         String threadName = "paxos-" + gateway.node() + "-clients";
-        context = new EndpointContext(gateway, limits, new TreeMap<>(addresses), new RateLimitedLog(LOG, System::nanoTime));
+        context = new EndpointContext(
+                gateway, limits, new TreeMap<>(addresses), new RateLimitedLog(LOG, System::nanoTime));
         handshakes = new HandshakeExecutor(threadName);
         EventLoopGroup group =
                 sharedGroup != null ? sharedGroup : EventLoops.of(limits.ioThreads(), threadName, sockets.ioHandlers());
@@ -109,7 +110,8 @@ public final class NettyClientEndpoint implements AutoCloseable {
         return new NettyClientEndpointBuilder(Address.checked("bind", host, port, 0));
     }
 
-    private Channel bind(Address address, Sockets sockets, EventLoopGroup group, @Nullable TlsFactory tls) throws IOException {
+    private Channel bind(Address address, Sockets sockets, EventLoopGroup group, @Nullable TlsFactory tls)
+            throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
                 .channelFactory(sockets.listening())
@@ -146,7 +148,8 @@ public final class NettyClientEndpoint implements AutoCloseable {
         return bound.channel();
     }
 
-    private static void warnIfOpenToOthers(EndpointContext context, InetSocketAddress address, @Nullable TlsFactory tls) {
+    private static void warnIfOpenToOthers(
+            EndpointContext context, InetSocketAddress address, @Nullable TlsFactory tls) {
         if (tls == null && !address.getAddress().isLoopbackAddress()) {
             LOG.warn(
                     "{}: listening on {} without TLS: any host that reaches this port can read and change"

@@ -147,8 +147,9 @@ final class SessionRouter implements ClientSession.Port {
 
     @Override
     public String describeMissingHome() {
-        String problem =
-                links.stream().anyMatch(NodeConnection::isOpen) ? "no node accepted the command" : "no node could be reached";
+        String problem = links.stream().anyMatch(NodeConnection::isOpen)
+                ? "no node accepted the command"
+                : "no node could be reached";
         return problem + " within its deadline: " + describeAddresses();
     }
 }

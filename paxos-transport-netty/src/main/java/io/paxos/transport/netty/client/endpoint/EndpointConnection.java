@@ -15,8 +15,8 @@ import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
 import io.paxos.transport.netty.client.wire.ClientMessageKind;
 import io.paxos.transport.netty.client.wire.OutgoingFrames;
 import io.paxos.transport.netty.connect.FailureText;
-import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.ForeignProtocol;
+import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -441,8 +441,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     private void sendUpdates(ChannelHandlerContext ctx) {
         sendScheduled.set(false);
-        ResponsePacker answers =
-                new ResponsePacker(frames, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
+        ResponsePacker answers = new ResponsePacker(
+                frames, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
         for (Object next = updates.poll(); next != null; next = updates.poll()) {
             if (state == State.SERVING) {
                 pack(next, answers);

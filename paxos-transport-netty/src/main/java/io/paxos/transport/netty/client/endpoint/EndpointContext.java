@@ -31,7 +31,8 @@ public final class EndpointContext {
      *
      * @param addresses the client addresses of other nodes, as far as they are configured
      */
-    public EndpointContext(ClientGateway gateway, EndpointLimits limits, Map<NodeId, Address> addresses, RateLimitedLog warnings) {
+    public EndpointContext(
+            ClientGateway gateway, EndpointLimits limits, Map<NodeId, Address> addresses, RateLimitedLog warnings) {
         this.gateway = gateway;
         this.limits = limits;
         this.addresses = addresses;

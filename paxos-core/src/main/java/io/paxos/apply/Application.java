@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.Entry;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.OptionalLong;
+
+/** The driver's view of the application's state machine. The applying thread makes one call at a time. */
+@FunctionalInterface
+public interface Application {
+
+    /** Applies an entry and returns its result, never null. Any exception stops the node. */
+    byte[] apply(Entry entry);
+
+    /** Throws if the command must not enter the log. Unlike the other methods, any thread may call it at any time. */
+    default void validate(byte[] command) {}
+
+    /** The release of the state machine, from 0. Members compare results and digests only within one release. */
+    default int release() {
+        return 0;
+    }
+
+    /** Whether {@link #apply} never blocks and takes at most a few tens of microseconds. */
+    default boolean isQuick() {
+        return false;
+    }
+
+    /**
+     * Returns a hash of the state that is equal on all replicas, or empty. Called periodically, so it must be cheap.
+     */
+    default OptionalLong digest() {
+        return OptionalLong.empty();
+    }
+
+    /**
+     * Captures the current state.
+     *
+     * @throws UnsupportedOperationException if the application does not support snapshots, which disables them
+     */
+    default CapturedState capture() {
+        throw new UnsupportedOperationException("this application takes no snapshots");
+    }
+
+    /**
+     * Replaces the whole state with one that this member or another one captured.
+     *
+     * @throws IOException if the input is truncated or malformed
+     */
+    default void restore(DataInput in) throws IOException {
+        throw new UnsupportedOperationException("this application takes no snapshots");
+    }
+}

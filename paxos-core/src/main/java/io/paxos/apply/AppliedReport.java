@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.session.SessionResult;
+import java.util.List;
+
+/**
+ * The report that the driver receives after slots have been applied.
+ *
+ * @param slot the last applied slot
+ * @param bytes size of the values applied since the last report
+ * @param results results for this boot of the node's session, with consecutive sequence numbers
+ * @param gapExpected the expected sequence number if a command of that session arrived out of order; otherwise 0
+ * @param superseded whether a later boot of this node has opened its session, so this process must stop
+ * @param ownProcessId the process that opened the session of this boot; see {@link NodeProcesses#processOf}
+ * @param agreedTimeMillis agreed time at the slot
+ * @param nothingExpiresBeforeMillis the earliest agreed time at which a session can expire
+ * @param digests the state digests computed since the last report, in slot order
+ */
+public record AppliedReport(
+        long slot,
+        long bytes,
+        List<SessionResult> results,
+        long gapExpected,
+        boolean superseded,
+        long ownProcessId,
+        long agreedTimeMillis,
+        long nothingExpiresBeforeMillis,
+        List<StateDigest> digests) {
+
+    /** Whether the report concerns the node's session, so the driver must process it at once. */
+    public boolean isWaitedFor() {
+        return !results.isEmpty() || gapExpected != 0 || superseded;
+    }
+}

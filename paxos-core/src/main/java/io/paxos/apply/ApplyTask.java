@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.Founding;
+import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
+import io.paxos.model.SnapshotId;
+import io.paxos.session.SessionReceiver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** A task for the applying thread. Tasks run sequentially, so snapshots are captured and installed between slots. */
+public sealed interface ApplyTask {
+
+    /**
+     * Applies slots.
+     *
+     * @param chosen consecutive chosen slots
+     */
+    record Slots(List<Proposal> chosen) implements ApplyTask {}
+
+    /**
+     * Captures the state for a snapshot.
+     *
+     * @param founding the founding that the log belongs to
+     */
+    record Take(Founding founding) implements ApplyTask {}
+
+    /**
+     * Replaces the state with a snapshot.
+     *
+     * @param id a durable and verified snapshot
+     */
+    record Install(SnapshotId id) implements ApplyTask {}
+
+    /**
+     * Attaches a client session.
+     *
+     * @param session the session
+     * @param boot the boot number of the session's owner
+     * @param receiver receives the outcomes of its commands
+     */
+    record Attach(SessionId session, long boot, SessionReceiver receiver) implements ApplyTask {}
+
+    /**
+     * Detaches a client session.
+     *
+     * @param session the session
+     * @param receiver the attached receiver
+     */
+    record Detach(SessionId session, SessionReceiver receiver) implements ApplyTask {}
+
+    /**
+     * Looks up the status of a command.
+     *
+     * @param session the command's session
+     * @param boot the boot number of the session's owner
+     * @param sequence the command's sequence number
+     * @param answer receives the status on the applying thread
+     */
+    record StatusLookup(SessionId session, long boot, long sequence, Consumer<CommandStatus> answer)
+            implements ApplyTask {}
+
+    /**
+     * Runs reads. All slots that they must see were queued before this task.
+     *
+     * @param id identifies the task in its report
+     */
+    record Reads(long id, List<Ready> ready) implements ApplyTask {
+
+        /**
+         * A read that is ready to run.
+         *
+         * @param read the read
+         * @param leaseEndMillis when the lease that permits the read ends, by the driver's clock; 0 without a lease
+         * @param freshMillis when the state was last known to be current, by the same clock; -1 if unknown
+         */
+        public record Ready(ReadTask read, long leaseEndMillis, long freshMillis) {}
+
+        /**
+         * Runs the reads in order.
+         *
+         * @param applied the last applied slot
+         * @param clock reads the driver's clock directly, not the cached time of an iteration
+         */
+        public ReadBatchResult readAll(long applied, LongSupplier clock) {
+            List<ReadTask> again = new ArrayList<>();
+            for (Ready each : ready) {
+                ReadTask.Reader reader = each.read.reader();
+                reader.read();
+                long nowMillis = clock.getAsLong();
+                if (each.leaseEndMillis != 0 && nowMillis >= each.leaseEndMillis) {
+                    again.add(each.read); // the lease has ended, so another member may lead
+                } else {
+                    reader.answered(applied, ageOf(each, nowMillis));
+                }
+            }
+            return new ReadBatchResult(id, again);
+        }
+
+        private static long ageOf(Ready each, long nowMillis) {
+            return switch (each.read.kind()) {
+                case LINEARIZABLE, LEASED -> 0;
+                case AT_LEAST, LOCAL -> each.freshMillis < 0 ? -1 : Math.max(0, nowMillis - each.freshMillis);
+            };
+        }
+    }
+}

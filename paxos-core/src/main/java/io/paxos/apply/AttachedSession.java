@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A session attached to this node, with its undelivered results. Used only by the applying thread. */
+final class AttachedSession {
+
+    private final SessionId id;
+    private final long boot;
+    private final @Nullable SessionReceiver receiver;
+    private List<SessionResult> results = new ArrayList<>();
+    private long gap;
+
+    /** @param receiver null for the node's own session, whose results go to the driver */
+    AttachedSession(SessionId id, long boot, @Nullable SessionReceiver receiver) {
+        this.id = id;
+        this.boot = boot;
+        this.receiver = receiver;
+    }
+
+    SessionId id() {
+        return id;
+    }
+
+    long boot() {
+        return boot;
+    }
+
+    @Nullable
+    SessionReceiver receiver() {
+        return receiver;
+    }
+
+    boolean hasUpdates() {
+        return gap != 0 || !results.isEmpty();
+    }
+
+    void add(SessionResult result) {
+        results.add(result);
+    }
+
+    void gap(long due) {
+        gap = due;
+    }
+
+    /** Returns the results since the last call. The list is never modified again. */
+    List<SessionResult> takeResults() {
+        if (results.isEmpty()) {
+            return List.of();
+        }
+        List<SessionResult> taken = results;
+        results = new ArrayList<>(taken.size());
+        return taken;
+    }
+
+    /** Returns the expected sequence number if a gap occurred since the last call, otherwise 0. */
+    long takeGap() {
+        long due = gap;
+        gap = 0;
+        return due;
+    }
+}

@@ -1,0 +1,336 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.model.Proposal;
+import io.paxos.model.SessionId;
+import io.paxos.model.SnapshotId;
+import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
+import io.paxos.session.SessionResult.Status;
+import io.paxos.session.SessionTable;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies chosen slots in order. Checks each command against the session table, calls the state machine, and reports
+ * outcomes to the sessions attached to this node.
+ *
+ * <p>Every node applies the same log, so a session may attach to any node and results never travel between nodes. The
+ * node's own session is always attached, and its results go to the driver. Client results go directly to their
+ * receivers.
+ *
+ * <p>Only one thread may use it at a time. Any exception stops the node and leaves the failed slot unapplied. Nothing
+ * may be applied afterwards.
+ */
+public final class LogApplier {
+
+    private static final byte[] NO_RESULT = new byte[0];
+
+    private final Application application;
+    private final SessionId ownSession;
+    private final long ownBoot;
+    private final int release;
+    private final long digestEverySlots;
+    private final AttachedSession own;
+    private final AttachedSessions attached;
+    private SessionTable sessions = new SessionTable();
+    private NodeProcesses processes = new NodeProcesses();
+    private StateHashChain chain = new StateHashChain(0, true);
+
+    private long applied;
+    private long agreedTimeMillis;
+    private boolean broken;
+    private boolean superseded;
+    private List<StateDigest> digests = new ArrayList<>();
+
+    /** Reports a digest every {@link StateDigest#EVERY_SLOTS} slots. */
+    public LogApplier(Application application, SessionId ownSession, long ownBoot) {
+        this(application, ownSession, ownBoot, StateDigest.EVERY_SLOTS);
+    }
+
+    /**
+     * @param ownSession the session of this node
+     * @param ownBoot the boot number of this process
+     * @param digestEverySlots the number of slots between regular digests
+     */
+    public LogApplier(Application application, SessionId ownSession, long ownBoot, long digestEverySlots) {
+        this.application = application;
+        this.ownSession = ownSession;
+        this.ownBoot = ownBoot;
+        this.release = application.release();
+        this.digestEverySlots = digestEverySlots;
+        this.own = new AttachedSession(ownSession, ownBoot, null);
+        this.attached = new AttachedSessions(own);
+    }
+
+    /**
+     * Applies consecutive slots, notifies the receivers of attached sessions, and returns the report for the driver.
+     *
+     * @throws IllegalStateException if a slot is out of order, or this version does not support a command
+     * @throws ApplyFailedException if the state machine throws
+     */
+    public AppliedReport apply(List<Proposal> chosen) {
+        if (broken) {
+            throw new IllegalStateException("apply stopped permanently at slot " + (applied + 1));
+        }
+        broken = true;
+        long bytes = 0;
+        for (Proposal proposal : chosen) {
+            applySlot(proposal);
+            bytes += proposal.value().length();
+        }
+        broken = false;
+        AppliedReport report = new AppliedReport(
+                applied,
+                bytes,
+                own.takeResults(),
+                own.takeGap(),
+                superseded,
+                processes.processOf(ownSession, ownBoot),
+                agreedTimeMillis,
+                sessions.nothingExpiresBeforeMillis(),
+                takeDigests());
+        attached.notifyReceivers();
+        return report;
+    }
+
+    /** Returns the digests since the last call. The list is never modified again, because another thread reads it. */
+    private List<StateDigest> takeDigests() {
+        if (digests.isEmpty()) {
+            return List.of();
+        }
+        List<StateDigest> taken = digests;
+        digests = new ArrayList<>();
+        return taken;
+    }
+
+    private void applySlot(Proposal proposal) {
+        long slot = proposal.slot();
+        if (slot != applied + 1) {
+            throw new IllegalStateException("slot " + slot + " was passed to apply after slot " + applied);
+        }
+        Batch batch = Batch.decode(proposal.value());
+        if (batch.group() != 0 || batch.featureLevel() != 0) {
+            throw new IllegalStateException("slot " + slot + ": group " + batch.group() + " at feature level "
+                    + batch.featureLevel() + " is unknown to this version");
+        }
+        // Timestamps in the log can decrease. Leader A proposes time 400 in slot 12 and crashes. B, elected without A,
+        // proposes time 500 in slot 11 and crashes. C finds both votes and must propose them unchanged. Every replica
+        // takes the same maximum, so agreed time never decreases.
+        agreedTimeMillis = Math.max(agreedTimeMillis, batch.agreedTimeMillis());
+        sessions.timeIs(agreedTimeMillis);
+        List<Command> commands = batch.commands();
+        boolean nodeReturned = false;
+        for (int index = 0; index < commands.size(); index++) {
+            applyCommand(new Position(slot, index), commands.get(index));
+            nodeReturned |= isOpeningAfterRestart(commands.get(index));
+        }
+        chain.slot(slot, proposal.value().checksum());
+        applied = slot;
+        boolean intervalEnds = slot % digestEverySlots == 0;
+        if (intervalEnds || nodeReturned) {
+            digests.add(chain.digest(slot, release, application.digest()));
+        }
+        if (intervalEnds) {
+            chain.beginInterval();
+        }
+    }
+
+    /** The session of a client always has boot 1. */
+    private static boolean isOpeningAfterRestart(Command command) {
+        return command.kind() == Command.Kind.SESSION_OPEN && command.boot() > 1;
+    }
+
+    private void applyCommand(Position position, Command command) {
+        switch (command.kind()) {
+            case NO_OP, TICK -> {}
+            case SESSION_OPEN, COMMAND, SESSION_CLOSE -> judge(position, command);
+            case MEMBERSHIP, FEATURE_LEVEL ->
+                throw new IllegalStateException("position " + position + ": this version cannot apply " + command);
+        }
+    }
+
+    private void judge(Position position, Command command) {
+        SessionTable.Verdict verdict = sessions.judge(command, agreedTimeMillis);
+        chain.verdict(verdict);
+        if (command.kind() == Command.Kind.SESSION_OPEN && command.session().owner() != 0) {
+            processes.onOpening(command);
+        }
+        AttachedSession local = attached.find(command.session());
+        if (verdict == SessionTable.Verdict.APPLY) {
+            SessionResult result = take(position, command);
+            if (local != null && local.boot() == command.boot()) {
+                attached.result(local, result);
+            }
+            // A later boot means that another process runs on a copy of this directory and has replaced this one.
+            superseded |= local == own && command.boot() > ownBoot;
+        } else if (local != null && local.boot() == command.boot()) {
+            SessionResult refused = refusal(verdict, position, command);
+            if (refused != null) {
+                attached.result(local, refused);
+            } else if (verdict == SessionTable.Verdict.GAP || verdict == SessionTable.Verdict.NOT_OPEN) {
+                attached.gap(local, sessions.nextSequence(command.session(), command.boot()));
+            }
+        }
+    }
+
+    /** Executes a command that is the next in its session. */
+    private SessionResult take(Position position, Command command) {
+        if (command.kind() == Command.Kind.SESSION_CLOSE) {
+            if (command.session().owner() != 0) {
+                throw new IllegalStateException("position " + position + ": this version cannot apply " + command);
+            }
+            return sessions.closed(position, agreedTimeMillis);
+        }
+        byte[] result = command.kind() == Command.Kind.COMMAND ? call(position, command) : NO_RESULT;
+        chain.result(result);
+        return sessions.applied(position, result);
+    }
+
+    /**
+     * Returns the client's result for a skipped command, or null if it needs no answer or must be resent. A client
+     * sends commands only after its opening is confirmed, so a session that is not open has expired.
+     */
+    private @Nullable SessionResult refusal(SessionTable.Verdict verdict, Position position, Command command) {
+        if (command.session().owner() != 0) {
+            return null;
+        }
+        Status status =
+                switch (verdict) {
+                    case NOT_OPEN, CLOSED, TOO_LATE -> Status.EXPIRED;
+                    case TOO_MANY -> Status.REFUSED_TOO_MANY_SESSIONS;
+                    case COLLISION -> Status.COLLISION;
+                    case OUT_OF_RANGE -> Status.REFUSED_OUT_OF_RANGE;
+                    case DUPLICATE -> command.kind() == Command.Kind.SESSION_OPEN ? Status.APPLIED : null;
+                    case APPLY, GAP -> null;
+                };
+        return status == null ? null : new SessionResult(command.sequence(), status, position, NO_RESULT);
+    }
+
+    private byte[] call(Position position, Command command) {
+        byte[] result;
+        try {
+            result = application.apply(new Entry(position, agreedTimeMillis, command.session(), command.payload()));
+        } catch (Throwable thrown) {
+            throw new ApplyFailedException(position, thrown);
+        }
+        if (result == null) {
+            throw new IllegalStateException("position " + position + ": the state machine returned null");
+        }
+        return result;
+    }
+
+    // ---- sessions -------------------------------------------------------------------------------------------
+
+    /** Sends the receiver the session's current state, and then all later outcomes. Replaces any earlier receiver. */
+    public void attach(SessionId session, long boot, SessionReceiver receiver) {
+        AttachedSession fresh = new AttachedSession(session, boot, receiver);
+        attached.put(fresh);
+        reportSessionState(fresh, receiver);
+    }
+
+    /** Detaches the receiver. Does nothing if another receiver has replaced it. */
+    public void detach(SessionId session, SessionReceiver receiver) {
+        attached.remove(session, receiver);
+    }
+
+    private void reportSessionState(AttachedSession session, SessionReceiver receiver) {
+        receiver.attached(
+                sessions.nextSequence(session.id(), session.boot()), sessions.resultsOf(session.id(), session.boot()));
+    }
+
+    /** Returns the status of a command as of the last applied slot. */
+    public CommandStatus fateOf(SessionId session, long boot, long sequence) {
+        SessionTable.Fate fate = sessions.fateOf(session, boot, sequence);
+        if (fate != SessionTable.Fate.TOOK_EFFECT) {
+            return new CommandStatus(fate, null);
+        }
+        for (SessionResult kept : sessions.resultsOf(session, boot)) {
+            if (kept.sequence() == sequence) {
+                return new CommandStatus(fate, kept);
+            }
+        }
+        return new CommandStatus(fate, new SessionResult(sequence, Status.RESULT_GONE, null, NO_RESULT));
+    }
+
+    // ---- snapshots ------------------------------------------------------------------------------------------
+
+    /**
+     * Captures the state after the last applied slot, never inside a batch.
+     *
+     * @throws UnsupportedOperationException if the application does not support snapshots
+     */
+    public SnapshotContent capture() {
+        ByteArrayOutputStream table = new ByteArrayOutputStream();
+        try {
+            sessions.writeTo(new DataOutputStream(table));
+            processes.writeTo(new DataOutputStream(table));
+        } catch (IOException impossible) {
+            throw new IllegalStateException("a table in memory could not be written", impossible);
+        }
+        return new SnapshotContent(
+                applied, agreedTimeMillis, chain.value(), table.toByteArray(), application.capture());
+    }
+
+    /**
+     * Replaces the state in one step between slots. Skips a snapshot that is not newer than the applied state.
+     *
+     * @param snapshotChain see {@link SnapshotContent#chain}
+     * @param state the output of {@link CapturedState#writeTo}
+     * @throws IOException if the snapshot cannot be read completely; nothing may be applied afterwards
+     */
+    public InstallResult restore(SnapshotId id, long slotTimeMillis, long snapshotChain, byte[] table, DataInput state)
+            throws IOException {
+        if (broken) {
+            throw new IllegalStateException("apply stopped permanently at slot " + (applied + 1));
+        }
+        boolean older = id.slot() <= applied;
+        if (!older) {
+            broken = true;
+            DataInputStream tables = new DataInputStream(new ByteArrayInputStream(table));
+            sessions = SessionTable.readFrom(tables);
+            processes = NodeProcesses.readFrom(tables);
+            application.restore(state);
+            applied = id.slot();
+            agreedTimeMillis = slotTimeMillis;
+            chain = new StateHashChain(snapshotChain, applied % digestEverySlots == 0);
+            broken = false;
+            attached.forEachReceiver(this::reportSessionState);
+        }
+        return new InstallResult(
+                id,
+                older,
+                new RestorePoint(applied, agreedTimeMillis, id.bytes()),
+                sessions.nextSequence(ownSession, ownBoot),
+                sessions.resultsOf(ownSession, ownBoot),
+                sessions.nothingExpiresBeforeMillis(),
+                sessions.bootOf(ownSession) > ownBoot,
+                processes.processOf(ownSession, ownBoot));
+    }
+
+    /** Agreed time as of the last slot applied. */
+    public long agreedTimeMillis() {
+        return agreedTimeMillis;
+    }
+
+    /** Returns the last completely applied slot. */
+    public long applied() {
+        return applied;
+    }
+
+    /** Returns the number of sessions in the table. */
+    public int sessionCount() {
+        return sessions.size();
+    }
+}

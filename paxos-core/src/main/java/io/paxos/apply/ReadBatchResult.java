@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import java.util.List;
+
+/**
+ * The report that the driver receives after a group of reads has run.
+ *
+ * @param id the id of the {@link ApplyTask.ReadScheduler}
+ * @param again the reads that must be repeated, because their lease ended before they finished
+ */
+public record ReadBatchResult(long id, List<ReadTask> again) {}

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+/**
+ * The content of a snapshot.
+ *
+ * @param slot the last slot that the snapshot includes
+ * @param agreedTimeMillis agreed time at that slot
+ * @param chain the hash chain over all slots up to that one
+ * @param sessions the encoded session table
+ * @param state the application's state
+ */
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
+public record SnapshotContent(long slot, long agreedTimeMillis, long chain, byte[] sessions, CapturedState state) {}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+import io.paxos.snapshot.IncomingSnapshot;
+import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotReader;
+import io.paxos.snapshot.SnapshotStore;
+import io.paxos.snapshot.SnapshotWriter;
+import io.paxos.snapshot.WriteThrottle;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file operations behind {@code SnapshotPorts}. The caller chooses the thread and reports the results. Any thread
+ * may read. The other methods allow one thread at a time.
+ */
+public final class SnapshotFiles {
+
+    /**
+     * A part of a snapshot for another member.
+     *
+     * @param id the snapshot, or {@link SnapshotId#NONE} if this member does not have it
+     */
+    public record Piece(SnapshotId id, Value bytes) {
+
+        /** The answer for a snapshot that this member does not have. */
+        public static final Piece NONE = new Piece(SnapshotId.NONE, Value.of(new byte[0]));
+    }
+
+    private final SnapshotStore store;
+    private @Nullable IncomingSnapshot incoming;
+    private SnapshotId held = SnapshotId.NONE;
+
+    public SnapshotFiles(SnapshotStore store) {
+        this.store = store;
+    }
+
+    public SnapshotStore store() {
+        return store;
+    }
+
+    /** Returns the newest snapshot, or {@link SnapshotId#NONE}. */
+    public SnapshotId newest() {
+        List<SnapshotId> kept = store.kept();
+        return kept.isEmpty() ? SnapshotId.NONE : kept.get(kept.size() - 1);
+    }
+
+    /** Writes a captured state without pauses. */
+    public SnapshotId write(Founding founding, SnapshotContent capture) throws IOException {
+        return write(founding, capture, WriteThrottle.NONE);
+    }
+
+    /**
+     * Writes a captured state and makes it durable. After a failure, deletes the partial file and leaves the other
+     * snapshots unchanged.
+     *
+     * @param pace limits the speed of writing
+     */
+    public SnapshotId write(Founding founding, SnapshotContent capture, WriteThrottle pace) throws IOException {
+        SnapshotMeta meta = new SnapshotMeta(
+                founding.id(), founding.membership(), capture.slot(), capture.agreedTimeMillis(), capture.chain());
+        try (SnapshotWriter writer = store.create(meta, capture.sessions(), pace)) {
+            capture.state().writeTo(writer.state());
+            return writer.finish();
+        }
+    }
+
+    /** Reads a piece. Returns {@link Piece#NONE} if the snapshot does not exist. */
+    public Piece read(SnapshotReadRequest read) throws IOException {
+        List<SnapshotId> kept = store.kept();
+        SnapshotId wanted = read.wanted().isNone() ? newest() : read.wanted();
+        if (!kept.contains(wanted)) {
+            return Piece.NONE;
+        }
+        int length = (int) Math.min(read.length(), Math.max(0, wanted.bytes() - read.offset()));
+        return new Piece(wanted, Value.of(length == 0 ? new byte[0] : store.bytes(wanted, read.offset(), length)));
+    }
+
+    /** Protects the snapshot from deletion, if it exists, and releases the previously protected one. */
+    public void hold(SnapshotId id) {
+        SnapshotId before = held;
+        held = store.hold(id) ? id : SnapshotId.NONE;
+        if (!before.isNone()) {
+            store.release(before);
+        }
+    }
+
+    /**
+     * Restores the state machine if the snapshot is newer than the applied state. Runs on the apply thread.
+     *
+     * @param founding the expected founding, or null if a member of this node's founding has just sent the snapshot
+     * @throws IOException if the snapshot is unreadable, belongs to another founding, or is not read to its end. The
+     *     state may be incomplete, so the node must apply nothing afterwards
+     */
+    public InstallResult restore(SnapshotId id, @Nullable FoundingId founding, LogApplier sequence) throws IOException {
+        try (SnapshotReader reader = store.read(id)) {
+            SnapshotMeta meta = reader.meta();
+            if (founding != null && !founding.equals(meta.founding())) {
+                throw new IOException(
+                        "snapshot " + id + " is of founding " + meta.founding() + ", this directory is of " + founding);
+            }
+            InstallResult report =
+                    sequence.restore(id, meta.agreedTimeMillis(), meta.chain(), reader.sessions(), reader.state());
+            long left = report.older() ? 0 : reader.readToEnd();
+            if (left > 0) {
+                throw new IOException(
+                        "the state machine's restore left " + left + " bytes of snapshot " + id + " unread");
+            }
+            return report;
+        }
+    }
+
+    /** Starts or resumes receiving a snapshot, and ends any other transfer. Returns the number of stored bytes. */
+    public long receive(SnapshotId id) throws IOException {
+        stopReceiving();
+        IncomingSnapshot begun = store.receive(id);
+        incoming = begun;
+        return begun.offset();
+    }
+
+    /** Stores a piece. Returns false if the transfer of that snapshot has ended. */
+    public boolean store(SnapshotId id, long offset, Value piece) throws IOException {
+        IncomingSnapshot into = incoming;
+        if (into == null || !into.id().equals(id)) {
+            return false;
+        }
+        into.write(offset, piece.buffer());
+        return true;
+    }
+
+    /** Verifies the received snapshot and makes it durable. Returns false if its transfer has ended. */
+    public boolean finish(SnapshotId id) throws IOException {
+        IncomingSnapshot whole = incoming;
+        if (whole == null || !whole.id().equals(id)) {
+            return false;
+        }
+        whole.finish();
+        incoming = null;
+        return true;
+    }
+
+    /** Closes the incoming snapshot. Its file stays, so that the transfer can resume. */
+    public void stopReceiving() {
+        IncomingSnapshot begun = incoming;
+        if (begun != null) {
+            begun.close();
+            incoming = null;
+        }
+    }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import io.paxos.session.SessionTable;
+import java.util.OptionalLong;
+import java.util.zip.CRC32C;
+
+/**
+ * Hashes the applied values, the verdicts of the session table and the results of the state machine.
+ *
+ * <p>Members compare the hashes of the current <em>interval</em>: the slots since the last regular comparison. The
+ * <em>chain</em> covers all slots. It only goes into snapshots, because members of frame version 1 continue it from
+ * there and compare it among themselves. Its computation must not change.
+ */
+final class StateHashChain {
+
+    private final CRC32C results = new CRC32C();
+    private long value;
+    private long intervalLog;
+    private long intervalResults;
+    private boolean intervalComplete;
+
+    /**
+     * @param value the chain so far
+     * @param atIntervalStart whether the next slot is the first of its interval
+     */
+    StateHashChain(long value, boolean atIntervalStart) {
+        this.value = value;
+        this.intervalComplete = atIntervalStart;
+    }
+
+    void verdict(SessionTable.Verdict verdict) {
+        results.update(verdict.code());
+        intervalLog = 31 * intervalLog + verdict.code();
+    }
+
+    void result(byte[] result) {
+        results.update(result, 0, result.length);
+    }
+
+    /** Ends a slot whose value has this checksum. */
+    void slot(long slot, int checksum) {
+        value = mix(mix(value, slot), ((long) checksum << 32) | results.getValue());
+        intervalLog = mix(intervalLog, checksum);
+        intervalResults = mix(intervalResults, results.getValue());
+        results.reset();
+    }
+
+    long value() {
+        return value;
+    }
+
+    /** Returns the hashes to compare. Omits those of the interval if a snapshot replaced some of its slots. */
+    StateDigest digest(long slot, int release, OptionalLong state) {
+        return intervalComplete
+                ? new StateDigest(slot, release, OptionalLong.of(intervalLog), OptionalLong.of(intervalResults), state)
+                : new StateDigest(slot, release, OptionalLong.empty(), OptionalLong.empty(), state);
+    }
+
+    void beginInterval() {
+        intervalLog = 0;
+        intervalResults = 0;
+        intervalComplete = true;
+    }
+
+    /** Steele, Lea and Flood, Fast Splittable Pseudorandom Number Generators (2014): the finalizer. */
+    private static long mix(long hash, long more) {
+        long z = (hash ^ more) + 0x9e3779b97f4a7c15L;
+        z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
+        z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
+        return z ^ (z >>> 31);
+    }
+}

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Everything that runs in log order: the session table, the state machine, reads, and the capture and installation of
+ * snapshots. Start with {@link io.paxos.apply.LogApplier}, which only the applying thread uses.
+ *
+ * <p>In: chosen slots without gaps, and tasks that run between two slots. Out: results, hashes and captured state.
+ *
+ * <p>What must never happen here: applying a command twice or out of order; using a clock, thread or socket; reaching a
+ * file other than through the snapshot store.
+ */
+@NullMarked
+package io.paxos.apply;
+
+import org.jspecify.annotations.NullMarked;

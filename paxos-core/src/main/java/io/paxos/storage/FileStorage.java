@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.storage;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A directory of a file system, accessed through {@link FileChannel}. It avoids memory mapping, which reports I/O
+ * errors as signals.
+ */
+public final class FileStorage implements Storage {
+
+    /** File systems that need free space even to overwrite existing bytes. */
+    private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs", "apfs", "nilfs2");
+
+    private final Path configuredPath;
+    private final Path directory;
+    private final boolean directWrites;
+    private volatile @Nullable DirectoryLock lock;
+    private volatile @Nullable FileStore fileStore;
+
+    /** Creates a storage that uses direct writes where possible. */
+    public FileStorage(Path directory) {
+        this(directory, true);
+    }
+
+    /**
+     * Creates a storage without opening any file.
+     *
+     * @param directory created by {@link #lock} if it is missing
+     * @param directWrites whether block writes bypass the page cache on ext4 and xfs
+     */
+    public FileStorage(Path directory, boolean directWrites) {
+        this.configuredPath = directory;
+        this.directory = directory.toAbsolutePath().normalize();
+        this.directWrites = directWrites;
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+        if (Files.notExists(directory)) {
+            WorkingDirectory.resolve(configuredPath);
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Override
+    public StorageFile create(String name) throws IOException {
+        return new ChannelFile(FileChannel.open(
+                directory.resolve(name),
+                StandardOpenOption.CREATE_NEW,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.READ));
+    }
+
+    @Override
+    public StorageFile open(String name) throws IOException {
+        Path file = directory.resolve(name);
+        try {
+            return new ChannelFile(FileChannel.open(file, StandardOpenOption.READ));
+        } catch (FileSystemException failed) {
+            // Java hides the error number. Missing and forbidden files have subclasses, and a bad inode fails stat too.
+            boolean isShortage = failed.getClass() == FileSystemException.class && Files.isRegularFile(file);
+            throw isShortage ? new ResourceShortageException(failed) : failed;
+        }
+    }
+
+    @Override
+    public StorageFile openToWrite(String name) throws IOException {
+        return new ChannelFile(
+                FileChannel.open(directory.resolve(name), StandardOpenOption.WRITE, StandardOpenOption.READ));
+    }
+
+    @Override
+    public StorageFile openInBlocks(String name) throws IOException {
+        // A file that cannot be opened at all is an error, and no reason to give up direct writes.
+        StorageFile buffered = openToWrite(name);
+        DirectFile direct = directWrites ? DirectFile.openIfPossible(directory.resolve(name)) : null;
+        if (direct == null) {
+            return buffered;
+        }
+        buffered.close();
+        return direct;
+    }
+
+    @Override
+    public @Nullable FileStatus status(String name) throws IOException {
+        return FileStatus.of(directory.resolve(name));
+    }
+
+    @Override
+    public boolean isCopyOnWrite() {
+        FileStore store = fileStore();
+        return store != null && COPY_ON_WRITE.contains(store.type());
+    }
+
+    @Override
+    public long usableBytes() throws IOException {
+        FileStore store = fileStore();
+        return store == null ? 0 : store.getUsableSpace();
+    }
+
+    /** Caches the result, because the lookup needs a descriptor. Returns null if the mount table cannot be read. */
+    private @Nullable FileStore fileStore() {
+        if (fileStore == null) {
+            try {
+                fileStore = Files.getFileStore(directory);
+            } catch (IOException unknown) {
+                return null;
+            }
+        }
+        return fileStore;
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        Files.delete(directory.resolve(name));
+    }
+
+    @Override
+    public void force() throws IOException {
+        DirectoryLock held = lock;
+        if (held != null && held.isOpen()) {
+            held.forceDirectory();
+        } else {
+            force(directory);
+        }
+    }
+
+    /** Makes the directory's entries durable. Linux allows this through a read-only channel. */
+    private static void force(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            new ChannelFile(channel).force(true);
+        }
+    }
+
+    @Override
+    public Closeable lock(String name) throws IOException {
+        WorkingDirectory.resolve(configuredPath);
+        makeDirectories(directory);
+        DirectoryLock acquired = DirectoryLock.acquire(directory, name);
+        lock = acquired;
+        return acquired;
+    }
+
+    @Override
+    public void renewLock() throws IOException {
+        DirectoryLock held = lock;
+        if (held == null || !held.isOpen()) {
+            throw new IOException("it is not locked");
+        }
+        held.renew();
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Briefly takes a shared lock, which also works on a read-only mount. A node that starts at that moment is
+     * refused.
+     */
+    @Override
+    public boolean isLocked(String name) throws IOException {
+        return DirectoryLock.isHeld(directory, name);
+    }
+
+    /** Creates the directory and its missing parents, and makes each new entry durable. */
+    private static void makeDirectories(Path wanted) throws IOException {
+        if (Files.isDirectory(wanted)) {
+            return;
+        }
+        Path parent = wanted.getParent();
+        if (parent != null) {
+            makeDirectories(parent);
+        }
+        Files.createDirectories(wanted); // tolerates another node that creates a shared parent at the same time
+        if (parent != null) {
+            force(parent);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return directory.toString();
+    }
+}

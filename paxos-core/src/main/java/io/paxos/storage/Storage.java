@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.storage;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One flat directory of files, on a disk or simulated. Any thread may call its methods.
+ *
+ * <p>A crash may undo any sector that no {@link StorageFile#force} covered. It may also undo any create, rename or
+ * delete that no {@link #force} covered. A rename is atomic.
+ */
+public interface Storage {
+
+    /** Returns all file names in ascending order, or none if the directory does not exist. */
+    List<String> list() throws IOException;
+
+    /** Creates an empty file for reading and writing. Fails if the file exists. */
+    StorageFile create(String name) throws IOException;
+
+    /**
+     * Opens an existing file for reading.
+     *
+     * @throws ResourceShortageException if the file is intact and a later attempt may succeed
+     */
+    StorageFile open(String name) throws IOException;
+
+    /** Opens an existing file for reading and writing. */
+    StorageFile openToWrite(String name) throws IOException;
+
+    /** Creates an empty file, and opens it like {@link #openInBlocks}. */
+    default StorageFile createInBlocks(String name) throws IOException {
+        create(name).close();
+        return openInBlocks(name);
+    }
+
+    /**
+     * Like {@link #openToWrite}, but the file may require {@linkplain StorageFile#blockBytes block writes}, which can
+     * be faster.
+     */
+    StorageFile openInBlocks(String name) throws IOException;
+
+    /** Renames a file atomically, and replaces any file with the new name. */
+    void rename(String from, String to) throws IOException;
+
+    /** Deletes an existing file. */
+    void delete(String name) throws IOException;
+
+    /** Makes all earlier creates, renames and deletes durable. */
+    void force() throws IOException;
+
+    /**
+     * Locks the directory exclusively, and creates it if it is missing. The lock lasts until the result is closed or
+     * the process ends.
+     *
+     * @param name the name of the lock file
+     * @throws DirectoryLockedException if this process or another one holds the lock
+     */
+    Closeable lock(String name) throws IOException;
+
+    /**
+     * Returns whether any process holds the lock. The default briefly takes it. An implementation on a disk must not
+     * change any file.
+     */
+    default boolean isLocked(String name) throws IOException {
+        try {
+            lock(name).close();
+            return false;
+        } catch (DirectoryLockedException held) {
+            return true;
+        }
+    }
+
+    /**
+     * Confirms the lock that {@link #lock} took, and takes it again if the operating system has dropped it.
+     *
+     * @throws IOException if the lock is lost
+     */
+    default void renewLock() throws IOException {}
+
+    /** Returns the attributes of a file, or null if it does not exist. On a disk this needs no file descriptor. */
+    default @Nullable FileStatus status(String name) throws IOException {
+        if (!list().contains(name)) {
+            return null;
+        }
+        try (StorageFile file = open(name)) {
+            return new FileStatus(null, null, file.size());
+        }
+    }
+
+    /** Returns whether overwriting needs free space, as on btrfs and ZFS. Written zeros reserve nothing there. */
+    default boolean isCopyOnWrite() {
+        return false;
+    }
+
+    /** Returns the free space of the file system in bytes, or 0 if it is unknown. */
+    default long usableBytes() throws IOException {
+        return 0;
+    }
+
+    /** Returns the location, for messages. */
+    @Override
+    String toString();
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.apply;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.session.SessionTable;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** The expected values follow from {@code docs/snapshot-format.md} and {@code docs/wire-format.md}. Never change them. */
+class StateHashChainTest {
+    @Test
+    void hashesFollowTheDocumentedFormulas() {
+        StateHashChain chain = new StateHashChain(0, true);
+        chain.verdict(SessionTable.Verdict.APPLY);
+        chain.result(new byte[] {7, 8});
+        chain.verdict(SessionTable.Verdict.DUPLICATE);
+        chain.slot(1, 0x89abcdef);
+        chain.slot(2, 5);
+
+        assertEquals(0x9a702a2df14cc33cL, chain.value());
+        assertEquals(
+                new StateDigest(
+                        2,
+                        0,
+                        OptionalLong.of(0xf5851e0e1d33f8e4L),
+                        OptionalLong.of(0xa86b2166c10a869bL),
+                        OptionalLong.empty()),
+                chain.digest(2, 0, OptionalLong.empty()));
+    }
+}
