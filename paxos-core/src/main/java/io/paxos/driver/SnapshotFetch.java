@@ -84,6 +84,9 @@ final class SnapshotFetch {
     private long budgetMillis;
     private long budgetBytes;
 
+    /** The part of the budget below one byte, in thousandths. */
+    private long budgetFraction;
+
     /** Outstanding requests by offset. {@link #arrived} holds the pieces that wait for an earlier one. */
     private final TreeMap<Long, Asked> asked = new TreeMap<>();
 
@@ -203,13 +206,18 @@ final class SnapshotFetch {
         }
         if (state == State.ASKING && piece.nonce() == nonce) {
             onSourceSnapshot(piece, nowMillis);
+        } else if (state == State.FETCHING && piece.id().isNone()) {
+            // This answer has no offset, so only its nonce identifies the request.
+            if (asked.values().stream().anyMatch(request -> request.nonces().contains(piece.nonce()))) {
+                ask(next(source), nowMillis);
+            }
         } else if (state == State.FETCHING) {
             Asked request = asked.get(piece.offset());
             if (request == null || !request.nonces().contains(piece.nonce())) {
                 return;
             }
             if (!piece.id().equals(id) || piece.piece().length() == 0) {
-                ask(next(source), nowMillis); // the source has deleted the snapshot
+                ask(next(source), nowMillis); // the source cannot serve this snapshot
                 return;
             }
             asked.remove(piece.offset());
@@ -270,6 +278,9 @@ final class SnapshotFetch {
 
     private void requestMore(long nowMillis) {
         refillBudget(nowMillis);
+        if (asked.isEmpty()) {
+            progressMillis = nowMillis; // a wait for the rate limit or the disk is no silence of the source
+        }
         while (state == State.FETCHING
                 && nextOffset < id.bytes()
                 && asked.size() + arrived.size() + piecesStoring() < options.piecesMax()
@@ -293,7 +304,9 @@ final class SnapshotFetch {
         long passed = Math.min(1_000, nowMillis - budgetMillis);
         budgetMillis = nowMillis;
         long burstBytesMax = Math.max(options.pieceBytes(), options.bytesPerSecond() / 10);
-        budgetBytes = Math.min(burstBytesMax, budgetBytes + passed * options.bytesPerSecond() / 1_000);
+        long earned = budgetFraction + passed * options.bytesPerSecond();
+        budgetFraction = earned % 1_000;
+        budgetBytes = Math.min(burstBytesMax, budgetBytes + earned / 1_000);
     }
 
     private void store() {

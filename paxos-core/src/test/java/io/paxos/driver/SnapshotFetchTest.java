@@ -360,4 +360,32 @@ class SnapshotFetchTest {
         }
         assertTrue(stored >= 4_000 && stored <= 7_000, "stored " + stored + " bytes in half a second");
     }
+
+    @Test
+    void aSourceThatHasDeletedTheSnapshotIsLeftAtOnce() {
+        List<Asked> first = begun();
+        fetch.onPiece(B, piece(first.get(0), TEN), 3);
+        hasNot(first.get(0), 4);
+        assertEquals(List.of(), takeAsked(), "that request is already answered");
+        hasNot(first.get(1), 4);
+        assertEquals(List.of(C), takeAsked().stream().map(Asked::whom).toList());
+    }
+
+    @Test
+    void aVeryLowRateStillCompletesFromOneSource() {
+        SnapshotFetch slow = fetch(50);
+        slow.needed(B, 25, 3, 0);
+        slow.onPiece(B, piece(takeAsked().get(0), TEN), 0);
+        slow.stored(TEN, 0, 0);
+        for (long now = 0; now <= 200_000 && !slow.isInstalling(); now += 10) {
+            List<Asked> inFlight = takeAsked();
+            slow.onTime(now);
+            for (Asked each : inFlight) {
+                assertEquals(B, each.whom());
+                slow.onPiece(B, piece(each, TEN), now);
+                slow.stored(TEN, each.request().offset() + 1_000, now);
+            }
+        }
+        assertTrue(slow.isInstalling());
+    }
 }
