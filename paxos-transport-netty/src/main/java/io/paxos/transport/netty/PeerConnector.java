@@ -14,6 +14,7 @@ import io.paxos.transport.netty.connect.EventLoops;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.connect.ReconnectBackoff;
 import io.paxos.transport.netty.guard.RateLimitedLog;
+import io.paxos.transport.netty.guard.TlsHandshakeLimit;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
+import io.paxos.transport.netty.guard.TlsHandshakeLimit;
 
 /**
  * Adds TLS to an accepted connection if its first byte begins a TLS handshake. A silent connection costs no TLS engine.

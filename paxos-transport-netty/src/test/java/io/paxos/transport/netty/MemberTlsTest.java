@@ -28,6 +28,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.guard.RateLimitedLog;
+import io.paxos.transport.netty.guard.TlsHandshakeLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -131,8 +131,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
                         }
                         KeepAlive.CLIENTS.applyTo(channel);
                         if (tls != null) {
-                            channel.pipeline()
-                                    .addLast(handshakes.newHandler(channel, tls.newEngine(channel.alloc(), "", 0)));
+                            handshakes.addTls(channel, tls.newEngine(channel.alloc(), "", 0));
                         }
                         channel.pipeline().addLast(new EndpointConnection(context));
                     }

@@ -256,7 +256,7 @@ final class NodeConnection {
                         KeepAlive.CLIENTS.applyTo(opened);
                         if (tls != null) {
                             SSLEngine engine = tls.newEngine(opened.alloc(), address.host(), address.port());
-                            opened.pipeline().addLast(handshakes.newHandler(opened, engine));
+                            handshakes.addTls(opened, engine);
                         }
                         opened.pipeline().addLast(new Connection());
                     }

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client.wire;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.paxos.transport.netty.connect.EventLoops;
+import io.paxos.transport.netty.guard.TlsHandshakeLimit;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +36,8 @@ public final class HandshakeExecutor {
         pool.allowCoreThreadTimeOut(true);
     }
 
-    /** Creates the TLS handler of a channel. The caller must limit the duration of the handshake. */
-    public SslHandler newHandler(Channel channel, SSLEngine engine) {
+    /** Appends TLS to the channel's pipeline. The caller must limit the duration of the handshake. */
+    public void addTls(Channel channel, SSLEngine engine) {
         AtomicReference<@Nullable Runnable> lastTask = new AtomicReference<>();
         channel.closeFuture().addListener(closed -> pool.remove(lastTask.get()));
         SslHandler handler = new SslHandler(engine, task -> {
@@ -44,7 +45,7 @@ public final class HandshakeExecutor {
             pool.execute(task);
         });
         handler.setHandshakeTimeoutMillis(0);
-        return handler;
+        channel.pipeline().addLast(new TlsHandshakeLimit(handler), handler);
     }
 
     /** Ends the threads. Call it after the channels are closed. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty;
+package io.paxos.transport.netty.guard;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,13 +11,13 @@ import javax.net.ssl.SSLException;
  * Limits the bytes that a connection may send before its TLS handshake is complete. Netty buffers all input without a
  * limit while a handshake task waits for its thread.
  */
-final class TlsHandshakeLimit extends ChannelInboundHandlerAdapter {
-    static final int BYTES_MAX = 128 << 10;
+public final class TlsHandshakeLimit extends ChannelInboundHandlerAdapter {
+    public static final int BYTES_MAX = 128 << 10;
 
     private final SslHandler handler;
     private long bytesRead;
 
-    TlsHandshakeLimit(SslHandler handler) {
+    public TlsHandshakeLimit(SslHandler handler) {
         this.handler = handler;
     }
 
