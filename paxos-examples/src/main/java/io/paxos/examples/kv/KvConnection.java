@@ -144,12 +144,13 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         return action instanceof Action.Watch watch ? watch.command() : null;
     }
 
+    /** Returns the size of the request, plus the reservation for its reply. */
     private static int bytesOf(Action action) {
         if (action instanceof Action.Commit commit) {
             return commit.bytes();
         }
         KvCommand command = commandOf(action);
-        return command == null ? 0 : command.encodedLength();
+        return command == null ? 0 : command.encodedLength() + ReplyReservation.bytesFor(command);
     }
 
     /** A request gets a lane of its own if later requests need its result, or could overtake it. */

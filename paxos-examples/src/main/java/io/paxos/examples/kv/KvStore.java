@@ -24,6 +24,15 @@ final class KvStore {
     /** Maximum size of the values in the reply to {@code MGET}, {@code KEYS} or {@code EXEC}, in bytes. */
     static final int REPLY_BYTES_MAX = 4 << 20;
 
+    /**
+     * Maximum number of {@code KEYS} and {@code SCAN} commands in a logged transaction. Each may visit all keys, on
+     * every node and in every replay. The limit is part of the log format.
+     */
+    static final int LISTINGS_MAX = 16;
+
+    private static final byte[] TOO_MANY_LISTINGS =
+            RespReply.error("EXECABORT a transaction that writes or watches may contain at most " + LISTINGS_MAX
+                    + " KEYS and SCAN commands");
     private static final byte[] REPLY_OMITTED = RespReply.error("APPLIED reply omitted: EXEC returns at most 4 MiB");
     private static final byte[] OK = RespReply.status("OK");
     private static final byte[] NULL = RespReply.bulk((byte[]) null);
@@ -94,6 +103,10 @@ final class KvStore {
         } catch (CorruptCommandException e) {
             return RespReply.error("EXECABORT corrupt transaction: " + e.getMessage());
         }
+        if (!transaction.operation().isRead()
+                && parts.stream().filter(KvStore::listsKeys).count() > LISTINGS_MAX) {
+            return TOO_MANY_LISTINGS;
+        }
         if (parts.stream().anyMatch(part -> part.operation() == Operation.UNCHANGED && !isUnchanged(part))) {
             return RespReply.nullArray();
         }
@@ -110,6 +123,10 @@ final class KvStore {
             }
         }
         return RespReply.array(replies);
+    }
+
+    private static boolean listsKeys(KvCommand command) {
+        return command.operation() == Operation.KEYS || command.operation() == Operation.SCAN;
     }
 
     private boolean isUnchanged(KvCommand condition) {

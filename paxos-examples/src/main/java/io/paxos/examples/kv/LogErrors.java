@@ -34,7 +34,7 @@ final class LogErrors {
     static byte[] replyToRead(@Nullable Throwable failure) {
         Throwable cause = unwrapped(failure);
         if (cause instanceof OverloadedException) {
-            return RespReply.error("OVERLOADED too many reads wait: " + cause.getMessage());
+            return RespReply.error("OVERLOADED too many reads are waiting: " + cause.getMessage());
         }
         if (cause instanceof NodeClosedException) {
             return RespReply.error("CLOSING this node is closing: " + cause.getMessage());
@@ -43,10 +43,10 @@ final class LogErrors {
             return RespReply.error("FAILED this node failed: " + cause.getMessage());
         }
         if (cause instanceof PaxosException) {
-            return RespReply.error("TRYAGAIN nothing was read: " + cause.getMessage());
+            return RespReply.error("TRYAGAIN the read failed: " + cause.getMessage());
         }
         LOG.error("a read failed with an unexpected exception", cause);
-        return RespReply.error("ERR nothing was read: " + cause);
+        return RespReply.error("ERR the read failed: " + cause);
     }
 
     private static @Nullable Throwable unwrapped(@Nullable Throwable failure) {
@@ -62,7 +62,7 @@ final class LogErrors {
             return RespReply.error("TRYAGAIN no leader, not applied: " + cause.getMessage());
         }
         if (cause instanceof OverloadedException) {
-            return RespReply.error("OVERLOADED too much in flight, not applied: " + cause.getMessage());
+            return RespReply.error("OVERLOADED too many writes are in flight, not applied: " + cause.getMessage());
         }
         if (cause instanceof CommandTooLargeException) {
             return RespReply.error("ERR command is too large: " + cause.getMessage());

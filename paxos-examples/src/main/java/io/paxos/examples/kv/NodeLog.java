@@ -28,8 +28,8 @@ final class NodeLog implements KvLog, AutoCloseable {
     private static final long POLL_MILLIS = 10;
 
     /** This is not {@code LOADING}, because an earlier attempt with the same number may have taken effect. */
-    private static final byte[] STARTING_ONCE = RespReply.error(
-            "UNKNOWN whether it took effect: this node is reading its log; send the same again, to any node");
+    private static final byte[] STARTING_ONCE =
+            RespReply.error("UNKNOWN this node is reading its log; retry with the same number on any node");
 
     /** {@code logEnd} is the last slot that was known chosen at startup. */
     private record Running(PaxosNode node, OnceSessions once, UpgradeGuard upgrade, ExpiryTicker expiry, long logEnd) {}
@@ -162,7 +162,7 @@ final class NodeLog implements KvLog, AutoCloseable {
                 .thenCompose(basic -> basic.value()
                         ? afterEnabling(current, () -> current.once.submit(command))
                         : current.once.submit(command))
-                .exceptionally(failure -> OnceErrors.unknown(command));
+                .exceptionally(LogErrors::replyToRead);
     }
 
     @Override

@@ -11,7 +11,7 @@ final class OnceErrors {
     /** The command took effect, and its reply is no longer stored. */
     static byte[] answerGone(OnceName name, long sequence, long last) {
         return RespReply.error("APPLIED sequence " + sequence + " of client '" + name.client()
-                + "' was applied before, and its answer is no longer stored; the last one applied is " + last);
+                + "' was applied before, and its reply is no longer stored; the last applied sequence is " + last);
     }
 
     /** The client skipped a number. */
@@ -23,20 +23,20 @@ final class OnceErrors {
     /** An unknown client sent a number above 1. */
     static byte[] noSession(OnceCommand command) {
         return RespReply.error("EXPIRED client '" + command.client() + "' is not known, sequence " + command.sequence()
-                + " is not applied: it has sent nothing for too long, or never sent 1. Begin with 1, under a new name");
+                + " is not applied: the name has expired or never sent sequence 1. Start at 1 with a new name");
     }
 
     /** The session expired while the command was in flight. */
     static byte[] expired(OnceCommand command) {
-        return RespReply.error("EXPIRED client '" + command.client() + "' has sent nothing for too long, sequence "
-                + command.sequence() + " is not applied now. Begin with 1, under a new name");
+        return RespReply.error("EXPIRED client '" + command.client() + "' was idle for too long, sequence "
+                + command.sequence() + " is not applied by this attempt. Start at 1 with a new name");
     }
 
     /** The session expired, and an installed snapshot hides whether the command took effect first. */
     static byte[] expiredUnseen(OnceCommand command) {
         return RespReply.error("UNKNOWN sequence " + command.sequence() + " of client '" + command.client()
                 + "' may have been applied. The name has expired, so the outcome is lost."
-                + " Begin with 1, under a new name");
+                + " Start at 1 with a new name");
     }
 
     static byte[] tooMany(OnceCommand command) {
@@ -53,6 +53,6 @@ final class OnceErrors {
     /** The outcome is unknown. The client may send the same number to any node, and it takes effect once. */
     static byte[] unknown(OnceCommand command) {
         return RespReply.error("UNKNOWN sequence " + command.sequence() + " of client '" + command.client()
-                + "' may have been applied; send the same again, to any node");
+                + "' may have been applied; retry with the same number on any node");
     }
 }

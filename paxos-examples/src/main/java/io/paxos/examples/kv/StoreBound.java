@@ -22,7 +22,7 @@ record StoreBound(long bytesMax) {
     byte @Nullable [] refusal(byte[] command, long storeBytes) {
         return storeBytes < bytesMax || !KvCommand.mayGrow(command)
                 ? null
-                : RespReply.error("OOM command not allowed: keys and values take " + storeBytes
-                        + " bytes, the bound of this node is " + bytesMax + ", delete some first");
+                : RespReply.error("OOM command not allowed: the store uses " + storeBytes
+                        + " bytes, --store-bytes-max is " + bytesMax + ", delete keys or raise it");
     }
 }

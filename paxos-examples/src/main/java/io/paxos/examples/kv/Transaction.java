@@ -136,7 +136,7 @@ final class Transaction {
         }
         List<Action.Watch> conditions = watches;
         List<byte[]> queued = commands;
-        return new Action.Commit(() -> conditional(conditions, queued), bytes);
+        return new Action.Commit(() -> conditional(conditions, queued), bytes + ReplyReservation.bytesForParts(queued));
     }
 
     private static KvCommand conditional(List<Action.Watch> watches, List<byte[]> commands) {

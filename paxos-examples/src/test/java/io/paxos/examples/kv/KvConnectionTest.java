@@ -36,9 +36,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Uses real sockets and the real store. The test decides when the in-memory log completes a request. */
 class KvConnectionTest {
@@ -295,6 +298,33 @@ class KvConnectionTest {
         ByteBuf out = channel.readOutbound();
         assertEquals("$1\r\nv\r\n$500000\r\n", out.toString(0, 16, StandardCharsets.ISO_8859_1));
         out.release();
+        channel.finishAndReleaseAll();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GETEX k EX 9, 64",
+        "GETDEL k, 64",
+        "GETSET k v, 64",
+        "ONCE me 1 GETDEL k, 64",
+        "MULTI;INCR n;MGET k k;EXEC, 8",
+        "WATCH k;MULTI;MGET k k;EXEC, 8",
+        "SET k v EX 9, 512",
+        "MULTI;INCR n;EXPIRE n 9;EXEC, 128"
+    })
+    void connectionAcceptsFewerWritesIfTheirRepliesMayBeLarge(String requests, int expected) {
+        byHand = true;
+        EmbeddedChannel channel = new EmbeddedChannel(new KvConnection(table(), log));
+        int accepted = 0;
+        for (; channel.config().isAutoRead(); accepted++) {
+            for (String request : requests.split(";", -1)) {
+                List<byte[]> words = Stream.of(request.split(" "))
+                        .map(KvConnectionTest::bytes)
+                        .toList();
+                channel.pipeline().fireChannelRead(new RespRequest.Call(words));
+            }
+        }
+        assertEquals(expected, accepted);
         channel.finishAndReleaseAll();
     }
 

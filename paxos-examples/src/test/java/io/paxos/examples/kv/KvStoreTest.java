@@ -105,8 +105,8 @@ class KvStoreTest {
                 KvCommand.of(Operation.CAS, bytes("b"), bytes("1"), bytes("2")),
                 KvCommand.add(bytes("b"), 1))) {
             assertEquals(
-                    "-OOM command not allowed: keys and values take 138 bytes, the bound of this node is 138,"
-                            + " delete some first\r\n",
+                    "-OOM command not allowed: the store uses 138 bytes, --store-bytes-max is 138,"
+                            + " delete keys or raise it\r\n",
                     shown(refusal(bound, growing)));
         }
         for (KvCommand other : List.of(

@@ -126,7 +126,7 @@ class NodeLogTest {
     @Test
     void errorsBeginWithTryAgainWithoutALeader() throws IOException {
         InProcessKvNode alone = start(1, Duration.ofMillis(50));
-        for (String command : List.of("GET k", "SET k v", "SETEX k 9 v")) {
+        for (String command : List.of("GET k", "SET k v", "SETEX k 9 v", "ONCE me 1 APPEND k v")) {
             String reply = alone.ask(command);
             assertTrue(reply.startsWith("-TRYAGAIN "), reply);
         }

@@ -120,6 +120,33 @@ class TransactionTest {
     }
 
     @Test
+    void loggedTransactionWithTooManyListingsHasNoEffect() {
+        List<String> listings = Collections.nCopies(KvStore.LISTINGS_MAX, "KEYS absent*");
+        client.ask("MULTI", "INCR n", "SCAN 0");
+        client.pipeline(listings);
+        assertTrue(client.ask("EXEC").startsWith("-EXECABORT a transaction that writes or watches"));
+        client.ask("MULTI", "INCR n");
+        client.pipeline(listings);
+        assertTrue(client.ask("EXEC").startsWith("*17 :1 "));
+        client.ask("MULTI", "SCAN 0");
+        client.pipeline(listings);
+        assertTrue(client.ask("EXEC").startsWith("*17 "), "a read is not limited");
+    }
+
+    @Test
+    void transactionWithARejectedCommandSubmitsNothing() {
+        Transaction transaction = new Transaction(new ClientOptions());
+        byte[] name = {'n'};
+        for (Action action : List.of(
+                Action.Control.MULTI,
+                new Action.Submit(KvCommand.add(name, 1)),
+                new Action.Reject("ERR unknown command"),
+                Action.Control.EXEC)) {
+            assertFalse(transaction.intercept(name, action) instanceof Action.Submit, "a command reached the log");
+        }
+    }
+
+    @Test
     void watchNoticesAChangeThatWasUndone() {
         client.ask("WATCH n");
         assertEquals("+OK | :1 | +OK", server.ask("SET n 5", "DEL n", "WATCH n"));
