@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A directory of a file system, accessed through {@link FileChannel}. It avoids memory mapping, which reports I/O
  * errors as signals.
  */
-public final class FileStorage implements Storage {
+public class FileStorage implements Storage {
 
     /** File systems that need free space even to overwrite existing bytes. */
     private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs", "apfs", "nilfs2");
