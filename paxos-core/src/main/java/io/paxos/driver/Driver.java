@@ -220,7 +220,7 @@ public final class Driver {
 
     /** Stops this node, because a peer knows another process with the same member id. */
     public void refusedAsCopy(CopyRefusal refusal) {
-        core.stop(refusal.reason());
+        core.stopAsCopy(refusal.reason());
     }
 
     /** Counts frames that were dropped before they reached {@link #receive}. */
@@ -260,7 +260,7 @@ public final class Driver {
             return;
         }
         if (session.showsAnotherProcess(report)) {
-            core.stop(session.copyReason());
+            core.stopAsCopy(session.copyReason());
             return;
         }
         snapshots.applied(report);
@@ -427,7 +427,11 @@ public final class Driver {
             refusedBy = refused.by();
             refusingMembership = refused.membership();
         } else if (notice instanceof Notice.MustStop mustStop) {
-            core.stop(mustStop.reason());
+            if (mustStop.isCopy()) {
+                core.stopAsCopy(mustStop.reason());
+            } else {
+                core.stop(mustStop.reason());
+            }
             return;
         }
         ports.notice(notice);

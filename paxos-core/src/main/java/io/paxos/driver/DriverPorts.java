@@ -60,4 +60,10 @@ public interface DriverPorts {
      * @param reason a message for the operator
      */
     void mustStop(String reason);
+
+    /**
+     * Prevents later starts on this directory. Precedes {@link #mustStop}, and may wait for the disk, because an
+     * application may exit as soon as the node stops.
+     */
+    default void markAsCopy() {}
 }

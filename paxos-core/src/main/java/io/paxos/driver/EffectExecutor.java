@@ -164,6 +164,14 @@ final class EffectExecutor {
         }
     }
 
+    /** Stops the node because it runs on a copied or restored directory. */
+    void stopAsCopy(String reason) {
+        if (!stopped) {
+            ports.markAsCopy();
+            stop(reason);
+        }
+    }
+
     /** Stops the node because continuing would be unsafe. */
     void stop(String reason) {
         if (!stopped) {

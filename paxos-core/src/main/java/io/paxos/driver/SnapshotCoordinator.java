@@ -262,7 +262,7 @@ public final class SnapshotCoordinator {
             return;
         }
         if (session.showsAnotherProcess(report)) {
-            core.stop(session.copyReason());
+            core.stopAsCopy(session.copyReason());
             return;
         }
         onInstalled.accept(report);

@@ -66,6 +66,9 @@ public interface Journal extends AutoCloseable {
      */
     default void checkOwnership() throws IOException {}
 
+    /** Durably marks the directory as a copy, so that it cannot be opened again. Logs a failure. Thread-safe. */
+    default void markAsCopy() {}
+
     /**
      * Writes and forces a proof that the last batch was forced, unless one exists or space is short. Without it,
      * recovery mistakes damage to that batch for a torn tail.

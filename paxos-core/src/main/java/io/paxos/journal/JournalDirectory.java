@@ -161,7 +161,7 @@ final class JournalDirectory implements Closeable {
         }
     }
 
-    private static Identity readIdentity(Storage storage) throws IOException {
+    static Identity readIdentity(Storage storage) throws IOException {
         try (StorageFile file = storage.open(IDENTITY)) {
             ByteBuffer bytes = ByteBuffer.allocate(Identity.BYTES_MAX);
             StorageIo.readFully(file, IDENTITY, bytes, 0);

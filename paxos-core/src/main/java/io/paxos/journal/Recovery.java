@@ -95,6 +95,11 @@ final class Recovery {
 
     /** Reads the log, and throws like {@link #run}. Call it only once. */
     void read() throws IOException {
+        readSegments();
+        CopyMarker.requireAbsent(directory.storage()); // last, so that an inspection still shows the records
+    }
+
+    private void readSegments() throws IOException {
         List<Long> found = directory.segments();
         if (!found.isEmpty()) {
             lastSegment = found.get(found.size() - 1);

@@ -245,6 +245,11 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
+    public void markAsCopy() {
+        CopyMarker.create(directory.storage(), recovered.self(), recovered.boot());
+    }
+
+    @Override
     public void checkOwnership() throws IOException {
         runOrFail(directory::checkOwnership);
     }

@@ -120,8 +120,15 @@ public sealed interface Notice {
      * The node must stop, because of a founding conflict, a configuration mismatch or a restored directory.
      *
      * @param reason a message for the operator
+     * @param isCopy whether the directory was restored from a copy, so that it must not start again
      */
-    record MustStop(String reason) implements Notice {}
+    record MustStop(String reason, boolean isCopy) implements Notice {
+
+        /** Creates a stop that allows a later start. */
+        public MustStop(String reason) {
+            this(reason, false);
+        }
+    }
 
     /**
      * A member refuses this replica, because it is not part of the founding. The replica keeps waiting, without a vote.

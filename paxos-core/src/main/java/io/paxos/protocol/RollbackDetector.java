@@ -130,12 +130,13 @@ final class RollbackDetector {
                 && !learner.knows(seen.slot())
                 && !acceptor.accountsForVote(seen.slot(), seen.voted());
         if (promiseLost || voteLost) {
-            out.notice(new Notice.MustStop("this directory was restored from an older copy: " + from
+            String reason = "this directory was restored from an older copy: " + from
                     + " saw it promise " + seen.promised() + " and vote in slot " + seen.slot() + " at "
                     + seen.voted() + ", but here the promise is " + acceptor.promised()
                     + (voteLost ? " and that vote is missing" : "")
                     + ". This node must not vote again. Move this directory away, and start with an empty one"
-                    + " and rejoin(true)"));
+                    + " and rejoin(true)";
+            out.notice(new Notice.MustStop(reason, true));
         }
     }
 }

@@ -236,6 +236,11 @@ final class CoreLoop implements DriverPorts {
     }
 
     @Override
+    public void markAsCopy() {
+        journal.markAsCopy();
+    }
+
+    @Override
     public void mustStop(String reason) {
         stop.fail(reason);
     }

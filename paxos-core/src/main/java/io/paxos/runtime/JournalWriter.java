@@ -285,4 +285,9 @@ final class JournalWriter {
     void close() {
         waiting.close();
     }
+
+    /** Runs {@link Journal#markAsCopy} on the calling thread. */
+    void markAsCopy() {
+        journal.markAsCopy();
+    }
 }

@@ -126,6 +126,7 @@ class DriverTest {
         CopyRefusal refusal = new CopyRefusal(peer, CopyRefusal.Why.SAME_BOOT, "here and there");
         node.driver.refusedAsCopy(refusal);
         assertEquals(List.of(refusal.reason()), node.stops);
+        assertTrue(node.markedAsCopy);
         node.driver.refusedAsCopy(new CopyRefusal(peer, CopyRefusal.Why.NEWER_BOOT, "here and there"));
         assertEquals(1, node.stops.size());
     }
@@ -332,6 +333,7 @@ class DriverTest {
         cluster.run(500);
         assertEquals(1, again.stops.size());
         assertTrue(again.stops.get(0).contains("restored from an older copy"), again.stops.get(0));
+        assertTrue(again.markedAsCopy);
         assertEquals(List.of(), cluster.leader().stops);
     }
 

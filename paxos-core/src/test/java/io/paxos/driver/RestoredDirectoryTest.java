@@ -2,6 +2,7 @@
 package io.paxos.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.apply.InstallResult;
@@ -42,6 +43,7 @@ class RestoredDirectoryTest {
     }
 
     private static void assertStoppedAsCopy(TurnedNode node) {
+        assertTrue(node.markedAsCopy);
         assertEquals(1, node.stops.size(), node.stops::toString);
         assertTrue(node.stops.get(0).matches(".*used boot 2 .*copy of its directory.*rejoin.*"), node.stops::toString);
     }
@@ -109,6 +111,7 @@ class RestoredDirectoryTest {
         cluster.lost = sent -> sent.frame().sender().equals(returned.self) && !returned.stops.isEmpty();
         cluster.runUntil("n1 stops", () -> !returned.stops.isEmpty());
         assertTrue(returned.stops.get(0).contains("restored from a copy"), returned.stops::toString);
+        assertFalse(returned.markedAsCopy, "n1 has lost nothing");
         cluster.down.add(1);
         write(2, 1);
         for (TurnedNode node : cluster.running()) {

@@ -232,4 +232,27 @@ class SickDiskTest {
         assertTrue(someOtherLeads(leader));
         assertEquals(2, offers[0]);
     }
+
+    @Test
+    void aNodeWhoseWriteWaitsForSpaceDropsAllFramesAndResumes() {
+        TurnedNode leader = settled();
+        TurnedNode full = cluster.followers().get(0);
+        full.diskStuck = true;
+        leader.submit("x", 60_000);
+        cluster.runUntil("a write waits", () -> full.unforcedWrites() > 0);
+        full.driver.journalSpace(false, "full");
+        cluster.run(29_000);
+        assertFalse(full.driver.status().replica().leader().isNone(), "it still receives heartbeats");
+        cluster.run(2_000);
+        long dropped = full.driver.status().dropped().getOrDefault(DropReason.JOURNAL_FULL, 0L);
+        cluster.run(1_000);
+        long heartbeats = 1_000 / TurnedCluster.TIMING.heartbeatMillis();
+        assertTrue(full.driver.status().dropped().get(DropReason.JOURNAL_FULL) - dropped >= heartbeats - 1);
+
+        full.diskStuck = false;
+        full.driver.journalSpace(true, "");
+        cluster.runUntil(
+                "it resumes", () -> full.driver.isReady() && full.applied().contains("x"));
+        assertEquals(List.of(), full.stops);
+    }
 }

@@ -65,6 +65,7 @@ final class TurnedNode implements DriverPorts {
 
     boolean diskStuck;
     boolean applyStuck;
+    boolean markedAsCopy;
 
     TurnedNode(
             int number,
@@ -245,5 +246,10 @@ final class TurnedNode implements DriverPorts {
     @Override
     public void mustStop(String reason) {
         stops.add(reason);
+    }
+
+    @Override
+    public void markAsCopy() {
+        markedAsCopy = true;
     }
 }

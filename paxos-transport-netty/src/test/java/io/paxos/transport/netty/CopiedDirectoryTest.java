@@ -3,9 +3,11 @@ package io.paxos.transport.netty;
 
 import static io.paxos.transport.netty.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.NodeListener;
+import io.paxos.NodeStartException;
 import io.paxos.PaxosNode;
 import io.paxos.model.NodeId;
 import java.io.IOException;
@@ -109,6 +111,19 @@ class CopiedDirectoryTest {
         until("the restored node has stopped", () -> !failures.isEmpty() && write.isDone());
         assertTrue(failures.get(0).contains("copy"), failures::toString);
         assertTrue(write.isCompletedExceptionally());
+
+        started.get(started.size() - 1).close();
+        NodeStartException restart = assertThrows(NodeStartException.class, () -> start(3, ports.get(2), "backup"));
+        assertTrue(restart.getMessage().contains("stopped-as-copy"), restart::getMessage);
+        start(3, ports.get(2), "n3").awaitReady(PATIENCE);
+    }
+
+    @Test
+    void aStartThatFailsOnAPortInUseDoesNotPreventTheNextOne() {
+        started.get(2).close();
+        NodeStartException inUse = assertThrows(NodeStartException.class, () -> start(3, ports.get(0), "n3"));
+        assertTrue(inUse.getMessage().contains("cannot bind " + LOOPBACK + ":" + ports.get(0)), inUse::getMessage);
+        start(3, ports.get(2), "n3").awaitReady(PATIENCE);
     }
 
     @Test

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.journal;
+
+import io.paxos.model.MemberId;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageFile;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An empty file that prevents starts on a copied or restored directory.
+ *
+ * <p>Members recognize a copy by its boot number, and every start raises that number. Without the marker, a supervisor
+ * would restart the copy until it passes, and it would vote although it has lost promises.
+ */
+final class CopyMarker {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CopyMarker.class);
+
+    private static final String FILE = "stopped-as-copy";
+
+    private CopyMarker() {}
+
+    /** Marks the directory, unless another process has taken it over. That process has lost nothing. */
+    static void create(Storage storage, MemberId self, long boot) {
+        try {
+            Identity owner = JournalDirectory.readIdentity(storage);
+            if (owner.self().equals(self) && owner.boot() == boot) {
+                try (StorageFile marker = storage.create(FILE)) {
+                    marker.force();
+                }
+                storage.force();
+            }
+        } catch (IOException failed) {
+            LOG.error("journal directory {}: cannot mark it as a copy. Disable automatic restarts", storage, failed);
+        }
+    }
+
+    static void requireAbsent(Storage storage) throws IOException {
+        if (storage.status(FILE) != null) {
+            throw new JournalException(
+                    JournalException.Kind.PROMISE_LOST,
+                    "journal directory " + storage + ": holds the file " + FILE
+                            + ". This node has run on a copy of its directory, and may have lost promises and votes."
+                            + " Use the original directory, or start with an empty one; a voter then needs"
+                            + " rejoin(true). See docs/operations.md");
+        }
+    }
+}
