@@ -11,13 +11,13 @@ final class CommandSubmitter {
 
     private final NodeConfiguration configuration;
     private final NodeRuntime runtime;
-    private final OutcomeMapper settlement;
+    private final OutcomeMapper outcomeMapper;
     private final CommandValidator validator;
 
-    CommandSubmitter(NodeConfiguration configuration, NodeRuntime runtime, OutcomeMapper settlement) {
+    CommandSubmitter(NodeConfiguration configuration, NodeRuntime runtime, OutcomeMapper outcomeMapper) {
         this.configuration = configuration;
         this.runtime = runtime;
-        this.settlement = settlement;
+        this.outcomeMapper = outcomeMapper;
         this.validator = new CommandValidator(configuration.stateMachine());
     }
 
@@ -33,8 +33,8 @@ final class CommandSubmitter {
             return CompletableFuture.failedFuture(invalid);
         }
         CompletableFuture<byte[]> future = new CompletableFuture<>();
-        var refused = runtime.submit(copy, timeoutMillis, outcome -> settlement.complete(future, outcome));
-        return refused == null ? future : CompletableFuture.failedFuture(settlement.exceptionOf(refused, false));
+        var refused = runtime.submit(copy, timeoutMillis, outcome -> outcomeMapper.complete(future, outcome));
+        return refused == null ? future : CompletableFuture.failedFuture(outcomeMapper.exceptionOf(refused, false));
     }
 
     CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
@@ -51,8 +51,8 @@ final class CommandSubmitter {
         }
         CompletableFuture<Outcome> future = new CompletableFuture<>();
         var refused =
-                runtime.submit(copy, timeoutMillis, outcome -> future.complete(settlement.outcomeOf(outcome, true)));
-        return refused == null ? future : CompletableFuture.completedFuture(settlement.outcomeOf(refused, false));
+                runtime.submit(copy, timeoutMillis, outcome -> future.complete(outcomeMapper.outcomeOf(outcome, true)));
+        return refused == null ? future : CompletableFuture.completedFuture(outcomeMapper.outcomeOf(refused, false));
     }
 
     CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
@@ -60,7 +60,7 @@ final class CommandSubmitter {
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
         CompletableFuture<Outcome> future = new CompletableFuture<>();
         runtime.ask(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
-            Outcome answer = settlement.outcomeOf(outcome, true);
+            Outcome answer = outcomeMapper.outcomeOf(outcome, true);
             // If this node stops during the lookup, the command itself may still have been applied.
             boolean unknown = answer instanceof Outcome.Unknown
                     || (answer instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.LOST);

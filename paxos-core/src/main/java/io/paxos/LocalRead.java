@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalRead<R extends @Nullable Object> implements ReadTask.Reader {
 
     private final Supplier<R> reader;
-    private final OutcomeMapper settlement;
+    private final OutcomeMapper outcomeMapper;
     private final CompletableFuture<ReadResult<R>> future = new CompletableFuture<>();
     private @Nullable ReaderResult<R> latest;
 
@@ -21,9 +21,9 @@ final class LocalRead<R extends @Nullable Object> implements ReadTask.Reader {
     private record ReaderResult<R extends @Nullable Object>(
             R value, @Nullable Exception thrown) {}
 
-    LocalRead(Supplier<R> reader, OutcomeMapper settlement) {
+    LocalRead(Supplier<R> reader, OutcomeMapper outcomeMapper) {
         this.reader = reader;
-        this.settlement = settlement;
+        this.outcomeMapper = outcomeMapper;
     }
 
     CompletableFuture<ReadResult<R>> future() {
@@ -79,7 +79,7 @@ final class LocalRead<R extends @Nullable Object> implements ReadTask.Reader {
     }
 
     private PaxosException exceptionOf(ReadFailure failure) {
-        String detail = settlement.detailOf(failure);
+        String detail = outcomeMapper.detailOf(failure);
         return switch (failure.kind()) {
             case NO_LEADER -> new NoLeaderException(detail);
             case TIMED_OUT -> new ReadTimedOutException(detail);

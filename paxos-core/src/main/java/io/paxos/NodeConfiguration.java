@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** The validated, immutable settings of a node. {@link #toString()} prints all of them. */
 public final class NodeConfiguration {
 
-    /** Upper bound of a frame's overhead for one page. Each slot of the page adds up to {@link #SLOT_BYTES}. */
+    /** Upper bound of a frame's overhead for one page. Each slot of the page adds at most {@link #SLOT_BYTES}. */
     private static final int FRAME_BYTES = 4_096;
 
     private static final int SLOT_BYTES = 64;
@@ -202,12 +202,12 @@ public final class NodeConfiguration {
                     + " is outside the allowed range PT0.001S.." + Duration.ofMillis(stopAfter)
                     + ", which is diskStopAfter");
         }
-        Duration wellAfter = from.diskWellAfter;
+        Duration healthyAfter = from.diskWellAfter;
         return new DiskTimeouts(
                 resignAfter.toMillis(),
-                wellAfter == null
+                healthyAfter == null
                         ? DiskTimeouts.healthyAfterMillis(timing, resignAfter.toMillis())
-                        : requireTimeout("diskWellAfter", wellAfter).toMillis(),
+                        : requireTimeout("diskWellAfter", healthyAfter).toMillis(),
                 stopAfter);
     }
 

@@ -41,15 +41,15 @@ public final class PaxosNode implements AutoCloseable {
 
     private final NodeConfiguration configuration;
     private final NodeRuntime runtime;
-    private final OutcomeMapper settlement;
-    private final CommandSubmitter submissions;
+    private final OutcomeMapper outcomeMapper;
+    private final CommandSubmitter submitter;
     private final ClientGateway gateway;
 
     private PaxosNode(NodeConfiguration configuration, NodeRuntime runtime) {
         this.configuration = configuration;
         this.runtime = runtime;
-        this.settlement = new OutcomeMapper(this::health);
-        this.submissions = new CommandSubmitter(configuration, runtime, settlement);
+        this.outcomeMapper = new OutcomeMapper(this::health);
+        this.submitter = new CommandSubmitter(configuration, runtime, outcomeMapper);
         StateMachine machine = configuration.stateMachine();
         this.gateway = new NodeClientGateway(
                 configuration,
@@ -59,7 +59,7 @@ public final class PaxosNode implements AutoCloseable {
                         level.slot(),
                         timeoutMillis,
                         false,
-                        new QueryBatch(machine, queries, receiver, settlement)));
+                        new QueryBatch(machine, queries, receiver, outcomeMapper)));
     }
 
     /** Returns a builder for a node. */
@@ -118,7 +118,7 @@ public final class PaxosNode implements AutoCloseable {
      *     {@link NodeFailedException}
      */
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return submissions.submit(command, timeout);
+        return submitter.submit(command, timeout);
     }
 
     /** Calls {@link #execute(byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
@@ -144,7 +144,7 @@ public final class PaxosNode implements AutoCloseable {
      * }</pre>
      */
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        return submissions.execute(command, timeout);
+        return submitter.execute(command, timeout);
     }
 
     /**
@@ -156,7 +156,7 @@ public final class PaxosNode implements AutoCloseable {
      * @return a future that never fails. It holds {@link Outcome.Unknown} if the outcome is still unknown
      */
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
-        return submissions.ask(token, timeout);
+        return submitter.ask(token, timeout);
     }
 
     /** Returns the interface for a server of remote clients. */
@@ -239,7 +239,7 @@ public final class PaxosNode implements AutoCloseable {
             ReadLevel level, Supplier<R> reader, Duration timeout) {
         long timeoutMillis =
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
-        LocalRead<R> read = new LocalRead<>(reader, settlement);
+        LocalRead<R> read = new LocalRead<>(reader, outcomeMapper);
         runtime.read(LocalRead.kindOf(level), level.slot(), timeoutMillis, true, read);
         return read.future();
     }
@@ -297,7 +297,7 @@ public final class PaxosNode implements AutoCloseable {
         if (end != null) {
             throw OutcomeMapper.stoppedBy(end);
         }
-        throw new NoLeaderException(settlement.withHealth(
+        throw new NoLeaderException(outcomeMapper.withHealth(
                 interrupted ? "interrupted before the node was ready" : "not ready within " + timeout));
     }
 

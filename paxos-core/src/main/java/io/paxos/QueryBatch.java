@@ -18,16 +18,16 @@ final class QueryBatch implements ReadTask.Reader {
     private final StateMachine machine;
     private final List<byte[]> queries;
     private final ReadReceiver receiver;
-    private final OutcomeMapper settlement;
+    private final OutcomeMapper outcomeMapper;
 
     /** For each query: its answer as {@code byte[]}, its exception, or null if it did not run. */
     private final @Nullable Object[] answers;
 
-    QueryBatch(StateMachine machine, List<byte[]> queries, ReadReceiver receiver, OutcomeMapper settlement) {
+    QueryBatch(StateMachine machine, List<byte[]> queries, ReadReceiver receiver, OutcomeMapper outcomeMapper) {
         this.machine = machine;
         this.queries = queries;
         this.receiver = receiver;
-        this.settlement = settlement;
+        this.outcomeMapper = outcomeMapper;
         this.answers = new Object[queries.size()];
     }
 
@@ -80,7 +80,7 @@ final class QueryBatch implements ReadTask.Reader {
     @Override
     public void failed(ReadFailure failure) {
         ReadRefusal refusal = LocalRead.refusalOf(failure);
-        String detail = settlement.detailOf(failure);
+        String detail = outcomeMapper.detailOf(failure);
         for (int i = 0; i < answers.length; i++) {
             receiver.refused(i, refusal, detail);
         }

@@ -29,7 +29,7 @@ final class StateMachineAdapter implements Application {
     }
 
     @Override
-    public boolean isQuick() {
+    public boolean appliesQuickly() {
         return machine.appliesQuickly();
     }
 

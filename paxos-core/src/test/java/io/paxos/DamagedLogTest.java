@@ -55,8 +55,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bits flipped in the logs of real nodes: what is told of it, what is repaired, and what a cluster does about a slot that
- * nobody has any more (hazards S9 and S10, fault cases 8 and 9).
+ * Bits flipped in the logs of real nodes: what is told of it, what is repaired, and what a cluster does about a slot
+ * that nobody has any more (hazards S9 and S10).
  */
 @Timeout(120)
 class DamagedLogTest {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What fuzzing found worth keeping, as text: one input a line in {@code src/test/resources/fuzz/NAME.hex} of the module whose
- * tests run, two hexadecimal digits a byte; {@code #} begins a comment.
+ * What fuzzing found worth keeping, as text: one input a line in {@code src/test/resources/fuzz/NAME.hex} of the module
+ * whose tests run, two hexadecimal digits a byte; {@code #} begins a comment.
  */
 public final class FuzzSeeds {
 

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three voters and a learner, n4: what the host application sees. Catches: a cluster that waits for a learner, a learner that
- * counts in a quorum, one that falls behind while it is idle, one that cannot come back without its directory.
+ * Three voters and a learner, n4: what the host application sees. Catches: a cluster that waits for a learner, a
+ * learner that counts in a quorum, one that falls behind while it is idle, one that cannot come back without its
+ * directory.
  */
 class LearnersTest {
 
@@ -116,8 +117,9 @@ class LearnersTest {
     }
 
     /**
-     * The two voters that follow stop, so that no election is under way meanwhile: a voter that begins one just before the others
-     * are gone, as a leader that closes has it do, may still win it, and a command of its is rightly in doubt.
+     * The two voters that follow stop, so that no election is under way meanwhile: a voter that begins one just before
+     * the others are gone, as a leader that closes has it do, may still win it, and a command of its is rightly in
+     * doubt.
      */
     @Test
     void itCountsInNoQuorum() throws Exception {

@@ -193,7 +193,7 @@ class PaxosNodeTest {
 
     // ---- a state machine with a bug -------------------------------------------------------------------------
 
-    /** Fault case 51, on one node: it stops, and the others go on. */
+    /** If the failure occurs on one node, it stops and the others continue. */
     @Test
     void aStateMachineThatThrowsOnOneNodeStopsThatNodeOnly() throws Exception {
         CountDownLatch failed = new CountDownLatch(1);
@@ -233,7 +233,7 @@ class PaxosNodeTest {
         }
     }
 
-    /** Fault case 51, on all nodes: every one of them halts at that slot, and so again after a restart. */
+    /** If the failure occurs on all nodes, each stops at that slot, and again after a restart. */
     @Test
     void aPoisonCommandHaltsTheNodeAtItsSlotAlsoAfterARestart() {
         LocalCluster cluster = new LocalCluster(directory, 1);
@@ -476,7 +476,9 @@ class PaxosNodeTest {
         }
     }
 
-    /** The disk of n3 is lost, and n3 comes back as somebody else under its id: it gets no vote, and the others go on. */
+    /**
+     * The disk of n3 is lost, and n3 comes back as somebody else under its id: it gets no vote, and the others go on.
+     */
     @Test
     void aMemberWhoseDirectoryWasLostIsNotTakenBack() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {

@@ -16,7 +16,8 @@ import java.util.function.IntFunction;
 
 /**
  * Reads and writes per second on three nodes in this JVM, with real directories and the in-process network, at the same
- * concurrency. A program, not a test; {@code docs/performance.md} says how to run it. The argument is how many are in flight.
+ * concurrency. A program, not a test; {@code docs/performance.md} says how to run it. The argument is how many are in
+ * flight.
  */
 final class ReadBenchmark {
 

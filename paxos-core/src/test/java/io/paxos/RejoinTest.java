@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The directory of n3 is lost, and n3 comes back (S18): what the host application sees. Catches: a node without memory that
- * counts in a quorum, one that gets its vote back by a restart, one that is refused and does not say why.
+ * The directory of n3 is lost, and n3 comes back (S18): what the host application sees. Catches: a node without memory
+ * that counts in a quorum, one that gets its vote back by a restart, one that is refused and does not say why.
  */
 class RejoinTest {
 
@@ -65,7 +65,10 @@ class RejoinTest {
         }
     }
 
-    /** The voter that follows stops: a leader would hand over to the other as it closes, which then rightly says that it is in doubt. */
+    /**
+     * The voter that follows stops: a leader would hand over to the other as it closes, which then rightly says that it
+     * is in doubt.
+     */
     @Test
     void itCountsInNoQuorum() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Snapshots of running nodes. Catches: a restart that applies what a snapshot holds, or begins empty; a log that is never
- * trimmed; a member behind everybody's log that never catches up (hazards R1, R5, S22).
+ * Snapshots of running nodes. Catches: a restart that applies what a snapshot holds, or begins empty; a log that is
+ * never trimmed; a member behind everybody's log that never catches up (hazards R1, R5, S22).
  */
 class SnapshotsTest {
 
@@ -230,7 +230,9 @@ class SnapshotsTest {
         return diary.state().size() - diary.restored();
     }
 
-    /** The newest snapshot and the one before it are lost: the log begins behind them, and the others have the state. */
+    /**
+     * The newest snapshot and the one before it are lost: the log begins behind them, and the others have the state.
+     */
     @Test
     void whoLostItsStateAndNotItsLogGetsASnapshotAndKeepsItsVote() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3)) {

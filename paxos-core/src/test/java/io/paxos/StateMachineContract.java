@@ -6,8 +6,9 @@ import io.paxos.simulation.Workload;
 import org.junit.jupiter.api.Test;
 
 /**
- * What every {@link StateMachine} must do, as tests: a host application's test extends it and says what its clients ask. For
- * whole clusters under faults, and for other test frameworks, see {@link StateMachineCheck}, which does the work here too.
+ * What every {@link StateMachine} must do, as tests: a host application's test extends it and says what its clients
+ * ask. For whole clusters under faults, and for other test frameworks, see {@link StateMachineCheck}, which does the
+ * work here too.
  */
 public abstract class StateMachineContract {
 

@@ -22,7 +22,7 @@ public interface Application {
     }
 
     /** Whether {@link #apply} never blocks and takes at most a few tens of microseconds. */
-    default boolean isQuick() {
+    default boolean appliesQuickly() {
         return false;
     }
 

@@ -251,7 +251,7 @@ public final class LogApplier {
     }
 
     /** Returns the status of a command as of the last applied slot. */
-    public CommandStatus fateOf(SessionId session, long boot, long sequence) {
+    public CommandStatus statusOf(SessionId session, long boot, long sequence) {
         SessionTable.Fate fate = sessions.fateOf(session, boot, sequence);
         if (fate != SessionTable.Fate.TOOK_EFFECT) {
             return new CommandStatus(fate, null);

@@ -59,12 +59,12 @@ public final class SnapshotFiles {
      * Writes a captured state and makes it durable. After a failure, deletes the partial file and leaves the other
      * snapshots unchanged.
      *
-     * @param pace limits the speed of writing
+     * @param throttle limits the speed of writing
      */
-    public SnapshotId write(Founding founding, SnapshotContent capture, WriteThrottle pace) throws IOException {
+    public SnapshotId write(Founding founding, SnapshotContent capture, WriteThrottle throttle) throws IOException {
         SnapshotMeta meta = new SnapshotMeta(
                 founding.id(), founding.membership(), capture.slot(), capture.agreedTimeMillis(), capture.chain());
-        try (SnapshotWriter writer = store.create(meta, capture.sessions(), pace)) {
+        try (SnapshotWriter writer = store.create(meta, capture.sessions(), throttle)) {
             capture.state().writeTo(writer.state());
             return writer.finish();
         }
@@ -97,7 +97,8 @@ public final class SnapshotFiles {
      * @throws IOException if the snapshot is unreadable, belongs to another founding, or is not read to its end. The
      *     state may be incomplete, so the node must apply nothing afterwards
      */
-    public InstallResult restore(SnapshotId id, @Nullable FoundingId founding, LogApplier sequence) throws IOException {
+    public InstallResult restore(SnapshotId id, @Nullable FoundingId founding, LogApplier logApplier)
+            throws IOException {
         try (SnapshotReader reader = store.read(id)) {
             SnapshotMeta meta = reader.meta();
             if (founding != null && !founding.equals(meta.founding())) {
@@ -105,7 +106,7 @@ public final class SnapshotFiles {
                         "snapshot " + id + " is of founding " + meta.founding() + ", this directory is of " + founding);
             }
             InstallResult report =
-                    sequence.restore(id, meta.agreedTimeMillis(), meta.chain(), reader.sessions(), reader.state());
+                    logApplier.restore(id, meta.agreedTimeMillis(), meta.chain(), reader.sessions(), reader.state());
             long left = report.older() ? 0 : reader.readToEnd();
             if (left > 0) {
                 throw new IOException(

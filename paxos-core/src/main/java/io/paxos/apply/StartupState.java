@@ -47,12 +47,13 @@ public record StartupState(SnapshotId snapshot, boolean isLost, List<DamagedSnap
      *
      * @throws IOException if the snapshot has become unreadable, or the state machine rejects it
      */
-    public RestorePoint restore(LogApplier sequence, SnapshotFiles files, DurableState remembered) throws IOException {
+    public RestorePoint restore(LogApplier logApplier, SnapshotFiles files, DurableState remembered)
+            throws IOException {
         if (snapshot.isNone()) {
             return RestorePoint.NOTHING;
         }
         Founding founding = remembered.founding();
         FoundingId id = founding == null ? FoundingId.NONE : founding.id();
-        return files.restore(snapshot, id, sequence).restored();
+        return files.restore(snapshot, id, logApplier).restored();
     }
 }

@@ -89,7 +89,7 @@ final class DiskHealth {
         if (slow && 2 * oldestMillis > timeouts.resignAfterMillis()) {
             reasons.add("disk slow: oldest write " + oldestMillis + " ms");
         } else if (slow) {
-            reasons.add("disk slow: oldest write was " + worstMillis + " ms, well again for "
+            reasons.add("disk slow: oldest write was " + worstMillis + " ms, healthy again for "
                     + (observedMillis - lastOldMillis) + " of " + timeouts.healthyAfterMillis() + " ms");
         }
         return new DiskStatus(isFitToLead(), mayVote(), reasons);

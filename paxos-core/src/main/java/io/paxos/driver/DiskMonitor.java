@@ -19,7 +19,7 @@ final class DiskMonitor {
     private final long stopAfterMillis;
 
     /** The state that the core last received. */
-    private boolean reportedFit = true;
+    private boolean reportedCanLead = true;
 
     private boolean reportedMayVote = true;
 
@@ -62,15 +62,15 @@ final class DiskMonitor {
 
     /** Returns the event for the core, or null if nothing has changed since the last one. */
     Event.@Nullable HealthChanged takeChange() {
-        if (health.isFitToLead() == reportedFit
+        if (health.isFitToLead() == reportedCanLead
                 && health.mayVote() == reportedMayVote
                 && isBehind() != reportedKeepsUp) {
             return null;
         }
-        reportedFit = health.isFitToLead();
+        reportedCanLead = health.isFitToLead();
         reportedMayVote = health.mayVote();
         reportedKeepsUp = !isBehind();
-        return new Event.HealthChanged(reportedFit, reportedMayVote, reportedKeepsUp);
+        return new Event.HealthChanged(reportedCanLead, reportedMayVote, reportedKeepsUp);
     }
 
     /** Returns why the node must stop, or null. */

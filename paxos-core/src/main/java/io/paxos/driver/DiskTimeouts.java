@@ -38,7 +38,8 @@ public record DiskTimeouts(long resignAfterMillis, long healthyAfterMillis, long
     }
 
     /**
-     * Returns the default of {@link #healthyAfterMillis()}: four election timeouts, and at least twice the resign limit.
+     * Returns the default of {@link #healthyAfterMillis()}: four election timeouts, and at least twice the resign
+     * limit.
      */
     public static long healthyAfterMillis(Timing timing, long resignAfterMillis) {
         long elections = HEALTHY_AFTER_ELECTIONS * timing.electionTimeoutMaxMillis();

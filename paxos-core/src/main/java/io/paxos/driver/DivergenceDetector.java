@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Exchanges {@link StateDigest}s with the voters, and passes those of equal slots to the {@link HashComparison}.
  *
- * <p>A hash covers only one interval, so the next hash does not make up for a lost one. A member therefore asks again
- * for missing hashes: a few times after it applied the slot, and a few times after a voter returns.
+ * <p>Members compute hashes at the same <em>comparison slots</em>. A hash covers only the interval between two of them,
+ * so the next hash does not make up for a lost one. A member therefore asks again for missing hashes: a few times after
+ * it applied the slot, and a few times after a voter returns.
  *
- * <p>A member neither repeats nor answers for slots that its log no longer contains. This lets an operator repair a
- * diverged node. That node applies its own log again at its start, and must keep running until it has a new snapshot.
+ * <p>A member neither resends hashes nor answers requests for slots that it has trimmed from its log. This lets an
+ * operator repair a diverged node. That node applies its own log again at its start, and must keep running until it has
+ * a new snapshot.
  *
  * <p>Members that read only frame version 1 get no hashes. Owned by the driver's thread.
  */
@@ -62,7 +64,7 @@ final class DivergenceDetector {
     }
 
     /** Sets the voters, whose hashes count. */
-    void members(Membership inForce) {
+    void setMembership(Membership inForce) {
         membership = inForce;
         received.keySet().removeIf(member -> !inForce.isVoter(member));
     }

@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * Drives one {@link Replica}: delivers events to it and executes its effects in a safe order. One thread at a time runs
  * the driver, in iterations:
  * <pre>{@code
- * driver.beginTurn(now);
+ * driver.beginIteration(now);
  * driver.receive(…); driver.forced(…); driver.applied(…); driver.chosenRead(…); driver.submit(…);   // the input
- * driver.endTurn();
+ * driver.endIteration();
  * }</pre>
  *
  * <p>Commands submitted during an iteration reach the core together, so they share few slots. The replica's messages to
@@ -53,10 +53,10 @@ public final class Driver {
     private final MemberId self;
     private final long boot;
     private final DriverPorts ports;
-    private final SubmissionLimiter window;
+    private final SubmissionLimiter limiter;
 
     private final PauseAwareClock clock;
-    private final FrameFilter gate;
+    private final FrameFilter filter;
     private final DiskMonitor disk;
     private final FrameSender outbox;
     private final EffectExecutor core;
@@ -65,8 +65,8 @@ public final class Driver {
     private final NodeSession session;
     private final CommandFeeder commands;
     private final ReadScheduler reads;
-    private final OutcomeQueries lookups = new OutcomeQueries();
-    private final DivergenceDetector agreement;
+    private final OutcomeQueries outcomeQueries = new OutcomeQueries();
+    private final DivergenceDetector divergenceDetector;
     private final SnapshotCoordinator snapshots;
     private final ChosenValueDispatcher chosen;
 
@@ -87,7 +87,7 @@ public final class Driver {
      * @param replica a replica created from {@code remembered}
      * @param restored the position of the state machine; if it is below the journal's floor, the driver fetches a
      *     snapshot from another member
-     * @param window limits the submitted commands in flight
+     * @param limiter limits the submitted commands in flight
      * @param seed for the jitter of retries and for the process id; must differ between processes
      */
     public Driver(
@@ -95,17 +95,17 @@ public final class Driver {
             DurableState remembered,
             RestorePoint restored,
             DriverOptions options,
-            SubmissionLimiter window,
+            SubmissionLimiter limiter,
             DriverPorts ports,
             long seed) {
         this.replica = replica;
         this.self = remembered.self();
         this.boot = remembered.boot();
         this.ports = ports;
-        this.window = window;
+        this.limiter = limiter;
         long heartbeatMillis = options.timing().heartbeatMillis();
         this.clock = new PauseAwareClock(options.timing().electionTimeoutMinMillis(), heartbeatMillis);
-        this.gate = new FrameFilter(self.node());
+        this.filter = new FrameFilter(self.node());
         this.disk = new DiskMonitor(options, clock);
         this.outbox = new FrameSender(remembered, ports);
         this.core = new EffectExecutor(replica, self, outbox, disk, ports, new Host());
@@ -124,7 +124,7 @@ public final class Driver {
                 boot,
                 new SplittableRandom(seed + 3).nextLong(1, Long.MAX_VALUE),
                 chunkBytesMax,
-                window,
+                limiter,
                 new RetryBackoff(options.retryMillis(), options.retryMillisMax(), seed));
         this.commands = new CommandFeeder(core, session, clock, chunkBytesMax);
         this.reads = new ReadScheduler(
@@ -132,15 +132,15 @@ public final class Driver {
                 ports::read,
                 options.timing().retransmitMillis(),
                 new SplittableRandom(~seed).nextLong(1, 1L << 62));
-        this.agreement = new DivergenceDetector(
+        this.divergenceDetector = new DivergenceDetector(
                 self,
                 options.retryMillis(),
                 outbox::sendIfReadable,
                 new HashComparison(self, ports::diverged, reason -> divergedReason = reason));
-        agreement.onRestored(restored.slot());
+        divergenceDetector.onRestored(restored.slot());
         Founding founding = remembered.founding();
         if (founding != null) {
-            agreement.members(founding.membership());
+            divergenceDetector.setMembership(founding.membership());
         }
         this.snapshots = new SnapshotCoordinator(
                 remembered,
@@ -171,7 +171,7 @@ public final class Driver {
         if (divergedReason != null) {
             core.stop(divergedReason);
         }
-        snapshots.timeIs(nowMillis);
+        snapshots.setTime(nowMillis);
         boolean moved = clock.advance(nowMillis);
         if (!begun) {
             begun = true;
@@ -185,13 +185,13 @@ public final class Driver {
     /** Processes a received frame. */
     public void receive(Frame frame) {
         if (disk.isBlocked()) { // replies would pile up behind the write that waits for space
-            gate.count(DropReason.JOURNAL_FULL, 1);
+            filter.count(DropReason.JOURNAL_FULL, 1);
             return;
         }
-        long knownBoot = gate.bootOf(frame.sender());
-        if (gate.admits(frame, outbox.founding(), disk.isBehind(), !disk.mayVote())) {
+        long knownBoot = filter.bootOf(frame.sender());
+        if (filter.admits(frame, outbox.founding(), disk.isBehind(), !disk.mayVote())) {
             if (frame.boot() > knownBoot) {
-                agreement.onPeerStarted(frame.sender());
+                divergenceDetector.onPeerStarted(frame.sender());
                 if (knownBoot > 0) {
                     core.step(new Event.PeerStarted(frame.sender()));
                 }
@@ -204,12 +204,12 @@ public final class Driver {
     private void route(MemberId from, Message message) {
         if (message instanceof SnapshotRequest request) {
             if (!snapshots.onRequest(from.node(), request)) {
-                gate.count(DropReason.READS_BUSY, 1);
+                filter.count(DropReason.READS_BUSY, 1);
             }
         } else if (message instanceof SnapshotPiece piece) {
             snapshots.onPiece(from.node(), piece);
         } else if (message instanceof StateHashes hashes) {
-            agreement.onHashes(from, hashes);
+            divergenceDetector.onHashes(from, hashes);
         } else if (!(message instanceof AppliedDigest)) {
             if (message instanceof Heartbeat heartbeat) {
                 leader.onLeaderContact(heartbeat);
@@ -225,7 +225,7 @@ public final class Driver {
 
     /** Counts frames that were dropped before they reached {@link #receive}. */
     public void dropped(DropReason reason, long frames) {
-        gate.count(reason, frames);
+        filter.count(reason, frames);
     }
 
     /** Reports that all writes up to this sequence number are durable. */
@@ -268,7 +268,7 @@ public final class Driver {
         session.applied(report, clock.iterationMillis());
         nextExpiry(report.nothingExpiresBeforeMillis());
         for (StateDigest digest : report.digests()) {
-            agreement.onApplied(digest);
+            divergenceDetector.onApplied(digest);
         }
     }
 
@@ -318,12 +318,12 @@ public final class Driver {
      * @return the id of the lookup
      */
     public long lookUp(long timeoutMillis, SubmittedCommand.Completion completion, CommandOutcome otherwise) {
-        return lookups.begin(clock.iterationMillis() + timeoutMillis, completion, otherwise);
+        return outcomeQueries.begin(clock.iterationMillis() + timeoutMillis, completion, otherwise);
     }
 
     /** Completes the lookup with this id. */
     public void completeLookup(long lookup, CommandOutcome outcome) {
-        lookups.found(lookup, outcome);
+        outcomeQueries.found(lookup, outcome);
     }
 
     /**
@@ -351,7 +351,7 @@ public final class Driver {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
         session.expire(clock.iterationMillis());
-        lookups.expire(clock.iterationMillis());
+        outcomeQueries.expire(clock.iterationMillis());
         commands.endIteration();
         if (!core.isStopped()) {
             snapshots.endIteration();
@@ -363,8 +363,8 @@ public final class Driver {
             startReads();
         }
         if (!core.isStopped()) {
-            agreement.onFloor(snapshots.floor());
-            agreement.onTime(clock.iterationMillis(), feed.applied());
+            divergenceDetector.onFloor(snapshots.floor());
+            divergenceDetector.onTime(clock.iterationMillis(), feed.applied());
         }
         disk.observe();
         reportHealth();
@@ -417,7 +417,7 @@ public final class Driver {
             return;
         } else if (notice instanceof Notice.CatchUpRead read) {
             if (!chosen.readFor(read)) {
-                gate.count(DropReason.READS_BUSY, 1);
+                filter.count(DropReason.READS_BUSY, 1);
             }
             return;
         } else if (notice instanceof Notice.SnapshotNeeded needed) {
@@ -447,7 +447,7 @@ public final class Driver {
 
     private void onSnapshotInstalled(InstallResult report) {
         chosen.replaced();
-        agreement.onRestored(report.restored().slot());
+        divergenceDetector.onRestored(report.restored().slot());
         nextExpiry(report.nothingExpiresBeforeMillis());
     }
 
@@ -456,7 +456,7 @@ public final class Driver {
         @Override
         public void adopts(Founding founding) {
             snapshots.adopted(founding);
-            agreement.members(founding.membership());
+            divergenceDetector.setMembership(founding.membership());
         }
 
         @Override
@@ -500,22 +500,22 @@ public final class Driver {
                 isReady(),
                 disk.oldestMillis(),
                 disk.report(),
-                window.commands(),
-                window.bytes(),
+                limiter.commands(),
+                limiter.bytes(),
                 refusedBy,
                 snapshots.floor(),
                 snapshots.report(),
-                agreement.divergence(),
+                divergenceDetector.divergence(),
                 leader.longestGapMillis(),
                 leader.lateHeartbeats(),
-                gate.dropped(),
+                filter.dropped(),
                 clusterView());
     }
 
     private ClusterView clusterView() {
         Founding founding = outbox.founding();
         Membership membership = founding == null ? null : founding.membership();
-        List<NodeId> replaced = membership == null || leader.isKnown() ? List.of() : gate.replacedVoters(membership);
+        List<NodeId> replaced = membership == null || leader.isKnown() ? List.of() : filter.replacedVoters(membership);
         return new ClusterView(membership, refusingMembership, replaced);
     }
 }

@@ -33,7 +33,8 @@ public interface DriverPorts {
     }
 
     /**
-     * Passes the values to {@link io.paxos.apply.LogApplier#apply} in call order, and then calls {@link Driver#applied}.
+     * Passes the values to {@link io.paxos.apply.LogApplier#apply} in call order, and then calls
+     * {@link Driver#applied}.
      *
      * @param chosen consecutive slots that continue those of the previous call
      */

@@ -15,7 +15,7 @@ final class LeaderMonitor {
     private final MemberId self;
     private final PauseAwareClock clock;
     private final HeartbeatGaps gaps;
-    private final StalenessTracker freshness = new StalenessTracker();
+    private final StalenessTracker staleness = new StalenessTracker();
 
     private boolean known;
     private boolean electedHere;
@@ -41,20 +41,20 @@ final class LeaderMonitor {
     void onLeaderContact(Heartbeat heartbeat) {
         gaps.onHeartbeat(heartbeat.ballot(), clock.iterationMillis());
         if (heartbeat.hasQuorum()) {
-            freshness.record(heartbeat.knownChosen(), clock.lastIterationMillis());
+            staleness.record(heartbeat.knownChosen(), clock.lastIterationMillis());
         }
     }
 
     /** Records a heartbeat that this node sends as leader. */
     void sent(Heartbeat heartbeat) {
         if (heartbeat.hasQuorum()) {
-            freshness.record(heartbeat.knownChosen(), clock.iterationMillis());
+            staleness.record(heartbeat.knownChosen(), clock.iterationMillis());
         }
     }
 
     /** Records the prefix of a sole voter, which has no other voter to send heartbeats to. */
     void leadsAlone(long knownChosen) {
-        freshness.record(knownChosen, clock.iterationMillis());
+        staleness.record(knownChosen, clock.iterationMillis());
     }
 
     boolean isKnown() {
@@ -72,7 +72,7 @@ final class LeaderMonitor {
 
     /** Returns when the applied state was last known to be current, or -1. See {@link StalenessTracker}. */
     long freshMillis(long applied) {
-        return freshness.freshAsOfMillis(applied);
+        return staleness.freshAsOfMillis(applied);
     }
 
     long longestGapMillis() {

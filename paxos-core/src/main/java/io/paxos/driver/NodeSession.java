@@ -40,7 +40,7 @@ final class NodeSession {
     private final long boot;
     private final long processId;
     private final int chunkBytesMax;
-    private final SubmissionLimiter window;
+    private final SubmissionLimiter limiter;
     private final RetryBackoff backoff;
 
     /** Commands not yet passed to the core, in submission order. */
@@ -76,13 +76,13 @@ final class NodeSession {
             long boot,
             long processId,
             int chunkBytesMax,
-            SubmissionLimiter window,
+            SubmissionLimiter limiter,
             RetryBackoff backoff) {
         this.id = id;
         this.boot = boot;
         this.processId = processId;
         this.chunkBytesMax = chunkBytesMax;
-        this.window = window;
+        this.limiter = limiter;
         this.backoff = backoff;
         waiting.add(new Pending(Command.Kind.SESSION_OPEN, NodeProcesses.openingOf(processId), null, Long.MAX_VALUE));
     }
@@ -171,10 +171,10 @@ final class NodeSession {
         long last = chunk.get(chunk.size() - 1).sequence();
         for (Iterator<Pending> newest = sent.descendingIterator(); newest.hasNext(); ) {
             Pending pending = newest.next();
-            if (pending.handedOn) {
+            if (pending.wasForwarded) {
                 break;
             }
-            pending.handedOn = true;
+            pending.wasForwarded = true;
         }
         cursor = Math.max(last + 1, cursorAfterProbe);
         cursorAfterProbe = 0;
@@ -192,7 +192,7 @@ final class NodeSession {
         cursor = chunk.get(0).sequence();
         cursorAfterProbe = 0;
         Pending newest = sent.peekLast();
-        while (newest != null && !newest.handedOn) {
+        while (newest != null && !newest.wasForwarded) {
             sent.removeLast();
             newest.command = null;
             waiting.addFirst(newest);
@@ -346,7 +346,7 @@ final class NodeSession {
 
     private void release(Pending pending) {
         if (pending.kind == Command.Kind.COMMAND) {
-            window.release(pending.payload.length);
+            limiter.release(pending.payload.length);
         }
     }
 
@@ -422,7 +422,7 @@ final class NodeSession {
 
         private long sequence;
         private @Nullable Command command;
-        private boolean handedOn;
+        private boolean wasForwarded;
 
         Pending(
                 Command.Kind kind,

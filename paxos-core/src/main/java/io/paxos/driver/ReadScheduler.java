@@ -156,7 +156,7 @@ final class ReadScheduler {
             expire(nowMillis);
         }
         if (!byLease.isEmpty()) {
-            wantByLease();
+            requestLeaseRead();
         }
         if (leaderKnown) {
             ask(nowMillis);
@@ -164,7 +164,7 @@ final class ReadScheduler {
         dispatch(fedSlot, freshMillis);
     }
 
-    private void wantByLease() {
+    private void requestLeaseRead() {
         leaseNonce = ++lastNonce;
         step.accept(new Event.ReadPointWanted(leaseNonce, true));
         leaseNonce = 0;

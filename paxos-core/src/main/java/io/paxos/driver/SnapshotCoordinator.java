@@ -42,7 +42,7 @@ public final class SnapshotCoordinator {
     private final ApplyFeed feed;
     private final NodeSession session;
     private final SnapshotSchedule schedule;
-    private final SnapshotServer serving;
+    private final SnapshotServer server;
     private final SnapshotFetch fetch;
     private final long coreBeganAt;
 
@@ -75,7 +75,7 @@ public final class SnapshotCoordinator {
         this.floor = remembered.floor();
         this.coreBeganAt = Math.max(remembered.floor(), remembered.knownChosen());
         this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
-        this.serving = new SnapshotServer(options.snapshots().pieceBytes());
+        this.server = new SnapshotServer(options.snapshots().pieceBytes());
         this.fetch = new SnapshotFetch(
                 options.snapshots(), options.timing().electionTimeoutMaxMillis(), ports, outbox::send, seed + 2);
         if (restored.slot() > 0) {
@@ -99,7 +99,7 @@ public final class SnapshotCoordinator {
 
     // ---- iterations -----------------------------------------------------------------------------------------
 
-    void timeIs(long millis) {
+    void setTime(long millis) {
         nowMillis = millis;
     }
 
@@ -195,7 +195,7 @@ public final class SnapshotCoordinator {
 
     /** Starts a read for the request. Returns false if the request is dropped, so that its sender must retry. */
     boolean onRequest(NodeId from, SnapshotRequest request) {
-        SnapshotReadRequest read = serving.read(from, request);
+        SnapshotReadRequest read = server.read(from, request);
         if (read != null) {
             ports.read(read);
         }
@@ -208,7 +208,7 @@ public final class SnapshotCoordinator {
      * @param id the snapshot, or {@link SnapshotId#NONE} if it does not exist
      */
     public void read(SnapshotReadRequest read, SnapshotId id, Value piece) {
-        SnapshotServer.Answer answer = serving.answer(read, id, piece);
+        SnapshotServer.Answer answer = server.answer(read, id, piece);
         if (answer != null) {
             if (!id.isNone()) {
                 schedule.serves(id, nowMillis);

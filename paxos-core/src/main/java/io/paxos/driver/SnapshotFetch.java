@@ -62,7 +62,7 @@ final class SnapshotFetch {
     private SnapshotId id = SnapshotId.NONE;
 
     /** The snapshot that an earlier process received in part; none once a transfer has begun. */
-    private SnapshotId partly = SnapshotId.NONE;
+    private SnapshotId partial = SnapshotId.NONE;
 
     /** Whether the files are open for {@link #id}. */
     private boolean opened;
@@ -115,7 +115,7 @@ final class SnapshotFetch {
 
     /** Records a partial snapshot found at startup, so that its transfer can resume. */
     void resumeFrom(SnapshotId which) {
-        partly = which;
+        partial = which;
     }
 
     /** Sets the members that can serve snapshots. */
@@ -188,7 +188,7 @@ final class SnapshotFetch {
         asked.clear();
         arrived.clear();
         if (!opened) {
-            id = partly.slot() >= floor ? partly : SnapshotId.NONE;
+            id = partial.slot() >= floor ? partial : SnapshotId.NONE;
         }
         sourcesTried++;
         nonce = newNonce();
@@ -247,13 +247,13 @@ final class SnapshotFetch {
                 ask(next(source), nowMillis); // another member may have the partly stored snapshot
                 return;
             }
-            partly = SnapshotId.NONE; // no member has it, so fetch the newest instead
+            partial = SnapshotId.NONE; // no member has it, so fetch the newest instead
             stopReceiving();
             stored = 0;
             ask(source, nowMillis);
         } else if (piece.id().slot() >= floor && !piece.id().isNone()) {
             id = piece.id();
-            partly = SnapshotId.NONE;
+            partial = SnapshotId.NONE;
             opened = true;
             sourcesTried = 0;
             state = State.OPENING;

@@ -13,8 +13,8 @@ import io.paxos.model.Value;
 public interface SnapshotPorts {
 
     /**
-     * Captures the state after all slots queued so far, and writes it durably. Then calls {@link SnapshotCoordinator#taken}
-     * or {@link SnapshotCoordinator#notTaken}.
+     * Captures the state after all slots queued so far, and writes it durably. Then calls
+     * {@link SnapshotCoordinator#taken} or {@link SnapshotCoordinator#notTaken}.
      *
      * @param founding the founding that the log belongs to, with the current membership
      */
@@ -30,8 +30,8 @@ public interface SnapshotPorts {
     void hold(SnapshotId id);
 
     /**
-     * Starts or resumes receiving a snapshot. Then calls {@link SnapshotCoordinator#stored} with the offset to continue at,
-     * or {@link SnapshotCoordinator#notStored}.
+     * Starts or resumes receiving a snapshot. Then calls {@link SnapshotCoordinator#stored} with the offset to continue
+     * at, or {@link SnapshotCoordinator#notStored}.
      */
     void receive(SnapshotId id);
 

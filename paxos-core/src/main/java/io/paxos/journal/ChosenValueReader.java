@@ -78,7 +78,7 @@ final class ChosenValueReader {
      * @throws UnknownSlotsException if the first slot is already unknown
      * @throws DamagedValueException if this read finds the first slot damaged
      */
-    List<Proposal> read(long first, long last, int bytesMax, UnknownSlots doubt) throws IOException {
+    List<Proposal> read(long first, long last, int bytesMax, UnknownSlots unknownSlots) throws IOException {
         Page page = new Page(bytesMax);
         // The index already covers the last slot.
         SlotIndex.End end = index.end();
@@ -88,8 +88,8 @@ final class ChosenValueReader {
                 long windowLast = Math.min(last, windowLast(next, end));
                 Places places = locate(segments, next, windowLast);
                 for (long slot = next; slot <= windowLast; slot++) {
-                    if (doubt.contains(slot)) {
-                        return page.orUnknown(doubt.around(slot, slot, last));
+                    if (unknownSlots.contains(slot)) {
+                        return page.orUnknown(unknownSlots.around(slot, slot, last));
                     }
                     if (!page.add(segments, slot, places)) {
                         return page.values;

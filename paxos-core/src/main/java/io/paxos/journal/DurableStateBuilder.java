@@ -18,44 +18,44 @@ import org.jspecify.annotations.Nullable;
  */
 final class DurableStateBuilder {
 
-    private final LogSummary marks = new LogSummary();
+    private final LogSummary summary = new LogSummary();
     private final UnknownSlots unknownSlots = new UnknownSlots();
     private final TreeMap<Long, Proposal> votes = new TreeMap<>();
     private final TreeMap<Long, Proposal> chosen = new TreeMap<>();
 
     void apply(DurableRecord record) {
-        marks.apply(record);
+        summary.apply(record);
         if (record instanceof DurableRecord.Accepted accepted) {
             keep(votes, accepted.proposal());
-            unknownSlots.voted(accepted.proposal(), marks.knownChosen());
+            unknownSlots.voted(accepted.proposal(), summary.knownChosen());
         } else if (record instanceof DurableRecord.Chosen fetched) {
             keep(chosen, fetched.proposal());
             unknownSlots.known(fetched.proposal().slot());
         } else if (record instanceof DurableRecord.KnownChosen) {
             forgetChosen();
         } else if (record instanceof DurableRecord.Trimmed) {
-            unknownSlots.trimmed(marks.floor());
+            unknownSlots.trimmed(summary.floor());
             forgetChosen();
         }
     }
 
     private void keep(Map<Long, Proposal> proposals, Proposal proposal) {
-        if (proposal.slot() > marks.knownChosen()) {
+        if (proposal.slot() > summary.knownChosen()) {
             proposals.put(proposal.slot(), proposal);
         }
     }
 
     private void forgetChosen() {
-        votes.headMap(marks.knownChosen(), true).clear();
-        chosen.headMap(marks.knownChosen(), true).clear();
+        votes.headMap(summary.knownChosen(), true).clear();
+        chosen.headMap(summary.knownChosen(), true).clear();
     }
 
     /** Handles a damaged value. Returns the slot that becomes unknown, or null. */
     @Nullable
     SlotRange valueLost(RecordHeader header) {
-        marks.raiseTo(header.promised(), header.highestSlot());
+        summary.raiseTo(header.promised(), header.highestSlot());
         long slot = header.slot();
-        if (slot <= marks.floor() || chosen.containsKey(slot)) {
+        if (slot <= summary.floor() || chosen.containsKey(slot)) {
             return null;
         }
         unknownSlots.valueLost(slot, header.ballot());
@@ -71,8 +71,8 @@ final class DurableStateBuilder {
      */
     @Nullable
     SlotRange recordsLost(Ballot promised, long highestSlot) {
-        marks.raiseTo(promised, highestSlot);
-        long first = Math.max(marks.floor(), marks.knownChosen()) + 1;
+        summary.raiseTo(promised, highestSlot);
+        long first = Math.max(summary.floor(), summary.knownChosen()) + 1;
         if (highestSlot < first) {
             return null;
         }
@@ -84,13 +84,13 @@ final class DurableStateBuilder {
 
     /** Continues from a checkpoint. */
     void raiseTo(Checkpoint before) {
-        marks.raiseTo(before);
-        unknownSlots.trimmed(marks.floor());
+        summary.raiseTo(before);
+        unknownSlots.trimmed(summary.floor());
         forgetChosen();
     }
 
-    LogSummary marks() {
-        return marks;
+    LogSummary summary() {
+        return summary;
     }
 
     UnknownSlots unknownSlots() {
@@ -102,8 +102,8 @@ final class DurableStateBuilder {
      * the last slot to continue agreed time.
      */
     long knownChosen() {
-        long mark = marks.knownChosen();
-        return mark > marks.floor() && unknownSlots.contains(mark)
+        long mark = summary.knownChosen();
+        return mark > summary.floor() && unknownSlots.contains(mark)
                 ? unknownSlots.around(mark, 1, mark).first() - 1
                 : mark;
     }
@@ -114,9 +114,9 @@ final class DurableStateBuilder {
                 identity.boot(),
                 identity.founding(),
                 identity.activated(),
-                marks.promised(),
-                marks.attempt(),
-                marks.floor(),
+                summary.promised(),
+                summary.attempt(),
+                summary.floor(),
                 knownChosen(),
                 lastChosenTimeMillis,
                 withoutUnknown(votes),

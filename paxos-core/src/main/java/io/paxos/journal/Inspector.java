@@ -128,7 +128,7 @@ final class Inspector implements RecoveryObserver {
             identity = directory.identity();
             return directory;
         } catch (JournalException refused) {
-            DirectoryState look =
+            DirectoryState state =
                     switch (refused.kind()) {
                         case NOT_FORMATTED ->
                             segments.isEmpty() ? DirectoryState.EMPTY : DirectoryState.IDENTITY_MISSING;
@@ -136,7 +136,7 @@ final class Inspector implements RecoveryObserver {
                         default -> DirectoryState.IDENTITY_DAMAGED;
                     };
             refusing = RecoveryTable.rowFor(
-                    new RecoveryCase(look, SegmentState.MISSING, Place.LAST, RecordState.END_OF_FILE, Proof.NONE));
+                    new RecoveryCase(state, SegmentState.MISSING, Place.LAST, RecordState.END_OF_FILE, Proof.NONE));
             refuse(refused);
         } catch (AccessDeniedException | ResourceShortageException denied) {
             throw denied;
@@ -180,10 +180,10 @@ final class Inspector implements RecoveryObserver {
     private void read(JournalDirectory directory) throws IOException {
         Recovery reading = new Recovery(directory, this);
         recovery = reading;
-        long stamp = 0;
+        long timestamp = 0;
         try {
             reading.read();
-            stamp = lastTimestamp(directory, reading.log());
+            timestamp = lastTimestamp(directory, reading.log());
         } catch (AccessDeniedException | ResourceShortageException denied) {
             throw denied; // the node's own process may be able to read the file
         } catch (IOException refused) {
@@ -194,11 +194,11 @@ final class Inspector implements RecoveryObserver {
             notes(sequence).reading = Reading.SUPERSEDED;
         }
         Identity next = directory.identity().withBoot(directory.identity().boot() + 1, DurableWatermark.NOTHING);
-        LogSummary marks = log.fold().marks();
+        LogSummary logSummary = log.stateBuilder().summary();
         summary = new Summary(
-                log.fold().toState(next, stamp),
-                marks.knownChosen(),
-                marks.highestSlot(),
+                log.stateBuilder().toState(next, timestamp),
+                logSummary.knownChosen(),
+                logSummary.highestSlot(),
                 log.lastRecord(),
                 log.provenRecord());
     }
@@ -211,7 +211,7 @@ final class Inspector implements RecoveryObserver {
         ChosenValueReader reader = new ChosenValueReader(
                 directory.storage(), directory.identity().self().incarnation(), log.index());
         return JournalReadView.lastAgreedTime(
-                directory.storage(), reader, log.fold().knownChosen(), log.fold());
+                directory.storage(), reader, log.stateBuilder().knownChosen(), log.stateBuilder());
     }
 
     private void refuse(IOException refused) {
@@ -266,9 +266,9 @@ final class Inspector implements RecoveryObserver {
     }
 
     @Override
-    public void end(String file, long offset, long bytesBehind, long lastRecord, RecoveryTable row, String detail) {
+    public void end(String file, long offset, long trailingBytes, long lastRecord, RecoveryTable row, String detail) {
         boolean isTorn = row == RecoveryTable.TORN_TAIL;
-        end = new End(file, offset, Math.max(0, bytesBehind), isTorn, row.label(), detail);
+        end = new End(file, offset, Math.max(0, trailingBytes), isTorn, row.label(), detail);
     }
 
     @Override

@@ -49,8 +49,8 @@ public interface Journal extends AutoCloseable {
 
     /**
      * Like {@link #append}, but stops before the first record that lacks space, an inode or a file descriptor. {@link
-     * #space} is short then. The caller offers the remaining records again, before any newer ones, when {@link #prepare}
-     * has ended the shortage.
+     * #space} is short then. The caller offers the remaining records again, before any newer ones, when
+     * {@link #prepare} has ended the shortage.
      *
      * @return the number of leading records that are forced
      */

@@ -223,8 +223,8 @@ final class JournalDirectory implements Closeable {
     }
 
     /**
-     * Obtains the inode, descriptor and space for the next {@link #writeIdentity}. A failure is harmless, and the caller
-     * may retry.
+     * Obtains the inode, descriptor and space for the next {@link #writeIdentity}. A failure is harmless, and the
+     * caller may retry.
      */
     void reserveIdentity() throws IOException {
         if (nextIdentity != null && storage.status(temporaryName(IDENTITY)) == null) {
@@ -254,9 +254,9 @@ final class JournalDirectory implements Closeable {
             throw new IllegalStateException("the new identity is shorter than the file that was reserved for it");
         }
         checkOwnership();
-        StorageFile written = publish(IDENTITY, takeNextIdentity(), aside -> {
-            StorageIo.writeFully(aside, encoded, 0);
-            return aside;
+        StorageFile written = publish(IDENTITY, takeNextIdentity(), temporaryFile -> {
+            StorageIo.writeFully(temporaryFile, encoded, 0);
+            return temporaryFile;
         });
         written.close();
         identity = replacement;
@@ -288,7 +288,7 @@ final class JournalDirectory implements Closeable {
 
     /** Fills a file before it gets its final name. */
     interface Content<T> {
-        T write(StorageFile aside) throws IOException;
+        T write(StorageFile temporaryFile) throws IOException;
     }
 
     /** Returns the temporary name that a file has until it is published. */
@@ -296,7 +296,9 @@ final class JournalDirectory implements Closeable {
         return name + TEMPORARY_SUFFIX;
     }
 
-    /** Fills a file that has its {@link #temporaryName} name, and renames it durably. The file stays open on success. */
+    /**
+     * Fills a file that has its {@link #temporaryName} name, and renames it durably. The file stays open on success.
+     */
     <T> T publish(String name, StorageFile file, Content<T> content) throws IOException {
         boolean published = false;
         try {

@@ -181,12 +181,12 @@ public record JournalInspection(
      *
      * @param file name of the last segment
      * @param offset offset after the last record
-     * @param bytesBehind number of bytes from there to the end of the file
+     * @param trailingBytes number of bytes from there to the end of the file
      * @param isTorn whether these bytes hold an incomplete write, which startup discards
      * @param label the row of the recovery table
      * @param detail a description for operators
      */
-    public record End(String file, long offset, long bytesBehind, boolean isTorn, String label, String detail) {}
+    public record End(String file, long offset, long trailingBytes, boolean isTorn, String label, String detail) {}
 
     /**
      * The reason why startup would refuse the directory.

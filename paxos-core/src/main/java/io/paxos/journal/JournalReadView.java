@@ -38,8 +38,8 @@ final class JournalReadView {
     }
 
     /** Publishes the marks. The appending thread calls this after it has forced their records. */
-    void raiseTo(LogSummary marks) {
-        readable = new Bounds(marks.floor(), marks.knownChosen());
+    void raiseTo(LogSummary summary) {
+        readable = new Bounds(summary.floor(), summary.knownChosen());
     }
 
     List<JournalDamage> damage() {
@@ -76,12 +76,12 @@ final class JournalReadView {
     }
 
     /** Returns the agreed time of the last known-chosen slot, or 0 if the log does not hold it. */
-    static long lastAgreedTime(Storage storage, ChosenValueReader reader, long slot, DurableStateBuilder fold)
+    static long lastAgreedTime(Storage storage, ChosenValueReader reader, long slot, DurableStateBuilder stateBuilder)
             throws IOException {
-        if (slot <= fold.marks().floor()) {
+        if (slot <= stateBuilder.summary().floor()) {
             return 0;
         }
-        List<Proposal> last = reader.read(slot, slot, 0, fold.unknownSlots());
+        List<Proposal> last = reader.read(slot, slot, 0, stateBuilder.unknownSlots());
         try {
             return last.isEmpty() ? 0 : Batch.agreedTimeMillisOf(last.get(0).value());
         } catch (CorruptValueException noBatch) {

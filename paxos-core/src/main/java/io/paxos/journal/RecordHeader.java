@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * magic u32 | generation u32 | sequence u64 | type u8 | 0 u24 | group u32 | slot u64
  * | ballot (round u64, incarnation u64, node u32) | promise in force (round u64, incarnation u64, node u32)
- * | forcedUpTo u64 | highestSlot u64 | payloadLength u32 | payloadCrc u32 | 0 u32 | CRC32C of the salt and the above u32
+ * | forcedUpTo u64 | highestSlot u64 | payloadLength u32 | payloadCrc u32 | 0 u32
+ * | CRC32C of the salt and the above u32
  * </pre>
  *
  * @param generation the generation of the segment

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  */
 final class RecoveredLog {
 
-    private final DurableStateBuilder fold = new DurableStateBuilder();
+    private final DurableStateBuilder stateBuilder = new DurableStateBuilder();
     private final SlotIndex index = new SlotIndex();
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
     private final Deque<Located> tail = new ArrayDeque<>();
@@ -40,7 +40,7 @@ final class RecoveredLog {
 
     /** Moves to the next segment. Its existence proves that all earlier records were forced. */
     void enter(long next) {
-        prove(lastRecord);
+        markForcedUpTo(lastRecord);
         indexProven();
         segment = next;
     }
@@ -62,7 +62,7 @@ final class RecoveredLog {
     }
 
     /** Notes that all records up to this one were forced. */
-    void prove(long record) {
+    void markForcedUpTo(long record) {
         provenRecord = Math.max(provenRecord, record);
     }
 
@@ -78,8 +78,8 @@ final class RecoveredLog {
         return record <= provenRecord;
     }
 
-    DurableStateBuilder fold() {
-        return fold;
+    DurableStateBuilder stateBuilder() {
+        return stateBuilder;
     }
 
     SlotIndex index() {

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and verifies the whole log at startup. Each finding becomes a {@link RecoveryCase}, and the {@link RecoveryTable}
- * decides what to do.
+ * Reads and verifies the whole log at startup. Each finding becomes a {@link RecoveryCase}, and the
+ * {@link RecoveryTable} decides what to do.
  *
  * <p><b>The tail.</b> After a failed force, intact records may exist only in the page cache. Reading cannot detect
  * this. {@link SegmentedJournal} therefore writes all unproven records again, into a new segment that supersedes their
@@ -53,7 +53,7 @@ final class Recovery {
     /**
      * The result of a recovery.
      *
-     * @param fold the state that results from all records
+     * @param stateBuilder the state that results from all records
      * @param index the locations of all records except the tail
      * @param segments the first record of each needed segment, by segment sequence
      * @param lastSegment the highest segment sequence, or 0
@@ -65,7 +65,7 @@ final class Recovery {
      * @param damage the tolerated damage
      */
     record Log(
-            DurableStateBuilder fold,
+            DurableStateBuilder stateBuilder,
             SlotIndex index,
             NavigableMap<Long, Long> segments,
             long lastSegment,
@@ -78,7 +78,9 @@ final class Recovery {
 
         /** Returns the state before the first record of the tail. */
         Checkpoint beforeTail() {
-            return tail.isEmpty() ? fold.marks().checkpoint() : tail.get(0).before();
+            return tail.isEmpty()
+                    ? stateBuilder.summary().checkpoint()
+                    : tail.get(0).before();
         }
     }
 
@@ -114,7 +116,7 @@ final class Recovery {
     /** Returns the result. After a refusal, it covers the records before the refused location. */
     Log log() {
         return new Log(
-                log.fold(),
+                log.stateBuilder(),
                 log.index(),
                 log.segments(),
                 lastSegment,
@@ -130,7 +132,8 @@ final class Recovery {
     private record TornTailLogger(Storage storage) implements RecoveryObserver {
 
         @Override
-        public void end(String file, long offset, long bytesBehind, long lastRecord, RecoveryTable row, String detail) {
+        public void end(
+                String file, long offset, long trailingBytes, long lastRecord, RecoveryTable row, String detail) {
             if (row == RecoveryTable.TORN_TAIL) {
                 LOG.info(
                         "journal {}: cut the torn tail of {} at offset {}, after record {}: {}",
@@ -149,10 +152,10 @@ final class Recovery {
     private void requireNoRecords(List<Long> found) throws IOException {
         for (long sequence : found) {
             try (SegmentReader reader = open(sequence)) {
-                RecordState look = reader.inspect(SegmentHeader.BYTES, 1).state();
+                RecordState state = reader.inspect(SegmentHeader.BYTES, 1).state();
                 findings.decide(
                         new RecoveryCase(
-                                DirectoryState.NOT_ACTIVATED, SegmentState.WHOLE, Place.LAST, look, Proof.NONE),
+                                DirectoryState.NOT_ACTIVATED, SegmentState.WHOLE, Place.LAST, state, Proof.NONE),
                         reader.name(),
                         SegmentHeader.BYTES,
                         "there are records, but the identity file has no activated founding");
@@ -179,11 +182,11 @@ final class Recovery {
                 scan(found.get(i), limits[i], i + 1 < limits.length ? Place.FOLLOWED : Place.LAST);
             }
         }
-        if (log.fold().marks().boot() > identity.boot()) {
+        if (log.stateBuilder().summary().boot() > identity.boot()) {
             throw JournalException.damaged(
                     SegmentHeader.fileName(lastSegment),
                     0,
-                    "the log contains boot " + log.fold().marks().boot() + ", but the identity file has boot "
+                    "the log contains boot " + log.stateBuilder().summary().boot() + ", but the identity file has boot "
                             + identity.boot() + ": the identity file was restored from a copy");
         }
         refuseUnknownSlotsOfSingleVoter();
@@ -225,7 +228,7 @@ final class Recovery {
 
     /** A single voter cannot fetch unknown slots from another member, so it refuses to start. */
     private void refuseUnknownSlotsOfSingleVoter() throws JournalException {
-        if (!identity.isOnlyVoter() || log.fold().unknownSlots().isEmpty()) {
+        if (!identity.isOnlyVoter() || log.stateBuilder().unknownSlots().isEmpty()) {
             return;
         }
         for (JournalDamage each : findings.damage()) {

@@ -14,8 +14,8 @@ package io.paxos.journal;
 record RecoveryCase(DirectoryState directory, SegmentState segment, Place place, RecordState record, Proof proof) {
 
     /** Returns the case for a whole segment in a usable directory. */
-    static RecoveryCase inSegment(SegmentState look, Place place) {
-        return new RecoveryCase(DirectoryState.ACTIVATED, look, place, RecordState.WHOLE, Proof.NONE);
+    static RecoveryCase inSegment(SegmentState state, Place place) {
+        return new RecoveryCase(DirectoryState.ACTIVATED, state, place, RecordState.WHOLE, Proof.NONE);
     }
 
     /** The state of the directory. */

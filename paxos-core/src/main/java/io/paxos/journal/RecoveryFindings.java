@@ -29,8 +29,8 @@ final class RecoveryFindings {
     }
 
     /** Returns the matching row, or throws if that row refuses the start. */
-    RecoveryTable decide(RecoveryCase situation, String file, long offset, String detail) throws JournalException {
-        RecoveryTable row = RecoveryTable.rowFor(situation);
+    RecoveryTable decide(RecoveryCase recoveryCase, String file, long offset, String detail) throws JournalException {
+        RecoveryTable row = RecoveryTable.rowFor(recoveryCase);
         return switch (row.decision()) {
             case BEGIN, TAKE, STOP, UNKNOWN_SLOT, UNKNOWN_SLOTS -> row;
             case REFUSE_NOT_FORMATTED,

@@ -18,10 +18,10 @@ interface RecoveryObserver {
      *
      * @param file name of the last segment
      * @param offset offset after the last record
-     * @param bytesBehind number of bytes from there to the end of the file
+     * @param trailingBytes number of bytes from there to the end of the file
      * @param lastRecord sequence of the last record
      */
-    default void end(String file, long offset, long bytesBehind, long lastRecord, RecoveryTable row, String detail) {}
+    default void end(String file, long offset, long trailingBytes, long lastRecord, RecoveryTable row, String detail) {}
 
     /** Reports the row that refuses the start. An exception follows. */
     default void refused(RecoveryTable row) {}

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The decisions of {@link Recovery}. Every {@link RecoveryCase} matches exactly one row. Users see the names of the rows
- * in messages and in {@code docs/durability.md}.
+ * The decisions of {@link Recovery}. Every {@link RecoveryCase} matches exactly one row. Users see the names of the
+ * rows in messages and in {@code docs/durability.md}.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the sets are never modified
 enum RecoveryTable {
@@ -229,13 +229,13 @@ enum RecoveryTable {
             this(directories, segments, places, records, proofs, false);
         }
 
-        boolean matches(RecoveryCase situation) {
-            return directories.contains(situation.directory())
-                    && segments.contains(situation.segment())
-                    && places.contains(situation.place())
-                    && records.contains(situation.record())
-                    && proofs.contains(situation.proof())
-                    && (!onlyDamage || situation.place() == FOLLOWED || situation.proof() == FORCED);
+        boolean matches(RecoveryCase recoveryCase) {
+            return directories.contains(recoveryCase.directory())
+                    && segments.contains(recoveryCase.segment())
+                    && places.contains(recoveryCase.place())
+                    && records.contains(recoveryCase.record())
+                    && proofs.contains(recoveryCase.proof())
+                    && (!onlyDamage || recoveryCase.place() == FOLLOWED || recoveryCase.proof() == FORCED);
         }
     }
 
@@ -249,9 +249,9 @@ enum RecoveryTable {
         this.reason = reason;
     }
 
-    private static Condition directory(DirectoryState look) {
+    private static Condition directory(DirectoryState state) {
         return new Condition(
-                EnumSet.of(look), all(SegmentState.class), all(Place.class), all(RecordState.class), all(Proof.class));
+                EnumSet.of(state), all(SegmentState.class), all(Place.class), all(RecordState.class), all(Proof.class));
     }
 
     private static Condition segment(Set<SegmentState> looks, Set<Place> places) {
@@ -277,8 +277,8 @@ enum RecoveryTable {
         return EnumSet.complementOf(EnumSet.of(first, rest));
     }
 
-    boolean matches(RecoveryCase situation) {
-        return condition.matches(situation);
+    boolean matches(RecoveryCase recoveryCase) {
+        return condition.matches(recoveryCase);
     }
 
     Decision decision() {
@@ -294,20 +294,20 @@ enum RecoveryTable {
     }
 
     /** Returns the only row that matches. */
-    static RecoveryTable rowFor(RecoveryCase situation) {
+    static RecoveryTable rowFor(RecoveryCase recoveryCase) {
         for (RecoveryTable row : values()) {
-            if (row.matches(situation)) {
+            if (row.matches(recoveryCase)) {
                 return row;
             }
         }
-        throw new IllegalStateException("the recovery table has no row for " + situation);
+        throw new IllegalStateException("the recovery table has no row for " + recoveryCase);
     }
 
     /** Returns the Markdown table for the documentation. It omits the conditions that nearly all rows share. */
     static String print() {
         StringBuilder out = new StringBuilder("| case | found | decision |\n|---|---|---|\n");
         for (RecoveryTable row : values()) {
-            out.append("| " + row.label() + " | " + row.conditionWords() + " | " + row.decision.words + " |\n");
+            out.append("| " + row.label() + " | " + row.conditionText() + " | " + row.decision.words + " |\n");
         }
         return out + "\n*Broken*: " + list(broken(), each -> each.words) + ".\n\n*Absent*: "
                 + list(absent(), each -> each.words) + ".\n";
@@ -321,7 +321,7 @@ enum RecoveryTable {
         return SEGMENT_BEFORE_ACTIVATION.condition.records;
     }
 
-    private String conditionWords() {
+    private String conditionText() {
         List<String> parts = new ArrayList<>();
         if (!condition.directories.contains(ACTIVATED)) {
             parts.add(list(condition.directories, each -> each.words));

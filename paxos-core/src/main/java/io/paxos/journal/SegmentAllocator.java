@@ -89,7 +89,7 @@ final class SegmentAllocator implements Closeable {
         if (reservationRetry.isRecent(currentBytes) && !idle) {
             return;
         }
-        boolean hasRoom = current != null && lengthens(current);
+        boolean hasSpace = current != null && lengthens(current);
         // A paused node writes nothing, so its segment would never become half full.
         boolean early = currentBytes < startsAtBytes && !space.isShort();
         try {
@@ -99,7 +99,7 @@ final class SegmentAllocator implements Closeable {
             if (!directory.isIdentityReserved()) {
                 directory.reserveIdentity();
             }
-            if (!early || !hasRoom) {
+            if (!early || !hasSpace) {
                 prepareSpare();
             }
             reservationRetry.isOver();

@@ -58,8 +58,8 @@ final class SegmentReader implements Closeable {
             @Nullable DurableRecord record,
             String detail) {
 
-        static Found defect(RecordState look, String detail) {
-            return new Found(look, null, null, null, detail);
+        static Found defect(RecordState state, String detail) {
+            return new Found(state, null, null, null, detail);
         }
     }
 

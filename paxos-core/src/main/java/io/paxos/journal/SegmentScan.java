@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentScan {
 
     /** Maximum size of a last segment that startup copies completely. */
-    private static final long TAKEN_OVER_BYTES_MAX = 64 << 10;
+    private static final long COPIED_BYTES_MAX = 64 << 10;
 
     private final Identity identity;
     private final RecoveredLog log;
@@ -39,7 +39,7 @@ final class SegmentScan {
      * Prepares the scan.
      *
      * @param log the log so far, which receives the records
-     * @param limit the lowest first record of all later segments
+     * @param limit the sequence number at which later segments continue the log
      */
     SegmentScan(
             Identity identity,
@@ -61,15 +61,15 @@ final class SegmentScan {
     /**
      * Scans the segment.
      *
-     * @throws JournalException if the table refuses the start
+     * @throws JournalException if the {@link RecoveryTable} refuses the start
      */
     void run() throws IOException {
         log.enter(segment);
         findings.observer().segment(segment);
         begin();
-        boolean goesOn = true;
-        while (goesOn && log.lastRecord() + 1 < limit) {
-            goesOn = next();
+        boolean more = true;
+        while (more && log.lastRecord() + 1 < limit) {
+            more = next();
         }
     }
 
@@ -89,7 +89,7 @@ final class SegmentScan {
                             + identity.cluster());
         }
         continueWith(header);
-        log.prove(header.published().record());
+        log.markForcedUpTo(header.published().record());
     }
 
     private @Nullable SegmentHeader header() throws IOException {
@@ -121,7 +121,7 @@ final class SegmentScan {
                     reader.name(),
                     0,
                     "segments before it are missing");
-            SlotRange lost = log.fold().recordsLost(before.promised(), before.highestSlot());
+            SlotRange lost = log.stateBuilder().recordsLost(before.promised(), before.highestSlot());
             findings.report(
                     row,
                     reader.name(),
@@ -129,10 +129,10 @@ final class SegmentScan {
                     lost,
                     "records " + missingFrom + " to " + (first - 1) + ", which came before it, are lost");
         }
-        if (log.fold().marks().promised().isAbove(before.promised())) {
+        if (log.stateBuilder().summary().promised().isAbove(before.promised())) {
             throw impossible("the promise goes back to " + before.promised());
         }
-        log.fold().raiseTo(before);
+        log.stateBuilder().raiseTo(before);
         log.skipTo(first - 1);
         log.addSegment(segment, first);
     }
@@ -143,15 +143,15 @@ final class SegmentScan {
         if (isCopyOfEarlier(found)) {
             return true;
         }
-        RecoveryCase situation = new RecoveryCase(
+        RecoveryCase recoveryCase = new RecoveryCase(
                 DirectoryState.ACTIVATED,
                 state,
                 place,
                 found.state(),
                 found.state() == RecordState.WHOLE ? Proof.NONE : proofOfForce());
-        RecoveryTable row = findings.decide(situation, reader.name(), offset, found.detail());
+        RecoveryTable row = findings.decide(recoveryCase, reader.name(), offset, found.detail());
         if (row.decision() == Decision.TAKE && found.header() != null) {
-            take(found, found.header());
+            acceptRecord(found, found.header());
             return true;
         }
         if (row.decision() == Decision.STOP) {
@@ -159,7 +159,7 @@ final class SegmentScan {
                     .end(reader.name(), offset, reader.size() - offset, log.lastRecord(), row, found.detail());
             return false;
         }
-        log.prove(log.lastRecord() + 1);
+        log.markForcedUpTo(log.lastRecord() + 1);
         log.indexProven();
         if (row.decision() == Decision.UNKNOWN_SLOT && found.header() != null) {
             return loseValue(row, found.header(), found.detail());
@@ -167,7 +167,10 @@ final class SegmentScan {
         return loseRecords(row, found.detail());
     }
 
-    /** Skips a copy of an earlier record. With a damaged segment header, recovery cannot foresee such copies. */
+    /**
+     * Skips a record that a startup copied from an earlier segment. Only the segment header states where such copies
+     * begin, so they look out of sequence if it is damaged.
+     */
     private boolean isCopyOfEarlier(SegmentReader.Found found) {
         RecordHeader header = found.header();
         boolean copy = state == SegmentState.HEADER_DAMAGED
@@ -180,33 +183,34 @@ final class SegmentScan {
         return copy;
     }
 
-    private void take(SegmentReader.Found found, RecordHeader header) throws JournalException {
-        log.prove(header.forcedUpTo());
-        Checkpoint before = log.fold().marks().checkpoint();
+    private void acceptRecord(SegmentReader.Found found, RecordHeader header) throws JournalException {
+        log.markForcedUpTo(header.forcedUpTo());
+        Checkpoint before = log.stateBuilder().summary().checkpoint();
         if (found.record() != null) {
-            log.fold().apply(found.record());
+            log.stateBuilder().apply(found.record());
         }
-        LogSummary marks = log.fold().marks();
-        if (!header.promised().equals(marks.promised()) || header.highestSlot() != marks.highestSlot()) {
+        LogSummary summary = log.stateBuilder().summary();
+        if (!header.promised().equals(summary.promised()) || header.highestSlot() != summary.highestSlot()) {
             throw impossible("the header states the promise " + header.promised() + " and the highest slot "
-                    + header.highestSlot() + ", but the records result in " + marks.promised() + " and "
-                    + marks.highestSlot());
+                    + header.highestSlot() + ", but the records result in " + summary.promised() + " and "
+                    + summary.highestSlot());
         }
         findings.observer().record(segment, offset, header);
         long valueSlot = header.type().holdsValue() ? header.slot() : 0;
         log.addRecord(new RecoveredLog.Located(header.sequence(), offset, header.length(), valueSlot, before));
         offset += header.length();
-        if (offset > TAKEN_OVER_BYTES_MAX) {
+        if (offset > COPIED_BYTES_MAX) {
             log.indexProven();
         }
     }
 
     private JournalException impossible(String detail) {
-        RecoveryCase situation =
+        RecoveryCase recoveryCase =
                 new RecoveryCase(DirectoryState.ACTIVATED, state, place, RecordState.IMPOSSIBLE, Proof.NONE);
-        return findings.refusal(RecoveryTable.rowFor(situation), reader.name(), offset, detail);
+        return findings.refusal(RecoveryTable.rowFor(recoveryCase), reader.name(), offset, detail);
     }
 
+    /** Looks for evidence that the next record was forced. Without any, a defect counts as a torn write. */
     private Proof proofOfForce() throws IOException {
         long sequence = log.lastRecord() + 1;
         if (place == Place.FOLLOWED || log.isProven(sequence)) {
@@ -221,13 +225,13 @@ final class SegmentScan {
     }
 
     private boolean loseValue(RecoveryTable row, RecordHeader header, String detail) {
-        log.prove(header.forcedUpTo());
+        log.markForcedUpTo(header.forcedUpTo());
         SlotRange lost = null;
         if (header.type().holdsValue()) {
-            lost = log.fold().valueLost(header);
+            lost = log.stateBuilder().valueLost(header);
         } else {
             // The payload was only an attempt's nonce or a boot number. The header and the identity suffice.
-            log.fold().marks().raiseTo(header.promised(), header.highestSlot());
+            log.stateBuilder().summary().raiseTo(header.promised(), header.highestSlot());
         }
         findings.report(row, reader.name(), offset, lost, detail);
         log.skipTo(header.sequence());
@@ -260,7 +264,7 @@ final class SegmentScan {
             offset = at;
             return true;
         }
-        SlotRange lost = log.fold().recordsLost(header.promised(), header.highestSlot());
+        SlotRange lost = log.stateBuilder().recordsLost(header.promised(), header.highestSlot());
         String records = "records " + missingFrom + " to " + (header.sequence() - 1) + " are lost: ";
         findings.report(row, reader.name(), offset, lost, records + detail);
         log.skipTo(header.sequence() - 1);

@@ -40,9 +40,9 @@ public final class SegmentedJournal implements Journal {
 
     private final JournalDirectory directory;
     private final JournalOptions options;
-    private final LogSummary marks;
+    private final LogSummary summary;
     private final UnknownSlots unknownSlots;
-    private final SegmentAllocator next;
+    private final SegmentAllocator allocator;
     private final SlotIndex index;
     private final JournalReadView chosen;
     private final NavigableMap<Long, Long> segments;
@@ -63,12 +63,12 @@ public final class SegmentedJournal implements Journal {
         this.options = options;
         Recovery.Log log = Recovery.run(directory);
         Identity identity = directory.identity();
-        marks = log.fold().marks();
-        unknownSlots = log.fold().unknownSlots();
-        directory.writeIdentity(identity.withBoot(identity.boot() + 1, marks.forcedUpTo(log.provenRecord())));
-        next = new SegmentAllocator(directory, options);
+        summary = log.stateBuilder().summary();
+        unknownSlots = log.stateBuilder().unknownSlots();
+        directory.writeIdentity(identity.withBoot(identity.boot() + 1, summary.forcedUpTo(log.provenRecord())));
+        allocator = new SegmentAllocator(directory, options);
         index = log.index();
-        unforced = new UnforcedRecords(index, unknownSlots, marks.knownChosen());
+        unforced = new UnforcedRecords(index, unknownSlots, summary.knownChosen());
         segments = log.segments();
         ChosenValueReader reader =
                 new ChosenValueReader(directory.storage(), identity.self().incarnation(), index);
@@ -80,23 +80,24 @@ public final class SegmentedJournal implements Journal {
         try {
             if (identity.activated()) {
                 beginSegment(
-                        next.take(nextSegmentName()),
+                        allocator.take(nextSegmentName()),
                         log.beforeTail(),
                         log.tail().size() + 1,
-                        aside -> restart(aside, log));
+                        newSegment -> restart(newSegment, log));
             }
             directory.deleteSegments(log.superseded());
             log.superseded().forEach(segments::remove);
-            long knownChosen = log.fold().knownChosen();
-            chosen.raiseTo(marks);
-            recovered = log.fold()
+            long knownChosen = log.stateBuilder().knownChosen();
+            chosen.raiseTo(summary);
+            recovered = log.stateBuilder()
                     .toState(
                             directory.identity(),
-                            JournalReadView.lastAgreedTime(directory.storage(), reader, knownChosen, log.fold()));
+                            JournalReadView.lastAgreedTime(
+                                    directory.storage(), reader, knownChosen, log.stateBuilder()));
             opened = true;
         } finally {
             if (!opened) {
-                try (next) {
+                try (allocator) {
                     closeWriter();
                 }
             }
@@ -165,7 +166,7 @@ public final class SegmentedJournal implements Journal {
     }
 
     /** Writes the first batch of a start: a copy of the tail, and the boot record. */
-    private void restart(SegmentWriter aside, Recovery.Log log) throws IOException {
+    private void restart(SegmentWriter newSegment, Recovery.Log log) throws IOException {
         if (!log.tail().isEmpty()) {
             try (SegmentReader old = SegmentReader.open(
                     directory.storage(),
@@ -180,14 +181,14 @@ public final class SegmentedJournal implements Journal {
                                 old.name(), located.offset(), "the record changed during startup");
                     }
                     EncodedRecord record = old.recordAt(located.offset(), header);
-                    add(aside, record, header.promised(), header.highestSlot());
+                    add(newSegment, record, header.promised(), header.highestSlot());
                 }
             }
         }
         DurableRecord.Booted booted =
                 new DurableRecord.Booted(directory.identity().boot());
-        marks.apply(booted);
-        add(aside, EncodedRecord.of(booted), marks.promised(), marks.highestSlot());
+        summary.apply(booted);
+        add(newSegment, EncodedRecord.of(booted), summary.promised(), summary.highestSlot());
     }
 
     @Override
@@ -216,7 +217,7 @@ public final class SegmentedJournal implements Journal {
     public int tryAppend(List<DurableRecord> records) throws IOException {
         requireUsable();
         try {
-            next.beginBatch();
+            allocator.beginBatch();
             int count = 0;
             while (count < records.size() && tryAdd(records.get(count))) {
                 count++;
@@ -235,9 +236,9 @@ public final class SegmentedJournal implements Journal {
     public void markIdle() throws IOException {
         runOrFail(() -> {
             SegmentWriter current = writer;
-            next.beginBatch();
-            if (current != null && provenRecord < forcedRecord && next.tryReserve(current, RecordHeader.BYTES)) {
-                add(current, EncodedRecord.IDLE_MARK, marks.promised(), marks.highestSlot());
+            allocator.beginBatch();
+            if (current != null && provenRecord < forcedRecord && allocator.tryReserve(current, RecordHeader.BYTES)) {
+                add(current, EncodedRecord.IDLE_MARK, summary.promised(), summary.highestSlot());
                 commit();
                 provenRecord = lastRecord; // the mark holds no state, so it needs no proof itself
             }
@@ -300,8 +301,8 @@ public final class SegmentedJournal implements Journal {
         if (segment == null) {
             return false;
         }
-        marks.apply(record);
-        add(segment, encoded, marks.promised(), marks.highestSlot());
+        summary.apply(record);
+        add(segment, encoded, summary.promised(), summary.highestSlot());
         unforced.record(record);
         return true;
     }
@@ -312,7 +313,7 @@ public final class SegmentedJournal implements Journal {
      */
     private void trim() throws IOException {
         isTrimDeferred = false;
-        unknownSlots.trimmed(marks.floor());
+        unknownSlots.trimmed(summary.floor());
         if (!unknownSlots.isEmpty()) {
             return;
         }
@@ -320,19 +321,19 @@ public final class SegmentedJournal implements Journal {
         long keptFrom = 1;
         for (Map.Entry<Long, Long> each : segments.entrySet()) {
             keptFrom = each.getValue();
-            if (each.getKey() == lastSegment || !index.isAtOrBelow(each.getKey(), marks.floor())) {
+            if (each.getKey() == lastSegment || !index.isAtOrBelow(each.getKey(), summary.floor())) {
                 break;
             }
             gone.add(each.getKey());
         }
-        isTrimDeferred = !gone.isEmpty() && !next.tryReserveIdentity();
+        isTrimDeferred = !gone.isEmpty() && !allocator.tryReserveIdentity();
         if (!gone.isEmpty() && !isTrimDeferred) {
             directory.writeIdentity(directory.identity().withKeptFrom(keptFrom));
             for (long segment : gone) {
                 segments.remove(segment);
                 index.remove(segment);
             }
-            next.recycle(gone.stream().map(SegmentHeader::fileName).toList());
+            allocator.recycle(gone.stream().map(SegmentHeader::fileName).toList());
         }
     }
 
@@ -343,24 +344,24 @@ public final class SegmentedJournal implements Journal {
         }
         if (isTrimDeferred) {
             try {
-                next.beginBatch();
+                allocator.beginBatch();
                 runOrFail(this::trim);
             } catch (IOException failed) {
                 return; // the next append or ownership check reports it
             }
         }
-        next.prepare(writer);
+        allocator.prepare(writer);
     }
 
     @Override
     public JournalSpace space() {
-        return next.space();
+        return allocator.space();
     }
 
     private boolean adopt(Founding founding) throws IOException {
         Founding known = directory.identity().founding();
         if (known == null) {
-            if (!next.tryReserveIdentity()) {
+            if (!allocator.tryReserveIdentity()) {
                 return false;
             }
             directory.writeIdentity(directory.identity().withFounding(founding));
@@ -390,26 +391,26 @@ public final class SegmentedJournal implements Journal {
     private @Nullable SegmentWriter writerFor(EncodedRecord record) throws IOException {
         SegmentWriter current = Objects.requireNonNull(writer);
         // Records without a value may use the reserve, because a trim can end the shortage.
-        boolean isReserved = next.space().isShort() && !record.type().holdsValue();
+        boolean isReserved = allocator.space().isShort() && !record.type().holdsValue();
         long most = options.segmentBytesMax() + (isReserved ? SegmentAllocator.RESERVE_BYTES : 0L);
         long bytesWithIdleMark = record.length() + RecordHeader.BYTES;
         if (current.size() + record.length() <= most || current.size() == SegmentHeader.BYTES) {
-            if (next.tryReserve(current, bytesWithIdleMark)) {
+            if (allocator.tryReserve(current, bytesWithIdleMark)) {
                 return current;
             }
-            if (!next.hasSpareFor(bytesWithIdleMark)) {
+            if (!allocator.hasSpareFor(bytesWithIdleMark)) {
                 return null;
             }
         }
         commit();
-        SegmentWriter begun = tryBeginSegment(marks.checkpoint());
-        return begun != null && next.tryReserve(begun, bytesWithIdleMark) ? begun : null;
+        SegmentWriter begun = tryBeginSegment(summary.checkpoint());
+        return begun != null && allocator.tryReserve(begun, bytesWithIdleMark) ? begun : null;
     }
 
     private @Nullable SegmentWriter tryBeginSegment(Checkpoint before) throws IOException {
         directory.checkOwnership(); // another process may have written a segment of the same name
-        SegmentAllocator.Taken taken = next.tryTake(nextSegmentName());
-        return taken == null ? null : beginSegment(taken, before, 0, aside -> {});
+        SegmentAllocator.Taken taken = allocator.tryTake(nextSegmentName());
+        return taken == null ? null : beginSegment(taken, before, 0, newSegment -> {});
     }
 
     private String nextSegmentName() {
@@ -426,7 +427,7 @@ public final class SegmentedJournal implements Journal {
 
     /** Adds records to a new segment before it gets its final name. */
     private interface FirstRecords {
-        void addTo(SegmentWriter aside) throws IOException;
+        void addTo(SegmentWriter newSegment) throws IOException;
     }
 
     private SegmentWriter beginSegment(SegmentAllocator.Taken taken, Checkpoint before, int count, FirstRecords records)
@@ -441,7 +442,7 @@ public final class SegmentedJournal implements Journal {
                 lastSegment + 1,
                 taken.generation(),
                 lastRecord + 1,
-                marks.forcedUpTo(lastRecord + count),
+                summary.forcedUpTo(lastRecord + count),
                 before);
         segments.put(header.sequence(), header.firstRecord());
         SegmentWriter begun = directory.publish(name, taken.file(), file -> {
@@ -456,7 +457,7 @@ public final class SegmentedJournal implements Journal {
         publishForced(begun);
         provenRecord = forcedRecord;
         if (identity.activated()) {
-            directory.writeIdentity(directory.identity().withSegment(lastSegment, marks.forcedUpTo(forcedRecord)));
+            directory.writeIdentity(directory.identity().withSegment(lastSegment, summary.forcedUpTo(forcedRecord)));
         }
         return begun;
     }
@@ -474,7 +475,7 @@ public final class SegmentedJournal implements Journal {
     private void publishForced(SegmentWriter segment) throws IOException {
         boolean trimmed = unforced.forced(segment.header().sequence());
         forcedRecord = lastRecord;
-        chosen.raiseTo(marks);
+        chosen.raiseTo(summary);
         if (trimmed) {
             trim();
         }
@@ -507,7 +508,7 @@ public final class SegmentedJournal implements Journal {
         }
         isClosed = true;
         try (directory;
-                next) {
+                allocator) {
             closeWriter();
         }
     }

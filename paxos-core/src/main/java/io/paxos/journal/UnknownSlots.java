@@ -68,8 +68,8 @@ final class UnknownSlots {
     }
 
     /** Returns the unknown range that contains the slot, limited to the given bounds. */
-    synchronized SlotRange around(long slot, long least, long most) {
-        return slots.around(slot, least, most);
+    synchronized SlotRange around(long slot, long min, long max) {
+        return slots.around(slot, min, max);
     }
 
     /** Returns all unknown ranges in ascending order. */

@@ -44,12 +44,12 @@ public final class SlotSet {
      *
      * @throws IllegalArgumentException if the slot is not in the set
      */
-    public SlotRange around(long slot, long least, long most) {
+    public SlotRange around(long slot, long min, long max) {
         Map.Entry<Long, Long> range = lastByFirst.floorEntry(slot);
         if (range == null || slot > range.getValue()) {
             throw new IllegalArgumentException("slot " + slot + " is not in the set");
         }
-        return new SlotRange(Math.max(range.getKey(), least), Math.min(range.getValue(), most));
+        return new SlotRange(Math.max(range.getKey(), min), Math.min(range.getValue(), max));
     }
 
     /** All ranges, ascending. */

@@ -28,6 +28,9 @@ import java.util.List;
  *
  * <p>Every answer reveals a promise or a vote, so it waits for the writes of this step and all earlier steps. While the
  * disk is full ({@link MemberHealth}), the acceptor does not answer.
+ *
+ * <p>A promise can list many votes, so it is sent in <em>pages</em>. An <em>attempt</em> is a number that identifies
+ * one run of phase 1. A slot is <em>unknown</em> if disk damage may have destroyed a vote in it.
  */
 final class Acceptor {
 
@@ -98,8 +101,8 @@ final class Acceptor {
 
     /**
      * Builds one bounded page of the promise. The page states the known-chosen prefix and omits the votes within it,
-     * because the proposer fetches those values. The stated prefix ends before the first {@linkplain LostValues lost value}.
-     * The remaining slots of the real prefix are reported as unknown.
+     * because the proposer fetches those values. The stated prefix ends before the first
+     * {@linkplain LostValues lost value}. The remaining slots of the real prefix are reported as unknown.
      */
     private Promise page(Prepare prepare) {
         List<Proposal> reportedVotes = new ArrayList<>();
@@ -152,9 +155,9 @@ final class Acceptor {
         learner.knownFrom(1).keySet().forEach(this::clearUnknown);
         long lowest = Math.max(covered.first(), learner.knownChosen() + 1);
         List<SlotRange> clipped = new ArrayList<>();
-        long notVouchedFor = Math.max(covered.first(), prefix + 1);
-        if (notVouchedFor < lowest) {
-            clipped.add(new SlotRange(notVouchedFor, Math.min(learner.knownChosen(), covered.last())));
+        long firstUnservable = Math.max(covered.first(), prefix + 1);
+        if (firstUnservable < lowest) {
+            clipped.add(new SlotRange(firstUnservable, Math.min(learner.knownChosen(), covered.last())));
         }
         for (SlotRange range : unknown) {
             long first = Math.max(range.first(), lowest);

@@ -141,8 +141,8 @@ final class Election {
     }
 
     /**
-     * Resets the election timer when the promised candidate requests a new page. Transferring many pages can take
-     * longer than one timeout. A repeated request is no progress and does not reset the timer.
+     * Resets the election timer when a candidate requests the next page of this member's promise. Transferring many
+     * pages can take longer than one timeout. A repeated request is no progress and does not reset the timer.
      */
     void onCandidateProgress(Prepare page, long nowMillis) {
         if (page.ballot().isAbove(askedBallot) || page.from() > askedFrom) {

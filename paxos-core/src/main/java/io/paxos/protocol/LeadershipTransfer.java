@@ -99,7 +99,7 @@ final class LeadershipTransfer {
         if (!proposer.isElected()) {
             out.notice(new Notice.TransferFinished(NodeId.NONE, Result.NOT_LEADING));
         } else if (successor(to, out) == null) {
-            out.notice(new Notice.TransferFinished(to == null ? NodeId.NONE : to, Result.NOBODY_FIT));
+            out.notice(new Notice.TransferFinished(to == null ? NodeId.NONE : to, Result.NO_SUCCESSOR));
         } else {
             begin(to, out);
         }
@@ -108,8 +108,8 @@ final class LeadershipTransfer {
     /** Starts a transfer if the leader is unhealthy. Also repeats the offer and enforces the timeout. */
     void onTime(EffectsBuilder out) {
         if (state == State.NONE) {
-            boolean unfit = proposer.isElected() && !health.canLead();
-            if (unfit && (!health.mayVote() || successor(null, out) != null)) {
+            boolean cannotLead = proposer.isElected() && !health.canLead();
+            if (cannotLead && (!health.mayVote() || successor(null, out) != null)) {
                 begin(null, out);
             }
         } else if (!stillLeads()) {
@@ -172,7 +172,7 @@ final class LeadershipTransfer {
             target = best.node();
             offer(out);
         } else if (drainTimedOut) {
-            end(Result.NOBODY_FIT, out);
+            end(Result.NO_SUCCESSOR, out);
             if (health.mayVote()) {
                 proposer.drain(false);
             } else {

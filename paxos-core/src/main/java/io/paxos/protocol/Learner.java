@@ -174,13 +174,13 @@ final class Learner {
      * written alone, so that a restart finds it.
      */
     void mark(EffectsBuilder out, long idleMillis) {
-        boolean behind = knownChosen > marked && health.mayVote();
-        boolean due = behind && out.nowMillis() >= markDueMillis;
-        if (behind && (out.hasWrites() || due)) {
+        boolean markIsStale = knownChosen > marked && health.mayVote();
+        boolean due = markIsStale && out.nowMillis() >= markDueMillis;
+        if (markIsStale && (out.hasWrites() || due)) {
             out.write(new DurableRecord.KnownChosen(knownChosen));
             marked = knownChosen;
         }
-        if (!behind || out.hasWrites()) {
+        if (!markIsStale || out.hasWrites()) {
             markDueMillis = out.nowMillis() + idleMillis;
         }
     }

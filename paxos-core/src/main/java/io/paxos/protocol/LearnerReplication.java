@@ -43,14 +43,14 @@ final class LearnerReplication {
 
     /** Records a learner's prefix. The prefix can shrink if the learner has lost its directory. */
     void onProgress(NodeId learner, long knownChosen, long nowMillis) {
-        PushState reached = learners.get(learner);
-        if (reached == null) {
+        PushState state = learners.get(learner);
+        if (state == null) {
             return;
         }
-        reached.knownChosen = knownChosen;
-        reached.lastContactMillis = nowMillis;
-        while (!reached.inFlight.isEmpty() && reached.inFlight.firstKey() <= knownChosen) {
-            reached.bytes -= reached.inFlight.pollFirstEntry().getValue();
+        state.knownChosen = knownChosen;
+        state.lastContactMillis = nowMillis;
+        while (!state.inFlight.isEmpty() && state.inFlight.firstKey() <= knownChosen) {
+            state.bytes -= state.inFlight.pollFirstEntry().getValue();
         }
     }
 
@@ -63,25 +63,24 @@ final class LearnerReplication {
         if (chosen.isEmpty()) {
             return;
         }
-        learners.forEach((learner, reached) -> {
-            boolean live = reached.lastContactMillis >= 0
-                    && out.nowMillis() - reached.lastContactMillis < timing.electionTimeoutMinMillis();
-            List<Proposal> sent = live ? takenBy(reached, chosen) : List.of();
+        learners.forEach((learner, state) -> {
+            boolean live = state.lastContactMillis >= 0
+                    && out.nowMillis() - state.lastContactMillis < timing.electionTimeoutMinMillis();
+            List<Proposal> sent = live ? takenBy(state, chosen) : List.of();
             if (!sent.isEmpty()) {
                 out.sendNow(learner, new ChosenValues(sent, knownChosen));
             }
         });
     }
 
-    private List<Proposal> takenBy(PushState reached, List<Proposal> chosen) {
+    private List<Proposal> takenBy(PushState state, List<Proposal> chosen) {
         List<Proposal> sent = new ArrayList<>();
         for (Proposal each : chosen) {
             int length = each.value().length();
-            boolean fits = reached.inFlight.isEmpty()
-                    || (reached.inFlight.size() < limits.pageSlotsMax()
-                            && reached.bytes + length <= limits.pageBytesMax());
-            if (fits && each.slot() > reached.knownChosen && reached.inFlight.put(each.slot(), length) == null) {
-                reached.bytes += length;
+            boolean fits = state.inFlight.isEmpty()
+                    || (state.inFlight.size() < limits.pageSlotsMax() && state.bytes + length <= limits.pageBytesMax());
+            if (fits && each.slot() > state.knownChosen && state.inFlight.put(each.slot(), length) == null) {
+                state.bytes += length;
                 sent.add(each);
             }
         }
@@ -90,10 +89,10 @@ final class LearnerReplication {
 
     List<ReplicaStatus.LearnerProgress> progress(long nowMillis) {
         List<ReplicaStatus.LearnerProgress> progress = new ArrayList<>();
-        learners.forEach((learner, reached) -> progress.add(new ReplicaStatus.LearnerProgress(
+        learners.forEach((learner, state) -> progress.add(new ReplicaStatus.LearnerProgress(
                 learner,
-                reached.knownChosen,
-                reached.lastContactMillis < 0 ? -1 : Math.max(0, nowMillis - reached.lastContactMillis))));
+                state.knownChosen,
+                state.lastContactMillis < 0 ? -1 : Math.max(0, nowMillis - state.lastContactMillis))));
         return progress;
     }
 }

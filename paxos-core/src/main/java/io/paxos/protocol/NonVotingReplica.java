@@ -49,9 +49,9 @@ import org.jspecify.annotations.Nullable;
  * and get no answer. Heartbeats and chosen notices reveal the sender's prefix, which triggers a fetch before the next
  * poll. A notice proves no value here, because this replica has no votes.
  *
- * <p>The leader also pushes chosen values to a learner ({@link LearnerReplication}). The learner acknowledges them once they are
- * durable, and fetches any that it missed. It reports its prefix to all voters each heartbeat, so they can fetch from
- * it.
+ * <p>The leader also pushes chosen values to a learner ({@link LearnerReplication}). The learner acknowledges them once
+ * they are durable, and fetches any that it missed. It reports its prefix to all voters each heartbeat, so they can
+ * fetch from it.
  *
  * <p>{@link CatchUp} requests one page at a time, which bounds the load on the voters. Commands go to the leader, or
  * through the voter that last named the leader.
@@ -88,7 +88,7 @@ final class NonVotingReplica {
             FoundingPlan plan,
             Timing timing,
             ProtocolLimits limits,
-            MemberHealth fitness,
+            MemberHealth health,
             long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         this.self = remembered.self();
@@ -102,10 +102,10 @@ final class NonVotingReplica {
                 .filter(node -> !node.equals(self.node()))
                 .toList();
         followed = new FollowedLeader(timing);
-        learner = new Learner(remembered, new OpenVotes(List.of()), limits.openVotesMax(), fitness);
+        learner = new Learner(remembered, new OpenVotes(List.of()), limits.openVotesMax(), health);
         catchUp = new CatchUp(timing, limits, self, learner, random.split());
         repair = new LostValueRepair(
-                remembered, timing, limits, learner, catchUp, fitness, new LostValues(), random.split());
+                remembered, timing, limits, learner, catchUp, health, new LostValues(), random.split());
         lastKnownChosen = learner.knownChosen();
     }
 

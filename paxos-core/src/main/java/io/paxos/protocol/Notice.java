@@ -44,7 +44,7 @@ public sealed interface Notice {
             /** This replica resigned, because no member took over within an election timeout or the quorum was lost. */
             NOT_TAKEN,
             /** No suitable successor has answered recently. The replica continues to lead, unless it may not vote. */
-            NOBODY_FIT,
+            NO_SUCCESSOR,
             /** This replica is not the leader. */
             NOT_LEADING
         }

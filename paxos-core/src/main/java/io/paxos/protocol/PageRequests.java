@@ -29,7 +29,7 @@ final class PageRequests {
     private static final int LATE_MAX = 4;
 
     private final SplittableRandom random;
-    private final long patienceMillisMin;
+    private final long timeoutMillisMin;
     /** Send times of the requests that timed out, by nonce. */
     private final TreeMap<Long, Long> late = new TreeMap<>();
 
@@ -39,7 +39,7 @@ final class PageRequests {
 
     /** @param timeoutMillisMin lower bound of the timeout */
     PageRequests(long timeoutMillisMin, SplittableRandom random) {
-        this.patienceMillisMin = timeoutMillisMin;
+        this.timeoutMillisMin = timeoutMillisMin;
         this.timeoutMillis = timeoutMillisMin;
         this.random = random;
     }
@@ -85,7 +85,7 @@ final class PageRequests {
     }
 
     private void recordDuration(long millis) {
-        long maxMillis = TIMEOUT_FACTOR_MAX * patienceMillisMin;
-        timeoutMillis = Math.min(maxMillis, Math.max(patienceMillisMin, 2 * millis));
+        long maxMillis = TIMEOUT_FACTOR_MAX * timeoutMillisMin;
+        timeoutMillis = Math.min(maxMillis, Math.max(timeoutMillisMin, 2 * millis));
     }
 }

@@ -15,7 +15,7 @@ final class PendingCommands {
 
     private final ProtocolLimits limits;
     private final ArrayDeque<Command> queue = new ArrayDeque<>();
-    private final DuplicateFilter taken = new DuplicateFilter();
+    private final DuplicateFilter duplicates = new DuplicateFilter();
     private long bytes;
 
     PendingCommands(ProtocolLimits limits) {
@@ -66,7 +66,7 @@ final class PendingCommands {
 
     private boolean offerRun(List<Command> run) {
         int known = 0;
-        while (known < run.size() && taken.contains(run.get(known))) {
+        while (known < run.size() && duplicates.contains(run.get(known))) {
             known++;
         }
         // Skip only leading duplicates. A new command may start a new run, so its successors must be queued again.
@@ -81,7 +81,7 @@ final class PendingCommands {
         if (bytes + more > limits.pendingBytesMax()) {
             return false;
         }
-        fresh.forEach(taken::add);
+        fresh.forEach(duplicates::add);
         queue.addAll(fresh);
         bytes += more;
         return true;
@@ -113,13 +113,13 @@ final class PendingCommands {
 
     /** Forgets proposed commands at a new ballot, because they may have lost their slots. Queued commands stay. */
     void forgetProposed() {
-        taken.clear();
-        queue.forEach(taken::add);
+        duplicates.clear();
+        queue.forEach(duplicates::add);
     }
 
     void clear() {
         queue.clear();
-        taken.clear();
+        duplicates.clear();
         bytes = 0;
     }
 }

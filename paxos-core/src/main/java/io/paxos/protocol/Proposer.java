@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *                           PREPARING ◀── a promise is stranded above this ballot ───────────┘
  * </pre>
  *
- * <p>During a {@link LeadershipTransfer}, the leader takes no commands and opens no slots. Any higher promise then ends its
- * leadership, because it must not compete with its successor.
+ * <p>During a {@link LeadershipTransfer}, the leader takes no commands and opens no slots. Any higher promise then ends
+ * its leadership, because it must not compete with its successor.
  *
  * <p><b>A stranded promise.</b> B promised ballot 9 to a candidate that crashed, and follows leader A at ballot 7. B
  * acknowledges A's heartbeats but rejects A's accepts. Without B's vote, the cluster may never choose a value again. So
@@ -87,7 +87,7 @@ final class Proposer {
             FollowedLeader followed,
             CatchUp catchUp,
             PendingCommands pending,
-            LearnerReplication pushes,
+            LearnerReplication replication,
             SessionExpiry expiry,
             MemberHealth health,
             SplittableRandom random) {
@@ -102,7 +102,8 @@ final class Proposer {
         this.random = random;
         this.restarts = new ElectionBackoff(random);
         this.heartbeats = new Heartbeats(timing, memberships);
-        this.window = new SlotWindow(limits, timing, memberships, acceptor, learner, pending, pushes, expiry, health);
+        this.window =
+                new SlotWindow(limits, timing, memberships, acceptor, learner, pending, replication, expiry, health);
     }
 
     // ---- phase 1 ---------------------------------------------------------------------------------------------
@@ -183,7 +184,7 @@ final class Proposer {
             learner.learn(chosen, out);
         }
         TreeMap<Long, Value> values = new TreeMap<>();
-        long stamp = learner.lastTimeMillis();
+        long timestamp = learner.lastTimeMillis();
         long last = Math.max(pages.highestReported(), learner.knownChosen());
         for (long slot = learner.knownChosen() + 1; slot <= last; slot++) {
             Proposal known = learner.knownFrom(slot).get(slot);
@@ -192,17 +193,19 @@ final class Proposer {
             Proposal chosen = known != null ? known : pages.chosen().get(slot);
             Proposal demanded = chosen != null ? chosen : pages.highestVotes().get(slot);
             if (demanded != null) {
-                stamp = Math.max(stamp, Batch.agreedTimeMillisOf(demanded.value()));
+                timestamp = Math.max(timestamp, Batch.agreedTimeMillisOf(demanded.value()));
             }
             if (known == null) {
                 values.put(
                         slot,
-                        demanded != null ? demanded.value() : Batch.noOp(stamp).encode());
+                        demanded != null
+                                ? demanded.value()
+                                : Batch.noOp(timestamp).encode());
             }
         }
         tally = null;
         state = State.LEADING;
-        window.start(ballot, values, last + 1, stamp, out.nowMillis());
+        window.start(ballot, values, last + 1, timestamp, out.nowMillis());
     }
 
     // ---- refusals --------------------------------------------------------------------------------------------

@@ -83,14 +83,14 @@ public final class Replica {
         this.leases = leases;
         this.seed = seed;
         this.founding = new FoundingAgreement(remembered, plan, foundingCandidate, timing);
-        this.follower = remembered.voteless() || learns(remembered, plan)
+        this.follower = remembered.voteless() || isLearner(remembered, plan)
                 ? new NonVotingReplica(remembered, plan, timing, limits, health, seed)
                 : null;
         activateIfAgreed();
     }
 
     /** Whether this node is a learner. An adopted founding takes precedence over the plan. */
-    private static boolean learns(DurableState remembered, FoundingPlan plan) {
+    private static boolean isLearner(DurableState remembered, FoundingPlan plan) {
         Founding founding = remembered.founding();
         NodeId node = remembered.self().node();
         return founding == null ? plan.isLearner(node) : founding.membership().isLearner(node);

@@ -41,7 +41,7 @@ final class SlotWindow {
     private final MemberHealth health;
     private final TreeMap<Long, OpenSlot> flights = new TreeMap<>();
     private final TreeMap<Long, Value> recovered = new TreeMap<>();
-    private final LearnerReplication pushes;
+    private final LearnerReplication replication;
     private final List<Proposal> chosenInStep = new ArrayList<>();
     private final ChosenNotifier notifier;
     private long bytesInFlight;
@@ -77,7 +77,7 @@ final class SlotWindow {
             Acceptor acceptor,
             Learner learner,
             PendingCommands pending,
-            LearnerReplication pushes,
+            LearnerReplication replication,
             SessionExpiry expiry,
             MemberHealth health) {
         this.limits = limits;
@@ -86,7 +86,7 @@ final class SlotWindow {
         this.acceptor = acceptor;
         this.learner = learner;
         this.pending = pending;
-        this.pushes = pushes;
+        this.replication = replication;
         this.expiry = expiry;
         this.health = health;
         this.notifier = new ChosenNotifier(timing.noticeMillis());
@@ -156,9 +156,9 @@ final class SlotWindow {
     }
 
     private void propose(List<Command> commands, EffectsBuilder out) {
-        long stamp = timestamp(out);
-        expiry.proposed(stamp);
-        open(new Proposal(nextSlot, ballot, new Batch(0, stamp, 0, commands).encode()), out);
+        long timestamp = timestamp(out);
+        expiry.proposed(timestamp);
+        open(new Proposal(nextSlot, ballot, new Batch(0, timestamp, 0, commands).encode()), out);
         nextSlot++;
     }
 
@@ -190,15 +190,15 @@ final class SlotWindow {
         SlotRange slots = accepted.slots();
         List<OpenSlot> voted = new ArrayList<>(
                 flights.subMap(slots.first(), true, slots.last(), true).values());
-        for (OpenSlot flight : voted) {
-            long slot = flight.proposal.slot();
-            flight.votes = memberships.add(slot, flight.votes, from);
-            if (memberships.isPhase2Quorum(slot, flight.votes)) {
+        for (OpenSlot openSlot : voted) {
+            long slot = openSlot.proposal.slot();
+            openSlot.votes = memberships.add(slot, openSlot.votes, from);
+            if (memberships.isPhase2Quorum(slot, openSlot.votes)) {
                 flights.remove(slot);
-                bytesInFlight -= flight.proposal.value().length();
-                recordDuration(out.nowMillis() - flight.openedMillis);
-                learner.learn(flight.proposal, out);
-                chosenInStep.add(flight.proposal);
+                bytesInFlight -= openSlot.proposal.value().length();
+                recordDuration(out.nowMillis() - openSlot.openedMillis);
+                learner.learn(openSlot.proposal, out);
+                chosenInStep.add(openSlot.proposal);
             }
         }
     }
@@ -223,7 +223,7 @@ final class SlotWindow {
             notifier.chosen(each.slot(), out.nowMillis());
             recovers |= each.slot() <= recoveryEnd;
         }
-        pushes.push(chosenInStep, learner.knownChosen(), out);
+        replication.push(chosenInStep, learner.knownChosen(), out);
         chosenInStep.clear();
         if (notifier.isDue(atOnce || recovers, out.nowMillis())) {
             notifier.send(ballot, learner.knownChosen(), memberships.others(), out);
@@ -233,22 +233,22 @@ final class SlotWindow {
     /** Resends overdue accepts to the voters that have not voted. */
     void retransmit(EffectsBuilder out) {
         int resends = 0;
-        for (OpenSlot flight : flights.values()) {
-            if (out.nowMillis() - flight.sentMillis < timeoutMillis) {
+        for (OpenSlot openSlot : flights.values()) {
+            if (out.nowMillis() - openSlot.sentMillis < timeoutMillis) {
                 continue;
             }
-            flight.sentMillis = out.nowMillis();
-            long slot = flight.proposal.slot();
+            openSlot.sentMillis = out.nowMillis();
+            long slot = openSlot.proposal.slot();
             for (MemberId voter : memberships.forSlot(slot).voters()) {
                 int index = memberships.forSlot(slot).indexOf(voter);
-                if (flight.votes.contains(index)) {
+                if (openSlot.votes.contains(index)) {
                     continue;
                 }
                 if (!voter.equals(memberships.self())) {
-                    out.sendNow(voter.node(), new Accept(flight.proposal));
-                } else if (!acceptor.hasVoted(flight.proposal)) {
+                    out.sendNow(voter.node(), new Accept(openSlot.proposal));
+                } else if (!acceptor.hasVoted(openSlot.proposal)) {
                     // The local acceptor had no capacity when the slot opened, and the quorum may need its vote.
-                    acceptor.onAccept(voter, new Accept(flight.proposal), out);
+                    acceptor.onAccept(voter, new Accept(openSlot.proposal), out);
                 }
             }
             if (++resends >= RESENDS_PER_ITERATION_MAX) {

@@ -70,11 +70,11 @@ final class VotingReplica {
     private final Proposer proposer;
     private final Election election;
     private final LeadershipTransfer transfer;
-    private final CommandForwarder forwarding;
+    private final CommandForwarder forwarder;
     private final LeaseGrants grants;
     private final ReadRounds readRounds;
     private final RollbackDetector peers;
-    private final LearnerReplication pushes;
+    private final LearnerReplication replication;
     private final Invariants invariants;
     private Ballot reportedLeader = Ballot.NONE;
     private boolean reportedLeadsHere;
@@ -95,12 +95,12 @@ final class VotingReplica {
         votes = new OpenVotes(remembered.votes());
         learner = new Learner(remembered, votes, limits.openVotesMax(), health);
         followed = new FollowedLeader(timing);
-        LostValues holes = new LostValues();
-        acceptor = new Acceptor(remembered, limits, votes, learner, followed, health, holes);
+        LostValues lostValues = new LostValues();
+        acceptor = new Acceptor(remembered, limits, votes, learner, followed, health, lostValues);
         peers = new RollbackDetector(timing, acceptor, learner);
         catchUp = new CatchUp(timing, limits, remembered.self(), learner, random.split());
         pending = new PendingCommands(limits);
-        pushes = new LearnerReplication(timing, limits, memberships);
+        replication = new LearnerReplication(timing, limits, memberships);
         proposer = new Proposer(
                 timing,
                 limits,
@@ -110,7 +110,7 @@ final class VotingReplica {
                 followed,
                 catchUp,
                 pending,
-                pushes,
+                replication,
                 expiry,
                 health,
                 random.split());
@@ -119,14 +119,14 @@ final class VotingReplica {
         election = new Election(
                 timing, memberships, learner, acceptor, followed, proposer, health, grants, random.split());
         transfer = new LeadershipTransfer(
-                timing, health, holes, learner, followed, catchUp, proposer, readRounds, grants, random.split());
-        forwarding = new CommandForwarder(memberships, proposer, pending, followed, learner);
-        repair = new LostValueRepair(remembered, timing, limits, learner, catchUp, health, holes, random.split());
+                timing, health, lostValues, learner, followed, catchUp, proposer, readRounds, grants, random.split());
+        forwarder = new CommandForwarder(memberships, proposer, pending, followed, learner);
+        repair = new LostValueRepair(remembered, timing, limits, learner, catchUp, health, lostValues, random.split());
         invariants = new Invariants(limits, acceptor, learner, votes, proposer, pending);
     }
 
     CommandForwarder forwarding() {
-        return forwarding;
+        return forwarder;
     }
 
     ReadRounds readRounds() {
@@ -168,11 +168,11 @@ final class VotingReplica {
      */
     private void onNonVoterMessage(MemberId from, Message message, EffectsBuilder out) {
         if (message instanceof FollowRequest) {
-            out.sendNow(from.node(), new FollowAnswer(founding, forwarding.leader(out), learner.knownChosen()));
+            out.sendNow(from.node(), new FollowAnswer(founding, forwarder.leader(out), learner.knownChosen()));
         } else if (message instanceof CatchUpRequest request) {
             catchUp.onRequest(from, request, out);
         } else if (message instanceof Forward forward) {
-            forwarding.onForward(from, forward, out);
+            forwarder.onForward(from, forward, out);
         } else if (message instanceof ReadPointRequest request) {
             readRounds.onRequest(from, request, out);
         } else if (memberships.isLearner(from)) {
@@ -182,7 +182,7 @@ final class VotingReplica {
 
     private void onLearner(MemberId from, Message message, EffectsBuilder out) {
         if (message instanceof Learned learned) {
-            pushes.onProgress(from.node(), learned.knownChosen(), out.nowMillis());
+            replication.onProgress(from.node(), learned.knownChosen(), out.nowMillis());
             catchUp.onPeerPrefix(from, learned.knownChosen());
         } else if (message instanceof CatchUpPage page) {
             onPage(from, page, out);
@@ -248,10 +248,10 @@ final class VotingReplica {
         } else if (message instanceof CatchUpPage page) {
             onPage(from, page, out);
         } else if (message instanceof Forward forward) {
-            forwarding.onForward(from, forward, out);
+            forwarder.onForward(from, forward, out);
         } else if (message instanceof ForwardRefused refused) {
             catchUp.onPeerPrefix(from, refused.knownChosen());
-            forwarding.onRefused(from, refused, out);
+            forwarder.onRefused(from, refused, out);
         } else if (message instanceof ClientRefused refused) {
             catchUp.onPeerPrefix(from, refused.knownChosen());
             CommandForwarder.onRefused(refused, out);
@@ -389,7 +389,7 @@ final class VotingReplica {
                 pending.bytes(),
                 repair.lowest() != 0 ? repair.lowest() : proposer.undecidableSlot(),
                 Math.max(catchUp.highestReported(), learner.knownChosen()),
-                pushes.progress(nowMillis));
+                replication.progress(nowMillis));
     }
 
     private ReplicaStatus.Role role() {

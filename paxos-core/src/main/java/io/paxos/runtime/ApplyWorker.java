@@ -50,17 +50,17 @@ final class ApplyWorker {
     /** Maximum duration of a fast batch. It allows for a few hundred commands or a short garbage collection. */
     static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private final BatchQueue<ApplyTask> work = new BatchQueue<>();
+    private final BatchQueue<ApplyTask> task = new BatchQueue<>();
     private final ReentrantLock applying = new ReentrantLock();
     private final String node;
-    private final LogApplier sequence;
+    private final LogApplier logApplier;
     private final SnapshotWorker snapshotWorker;
     private final CoreInbox inbox;
     private final StopSignal stop;
     private final NodeClock clock;
 
     /** Whether the state machine declares that it is fast. */
-    private final boolean quick;
+    private final boolean appliesQuickly;
 
     /** Whether recent batches were fast. */
     private volatile boolean recentlyFast = true;
@@ -75,18 +75,18 @@ final class ApplyWorker {
 
     private volatile int sessionCount;
 
-    /** @param quick whether borrowed threads may call the state machine */
+    /** @param appliesQuickly whether borrowed threads may call the state machine */
     ApplyWorker(
             String node,
-            LogApplier sequence,
-            boolean quick,
+            LogApplier logApplier,
+            boolean appliesQuickly,
             SnapshotWorker snapshotWorker,
             CoreInbox inbox,
             StopSignal stop,
             NodeClock clock) {
         this.node = node;
-        this.sequence = sequence;
-        this.quick = quick;
+        this.logApplier = logApplier;
+        this.appliesQuickly = appliesQuickly;
         this.snapshotWorker = snapshotWorker;
         this.inbox = inbox;
         this.stop = stop;
@@ -98,7 +98,7 @@ final class ApplyWorker {
 
     /** Queues a task after all waiting work. */
     void put(ApplyTask next) {
-        work.put(next);
+        task.put(next);
     }
 
     long agreedTimeMillis() {
@@ -116,42 +116,42 @@ final class ApplyWorker {
 
     /** Closes the queue, so that the apply thread sees the stop signal. */
     void close() {
-        work.close();
+        task.close();
     }
 
     // ---- the thread that runs the core ------------------------------------------------------------------------------
 
     /** Queues the output of an iteration. The caller must call {@link #tryApplyHere} afterwards. */
     void enqueue(List<ApplyTask> more) {
-        if (quick && isSmallBatch(more)) {
-            work.putAllWithoutWakeup(more);
+        if (appliesQuickly && isSmallBatch(more)) {
+            task.putAllWithoutWakeup(more);
         } else {
-            work.putAll(more);
+            task.putAll(more);
         }
     }
 
     /** Applies waiting slots on this thread, or wakes the apply thread. The caller must not hold the core lock. */
     void tryApplyHere() {
-        if (!quick || applying.isHeldByCurrentThread()) {
+        if (!appliesQuickly || applying.isHeldByCurrentThread()) {
             return; // The apply thread was woken, or the outer call checks the queue again.
         }
         for (int i = 0; i < INLINE_ROUNDS_MAX && recentlyFast; i++) {
-            if (stop.isRequested() || work.isEmpty() || !applying.tryLock()) {
+            if (stop.isRequested() || task.isEmpty() || !applying.tryLock()) {
                 return;
             }
             if (!applyRound()) {
                 break;
             }
         }
-        if (!work.isEmpty()) {
-            work.wakeConsumer();
+        if (!task.isEmpty()) {
+            task.wakeConsumer();
         }
     }
 
     /** Applies one batch and releases the lock. Returns false if the apply thread should take over. */
     private boolean applyRound() {
         try {
-            List<ApplyTask> batch = work.pollIf(ApplyWorker::isSmallBatch);
+            List<ApplyTask> batch = task.pollIf(ApplyWorker::isSmallBatch);
             long began = System.nanoTime();
             run(batch, true);
             return !batch.isEmpty() && System.nanoTime() - began < LONG_ENOUGH_NANOS;
@@ -185,10 +185,10 @@ final class ApplyWorker {
     void run() throws IOException {
         try {
             while (!stop.isRequested()) {
-                work.await(Long.MAX_VALUE);
+                task.await(Long.MAX_VALUE);
                 applying.lock();
                 try {
-                    run(work.poll(), false);
+                    run(task.poll(), false);
                 } catch (Throwable thrown) {
                     stop.fail("apply of " + node, thrown); // Stop before unlocking, so that no later slot is applied.
                     throw thrown;
@@ -205,7 +205,7 @@ final class ApplyWorker {
 
     private void run(List<ApplyTask> batch, boolean borrowed) throws IOException {
         List<Proposal> slots = new ArrayList<>();
-        boolean measured = borrowed || (quick && !batch.isEmpty() && isSmallBatch(batch));
+        boolean measured = borrowed || (appliesQuickly && !batch.isEmpty() && isSmallBatch(batch));
         for (ApplyTask next : batch) {
             if (stop.isRequested()) {
                 return;
@@ -228,13 +228,13 @@ final class ApplyWorker {
         } else if (next instanceof ApplyTask.Install install) {
             ShortageRetry.run(stop, () -> restore(install));
         } else if (next instanceof ApplyTask.Attach attach) {
-            sequence.attach(attach.session(), attach.boot(), attach.receiver());
+            logApplier.attach(attach.session(), attach.boot(), attach.receiver());
         } else if (next instanceof ApplyTask.Detach detach) {
-            sequence.detach(detach.session(), detach.receiver());
-        } else if (next instanceof ApplyTask.StatusLookup look) {
-            look.answer().accept(sequence.fateOf(look.session(), look.boot(), look.sequence()));
+            logApplier.detach(detach.session(), detach.receiver());
+        } else if (next instanceof ApplyTask.StatusLookup lookup) {
+            lookup.answer().accept(logApplier.statusOf(lookup.session(), lookup.boot(), lookup.sequence()));
         } else if (next instanceof ApplyTask.Reads some && !stop.isRequested()) {
-            ReadBatchResult report = some.readAll(sequence.applied(), clock::nowMillis);
+            ReadBatchResult report = some.readAll(logApplier.applied(), clock::nowMillis);
             inbox.putAndRun(driver -> driver.readsDone(report));
         }
     }
@@ -243,7 +243,7 @@ final class ApplyWorker {
         for (int from = 0; from < slots.size() && !stop.isRequested(); from += SLOTS_PER_REPORT) {
             int to = Math.min(slots.size(), from + SLOTS_PER_REPORT);
             long began = measured ? System.nanoTime() : 0;
-            AppliedReport report = sequence.apply(slots.subList(from, to));
+            AppliedReport report = logApplier.apply(slots.subList(from, to));
             NodeThreads.clearInterrupt();
             if (measured) {
                 recordDuration(System.nanoTime() - began);
@@ -259,8 +259,8 @@ final class ApplyWorker {
     }
 
     private void publishProgress() {
-        agreedTimeMillis = sequence.agreedTimeMillis();
-        sessionCount = sequence.sessionCount();
+        agreedTimeMillis = logApplier.agreedTimeMillis();
+        sessionCount = logApplier.sessionCount();
     }
 
     private void recordDuration(long nanos) {
@@ -280,15 +280,15 @@ final class ApplyWorker {
         if (stop.isRequested()) {
             return;
         }
-        if (snapshotWorker.completeIfCurrent(sequence.applied())) {
+        if (snapshotWorker.completeIfCurrent(logApplier.applied())) {
             return;
         }
         try {
-            snapshotWorker.write(capture.founding(), sequence.capture());
+            snapshotWorker.write(capture.founding(), logApplier.capture());
         } catch (UnsupportedOperationException unsupported) {
-            snapshotWorker.unsupported(sequence.applied(), unsupported);
+            snapshotWorker.unsupported(logApplier.applied(), unsupported);
         } catch (Throwable thrown) {
-            snapshotWorker.failed(sequence.applied(), thrown);
+            snapshotWorker.failed(logApplier.applied(), thrown);
         }
     }
 
@@ -296,7 +296,7 @@ final class ApplyWorker {
         if (stop.isRequested()) {
             return;
         }
-        InstallResult report = snapshotWorker.files().restore(install.id(), null, sequence);
+        InstallResult report = snapshotWorker.files().restore(install.id(), null, logApplier);
         publishProgress();
         inbox.put(driver -> driver.snapshots().installed(report));
     }

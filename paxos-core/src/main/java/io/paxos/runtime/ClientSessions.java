@@ -28,7 +28,7 @@ public final class ClientSessions {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSessions.class);
 
     private final String node;
-    private final ApplyWorker applier;
+    private final ApplyWorker applyWorker;
     private final CoreInbox inbox;
     private final StopSignal stop;
     private final long waitingBytesMax;
@@ -45,9 +45,9 @@ public final class ClientSessions {
     private volatile NodeId leader = NodeId.NONE;
     private volatile boolean ended;
 
-    ClientSessions(String node, ApplyWorker applier, CoreInbox inbox, StopSignal stop, long waitingBytesMax) {
+    ClientSessions(String node, ApplyWorker applyWorker, CoreInbox inbox, StopSignal stop, long waitingBytesMax) {
         this.node = node;
-        this.applier = applier;
+        this.applyWorker = applyWorker;
         this.inbox = inbox;
         this.stop = stop;
         this.waitingBytesMax = waitingBytesMax;
@@ -59,7 +59,7 @@ public final class ClientSessions {
         order.lock();
         try {
             Attached before = attached.put(session, fresh);
-            applier.put(new ApplyTask.Attach(session, boot, fresh));
+            applyWorker.put(new ApplyTask.Attach(session, boot, fresh));
             if (before != null) {
                 before.ended("the session was attached again on this node");
             }
@@ -79,7 +79,7 @@ public final class ClientSessions {
             if (current != null && current.receiver == receiver) {
                 current.detached = true;
                 attached.remove(session);
-                applier.put(new ApplyTask.Detach(session, current));
+                applyWorker.put(new ApplyTask.Detach(session, current));
             }
         } finally {
             order.unlock();
@@ -120,12 +120,12 @@ public final class ClientSessions {
 
     /** Returns the agreed time of the last applied slot. */
     public long agreedTimeMillis() {
-        return applier.agreedTimeMillis();
+        return applyWorker.agreedTimeMillis();
     }
 
     /** Returns the size of the session table as of the last applied slot. */
     public int sessionCount() {
-        return applier.sessionCount();
+        return applyWorker.sessionCount();
     }
 
     // ---- the thread that runs the core ------------------------------------------------------------------------------

@@ -42,8 +42,8 @@ final class CoreInbox implements Transport.Receiver {
     }
 
     /** Allows producers to run the core. */
-    void setCoreLock(CoreLock turnstile) {
-        this.coreLock = turnstile;
+    void setCoreLock(CoreLock coreLock) {
+        this.coreLock = coreLock;
     }
 
     /**

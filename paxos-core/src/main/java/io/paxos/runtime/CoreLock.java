@@ -85,7 +85,7 @@ final class CoreLock {
         try {
             after.run();
         } catch (Throwable thrown) {
-            stop.fail("after a turn", thrown);
+            stop.fail("after an iteration", thrown);
         }
     }
 

@@ -37,8 +37,8 @@ final class CoreLoop implements DriverPorts {
 
     private final CoreInbox inbox;
     private final JournalWriter journal;
-    private final ApplyWorker applier;
-    private final DiskReader reading;
+    private final ApplyWorker applyWorker;
+    private final DiskReader diskReader;
     private final SnapshotWorker snapshotWorker;
     private final ClientSessions clients;
     private final Transport transport;
@@ -49,7 +49,7 @@ final class CoreLoop implements DriverPorts {
     private final NodeClock clock;
 
     private List<JournalWriter.Write> writes = new ArrayList<>();
-    private List<ApplyTask> work = new ArrayList<>();
+    private List<ApplyTask> task = new ArrayList<>();
     private List<Proposal> chosen = new ArrayList<>();
     private SnapshotId toInstall = SnapshotId.NONE;
     private final SnapshotPorts snapshots = new Snapshots();
@@ -59,8 +59,8 @@ final class CoreLoop implements DriverPorts {
     CoreLoop(
             CoreInbox inbox,
             JournalWriter journal,
-            ApplyWorker applier,
-            DiskReader reading,
+            ApplyWorker applyWorker,
+            DiskReader diskReader,
             SnapshotWorker snapshotWorker,
             ClientSessions clients,
             Transport transport,
@@ -71,8 +71,8 @@ final class CoreLoop implements DriverPorts {
             long tickMillis) {
         this.inbox = inbox;
         this.journal = journal;
-        this.applier = applier;
-        this.reading = reading;
+        this.applyWorker = applyWorker;
+        this.diskReader = diskReader;
         this.snapshotWorker = snapshotWorker;
         this.clients = clients;
         this.transport = transport;
@@ -84,35 +84,35 @@ final class CoreLoop implements DriverPorts {
     }
 
     /** Creates the lock through which threads run this driver. */
-    CoreLock coreLock(Driver driver, StatusPublisher publication) {
-        return new CoreLock(inbox, stop, mayWait -> runIteration(driver, publication, mayWait), this::afterIteration);
+    CoreLock coreLock(Driver driver, StatusPublisher publisher) {
+        return new CoreLock(inbox, stop, mayWait -> runIteration(driver, publisher, mayWait), this::afterIteration);
     }
 
     /** Writes before it applies, because other members wait for the vote. */
     private void afterIteration() throws IOException {
         journal.appendReserved();
-        applier.tryApplyHere();
+        applyWorker.tryApplyHere();
     }
 
     /** The body of the core thread. After a regular close, it completes the driver's open requests. */
-    void run(Driver driver, CoreLock turnstile) {
+    void run(Driver driver, CoreLock coreLock) {
         try {
-            inbox.setCoreLock(turnstile);
+            inbox.setCoreLock(coreLock);
             while (!stop.isRequested()) {
                 inbox.await(tickNanos);
-                turnstile.runWhenFree();
+                coreLock.runWhenFree();
             }
         } catch (Throwable thrown) {
             // Record the failure first, so that no open command is reported as never sent.
             stop.fail("core", thrown);
         }
-        turnstile.closePermanently();
+        coreLock.closePermanently();
         if (stop.isOrderly()) {
             driver.close();
         }
     }
 
-    private void runIteration(Driver driver, StatusPublisher publication, boolean mayWait) {
+    private void runIteration(Driver driver, StatusPublisher publisher, boolean mayWait) {
         List<CoreInbox.Input> inputs = inbox.poll();
         long nowMillis = clock.nowMillis(); // Read the clock last, so that no input is newer than this time.
         driver.beginIteration(nowMillis);
@@ -130,9 +130,9 @@ final class CoreLoop implements DriverPorts {
             driver.dropped(DropReason.INBOX_FULL, dropped);
         }
         iterations.incrementAndGet();
-        if (publication.isDue(nowMillis, driver.isReady()) || callbacks.isAwaitingStatus()) {
+        if (publisher.isDue(nowMillis, driver.isReady()) || callbacks.isAwaitingStatus()) {
             DriverStatus status = driver.status();
-            publication.publish(status, nowMillis);
+            publisher.publish(status, nowMillis);
             reporter.onStatus(status, nowMillis);
             callbacks.runDeferred();
         }
@@ -157,19 +157,19 @@ final class CoreLoop implements DriverPorts {
             transport.flush();
         }
         flushChosen();
-        if (!work.isEmpty()) {
-            applier.enqueue(work);
-            work = new ArrayList<>(work.size());
+        if (!task.isEmpty()) {
+            applyWorker.enqueue(task);
+            task = new ArrayList<>(task.size());
         }
         if (!toInstall.isNone()) {
-            snapshotWorker.finish(toInstall, applier::put); // The install must follow the slots of this iteration.
+            snapshotWorker.finish(toInstall, applyWorker::put); // The install must follow the slots of this iteration.
             toInstall = SnapshotId.NONE;
         }
     }
 
     private void flushChosen() {
         if (!chosen.isEmpty()) {
-            work.add(new ApplyTask.Slots(chosen));
+            task.add(new ApplyTask.Slots(chosen));
             chosen = new ArrayList<>(chosen.size());
         }
     }
@@ -207,12 +207,12 @@ final class CoreLoop implements DriverPorts {
     @Override
     public void read(ApplyTask.Reads reads) {
         flushChosen();
-        work.add(reads);
+        task.add(reads);
     }
 
     @Override
     public void readChosen(JournalRead read) {
-        reading.read(read);
+        diskReader.read(read);
     }
 
     @Override
@@ -250,12 +250,12 @@ final class CoreLoop implements DriverPorts {
         @Override
         public void take(Founding founding) {
             flushChosen();
-            work.add(new ApplyTask.Take(founding));
+            task.add(new ApplyTask.Take(founding));
         }
 
         @Override
         public void read(SnapshotReadRequest read) {
-            reading.serve(read);
+            diskReader.serve(read);
         }
 
         @Override

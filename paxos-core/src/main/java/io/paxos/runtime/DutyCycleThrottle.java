@@ -16,7 +16,7 @@ final class DutyCycleThrottle implements WriteThrottle {
 
     private final int percent;
     private final StopSignal stop;
-    private long steppedNanos = System.nanoTime();
+    private long stepStartNanos = System.nanoTime();
 
     /** @param percent the maximum share of working time, 1 to 100 */
     DutyCycleThrottle(int percent, StopSignal stop) {
@@ -26,12 +26,12 @@ final class DutyCycleThrottle implements WriteThrottle {
 
     /** Marks the start of a step. */
     void begin() {
-        steppedNanos = System.nanoTime();
+        stepStartNanos = System.nanoTime();
     }
 
     @Override
     public void stepDone() {
-        long pause = pauseNanos(percent, System.nanoTime() - steppedNanos);
+        long pause = pauseNanos(percent, System.nanoTime() - stepStartNanos);
         if (pause > 0) {
             try {
                 boolean unused = stop.requested().await(pause, TimeUnit.NANOSECONDS);

@@ -31,7 +31,7 @@ final class EventReporter {
     private long foundingLoggedMillis;
     private long refusalLoggedMillis = Long.MIN_VALUE;
     private boolean loggedReady;
-    private boolean closes;
+    private boolean closing;
     private DiskStatus loggedDisk = DiskStatus.HEALTHY;
     private long stalledSlot;
     private long stallLoggedMillis;
@@ -44,8 +44,8 @@ final class EventReporter {
     }
 
     /** Logs failed transfers at a lower level during shutdown, because the other nodes may already be closed. */
-    void closes() {
-        closes = true;
+    void onClosing() {
+        closing = true;
     }
 
     /** Called with each status that is published. */
@@ -152,12 +152,12 @@ final class EventReporter {
             LOG.warn("{}: follows founding {} without a vote: this directory replaces a lost one", node, follows.id());
         } else if (notice instanceof Notice.FollowsAsLearner learns) {
             LOG.info("{}: is a learner of founding {}: applies chosen values and has no vote", node, learns.id());
-        } else if (notice instanceof Notice.ValueRepaired refilled) {
+        } else if (notice instanceof Notice.ValueRepaired repaired) {
             LOG.warn(
                     "{}: repaired the damaged value of slot {} with a copy from {}",
                     node,
-                    refilled.slot(),
-                    refilled.from());
+                    repaired.slot(),
+                    repaired.from());
         } else if (notice instanceof Notice.Refused refused) {
             refused(refused);
         } else if (notice instanceof Notice.TransferFinished ended) {
@@ -169,13 +169,13 @@ final class EventReporter {
         switch (ended.result()) {
             case TAKEN -> LOG.info("{}: leadership was transferred after an offer to {}", node, ended.target());
             case NOT_TAKEN ->
-                LOG.atLevel(closes ? Level.INFO : Level.WARN)
+                LOG.atLevel(closing ? Level.INFO : Level.WARN)
                         .log(
                                 "{}: resigns, because the leadership transfer to {} did not complete",
                                 node,
                                 ended.target());
-            case NOBODY_FIT ->
-                LOG.atLevel(closes ? Level.INFO : Level.WARN)
+            case NO_SUCCESSOR ->
+                LOG.atLevel(closing ? Level.INFO : Level.WARN)
                         .log("{}: cannot transfer leadership: no suitable successor is available", node);
             case NOT_LEADING -> LOG.info("{}: cannot transfer leadership: this node is not the leader", node);
         }

@@ -19,13 +19,13 @@ final class LatencyTracker {
     }
 
     /** Creates a tracker that initially considers the operation slow. */
-    static LatencyTracker assumedSlow(long quickNanos) {
-        return new LatencyTracker(quickNanos, 0);
+    static LatencyTracker assumedSlow(long thresholdNanos) {
+        return new LatencyTracker(thresholdNanos, 0);
     }
 
     /** Creates a tracker that initially considers the operation fast. */
-    static LatencyTracker assumedFast(long quickNanos) {
-        return new LatencyTracker(quickNanos, SCORE_MAX);
+    static LatencyTracker assumedFast(long thresholdNanos) {
+        return new LatencyTracker(thresholdNanos, SCORE_MAX);
     }
 
     /** Records a duration. A sample that takes n times the limit cancels n fast samples. */

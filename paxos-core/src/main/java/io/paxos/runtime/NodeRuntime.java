@@ -54,22 +54,22 @@ public final class NodeRuntime {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
-    private final NodeComponents parts;
+    private final NodeComponents components;
     private final DurableState recovered;
     private final String node;
     private final StopSignal stop = new StopSignal();
-    private final SubmissionLimiter window;
+    private final SubmissionLimiter limiter;
     private final CallbackExecutor callbacks;
     private final OpenSubmissions submissions;
     private final OpenReads reads;
     private final CoreInbox inbox;
     private final SnapshotWorker snapshotWorker;
-    private final ApplyWorker applier;
+    private final ApplyWorker applyWorker;
     private final EventReporter reporter;
     private final TransferRequests transfers;
     private final ClientSessions clients;
     private final CoreLock coreLock;
-    private final StatusPublisher publication;
+    private final StatusPublisher publisher;
     private final NodeThreads threads;
     private final NodeShutdown shutdown;
 
@@ -78,73 +78,76 @@ public final class NodeRuntime {
      *
      * @throws IOException if a verified snapshot cannot be read, or the state machine rejects it
      */
-    public NodeRuntime(NodeComponents parts) throws IOException {
-        this.parts = parts;
-        this.recovered = parts.journal().recovered();
+    public NodeRuntime(NodeComponents components) throws IOException {
+        this.components = components;
+        this.recovered = components.journal().recovered();
         this.node = recovered.self().node().toString();
-        this.window = new SubmissionLimiter(parts.submittedCommandsMax(), parts.submittedBytesMax());
-        int resultsMax = parts.submittedCommandsMax() + parts.readsMax();
-        this.callbacks = new CallbackExecutor(node, parts.completionExecutor(), resultsMax, parts.listener(), stop);
+        this.limiter = new SubmissionLimiter(components.submittedCommandsMax(), components.submittedBytesMax());
+        int resultsMax = components.submittedCommandsMax() + components.readsMax();
+        this.callbacks =
+                new CallbackExecutor(node, components.completionExecutor(), resultsMax, components.listener(), stop);
         this.submissions = new OpenSubmissions(callbacks);
-        this.reads = new OpenReads(parts.readsMax(), callbacks);
-        this.inbox = new CoreInbox(parts.inboxBytesMax(), parts.transport().lendsThreads(), stop);
+        this.reads = new OpenReads(components.readsMax(), callbacks);
+        this.inbox =
+                new CoreInbox(components.inboxBytesMax(), components.transport().lendsThreads(), stop);
         SessionId session = SessionId.ofNode(recovered.self());
-        LogApplier sequence = new LogApplier(parts.application(), session, recovered.boot());
+        LogApplier logApplier = new LogApplier(components.application(), session, recovered.boot());
         this.snapshotWorker = new SnapshotWorker(
                 node,
-                parts.snapshots(),
+                components.snapshots(),
                 callbacks,
                 inbox,
                 stop,
-                new DutyCycleThrottle(parts.snapshotWritePercentMax(), stop));
-        StartupState found = StartupState.find(parts.snapshots(), recovered);
-        RestorePoint restored = StartupRestore.restore(sequence, node, found, snapshotWorker.files(), recovered);
+                new DutyCycleThrottle(components.snapshotWritePercentMax(), stop));
+        StartupState found = StartupState.find(components.snapshots(), recovered);
+        RestorePoint restored = StartupRestore.restore(logApplier, node, found, snapshotWorker.files(), recovered);
         NodeClock clock = new NodeClock();
-        JournalWriter writer = new JournalWriter(parts.journal(), inbox, stop);
-        this.applier =
-                new ApplyWorker(node, sequence, parts.application().isQuick(), snapshotWorker, inbox, stop, clock);
-        DiskReader reading = new DiskReader(parts.journal(), snapshotWorker, inbox, stop);
+        JournalWriter writer = new JournalWriter(components.journal(), inbox, stop);
+        this.applyWorker = new ApplyWorker(
+                node, logApplier, components.application().appliesQuickly(), snapshotWorker, inbox, stop, clock);
+        DiskReader diskReader = new DiskReader(components.journal(), snapshotWorker, inbox, stop);
 
         SecureRandom random = new SecureRandom();
         Replica replica = new Replica(
                 recovered,
-                parts.plan(),
+                components.plan(),
                 new FoundingId(random.nextLong(), random.nextLong()),
-                parts.options().timing(),
-                parts.options().limits(),
-                parts.options().leases(),
+                components.options().timing(),
+                components.options().limits(),
+                components.options().leases(),
                 random.nextLong());
-        long tickMillis = Math.max(1, parts.options().timing().heartbeatMillis() / 5);
+        long tickMillis = Math.max(1, components.options().timing().heartbeatMillis() / 5);
         this.transfers =
-                new TransferRequests(callbacks, parts.options().timing().electionTimeoutMaxMillis());
+                new TransferRequests(callbacks, components.options().timing().electionTimeoutMaxMillis());
         reporter = new EventReporter(node, callbacks, transfers);
-        this.clients = new ClientSessions(node, applier, inbox, stop, parts.submittedBytesMax());
+        this.clients = new ClientSessions(node, applyWorker, inbox, stop, components.submittedBytesMax());
         CoreLoop loop = new CoreLoop(
                 inbox,
                 writer,
-                applier,
-                reading,
+                applyWorker,
+                diskReader,
                 snapshotWorker,
                 clients,
-                parts.transport(),
+                components.transport(),
                 stop,
                 reporter,
                 callbacks,
                 clock,
                 tickMillis);
-        Driver driver = new Driver(replica, recovered, restored, parts.options(), window, loop, random.nextLong());
+        Driver driver =
+                new Driver(replica, recovered, restored, components.options(), limiter, loop, random.nextLong());
         driver.snapshots().resumeFrom(found.partly());
-        this.publication = new StatusPublisher(driver.status(), tickMillis);
-        this.coreLock = loop.coreLock(driver, publication);
+        this.publisher = new StatusPublisher(driver.status(), tickMillis);
+        this.coreLock = loop.coreLock(driver, publisher);
         this.threads = new NodeThreads(node, stop);
-        var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, clients, publication);
+        var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, clients, publisher);
         List<NodeThreads.Body> queueClosers =
-                List.of(writer::close, applier::close, reading::close, snapshotWorker::close);
-        this.shutdown = new NodeShutdown(node, parts, stop, callbacks, requests, threads, queueClosers);
+                List.of(writer::close, applyWorker::close, diskReader::close, snapshotWorker::close);
+        this.shutdown = new NodeShutdown(node, components, stop, callbacks, requests, threads, queueClosers);
         threads.add(ThreadRole.CORE, () -> loop.run(driver, coreLock));
         threads.add(ThreadRole.JOURNAL, writer::run);
-        threads.add(ThreadRole.APPLY, applier::run);
-        threads.add(ThreadRole.READ, reading::run);
+        threads.add(ThreadRole.APPLY, applyWorker::run);
+        threads.add(ThreadRole.READ, diskReader::run);
         threads.add(ThreadRole.SNAPSHOT, snapshotWorker::run);
         threads.add(ThreadRole.STOP, () -> shutdown.run(loop::iterations));
     }
@@ -164,7 +167,9 @@ public final class NodeRuntime {
         boolean started = false;
         try {
             threads.get(ThreadRole.STOP).start();
-            parts.transport().start(new Introduction(parts.cluster(), recovered.self(), recovered.boot()), inbox);
+            components
+                    .transport()
+                    .start(new Introduction(components.cluster(), recovered.self(), recovered.boot()), inbox);
             threads.get(ThreadRole.JOURNAL).start();
             threads.get(ThreadRole.APPLY).start();
             threads.get(ThreadRole.READ).start();
@@ -201,7 +206,7 @@ public final class NodeRuntime {
         if (before != null) {
             return before.outcome();
         }
-        if (callbacks.isOverloaded() || !window.tryReserve(payload.length)) {
+        if (callbacks.isOverloaded() || !limiter.tryReserve(payload.length)) {
             return NodeOutcomes.OVERLOADED;
         }
         OpenSubmissions.Ticket ticket = submissions.open(completion);
@@ -225,7 +230,7 @@ public final class NodeRuntime {
         }
         OpenReads.Ticket ticket = reads.open(reader, onExecutor);
         if (ticket == null) {
-            String full = "too many reads (readsMax is " + parts.readsMax()
+            String full = "too many reads (readsMax is " + components.readsMax()
                     + ") or callbacks are in progress; try again later";
             reader.failed(new ReadFailure(ReadFailure.Kind.OVERLOADED, full, null));
             return;
@@ -273,19 +278,20 @@ public final class NodeRuntime {
         inbox.put(driver -> {
             if (!own || !driver.ask(sequence, timeoutMillis, ticket)) {
                 long lookup = driver.lookUp(timeoutMillis, ticket, unknown);
-                applier.put(new ApplyTask.StatusLookup(
+                applyWorker.put(new ApplyTask.StatusLookup(
                         session,
                         boot,
                         sequence,
-                        fate -> inbox.put(again -> again.completeLookup(lookup, outcomeOf(fate, unknown)))));
+                        commandStatus ->
+                                inbox.put(again -> again.completeLookup(lookup, outcomeOf(commandStatus, unknown)))));
             }
         });
         shutdown.completeIfMissed(ticket);
     }
 
-    private static CommandOutcome outcomeOf(CommandStatus fate, CommandOutcome unknown) {
-        SessionResult result = fate.result();
-        return switch (fate.fate()) {
+    private static CommandOutcome outcomeOf(CommandStatus commandStatus, CommandOutcome unknown) {
+        SessionResult result = commandStatus.result();
+        return switch (commandStatus.fate()) {
             case TOOK_EFFECT -> result == null ? new CommandOutcome.ResultGone(null) : CommandOutcome.of(result);
             case NEVER -> NodeOutcomes.LOST;
             case NOT_YET, FORGOTTEN -> unknown;
@@ -299,17 +305,17 @@ public final class NodeRuntime {
 
     /** Returns the latest published status. */
     public DriverStatus status() {
-        return publication.status();
+        return publisher.status();
     }
 
     /** Returns the damage that the journal has found, oldest first. */
     public List<JournalDamage> damage() {
-        return parts.journal().damage();
+        return components.journal().damage();
     }
 
     /** Returns the slots that are currently unknown because of damage, in ascending order. */
     public List<SlotRange> unknownSlots() {
-        return parts.journal().unknown();
+        return components.journal().unknown();
     }
 
     /** Returns why the node has stopped, as the outcome for new commands. Returns null while it runs. */
@@ -320,7 +326,7 @@ public final class NodeRuntime {
 
     /** Waits for readiness, a stop or the timeout. Returns whether the node is ready. */
     public boolean awaitReady(long millis) throws InterruptedException {
-        return publication.awaitReady(millis) && !stop.isRequested();
+        return publisher.awaitReady(millis) && !stop.isRequested();
     }
 
     /** Waits until the shutdown is complete, and returns {@link #end()}. */
@@ -338,7 +344,7 @@ public final class NodeRuntime {
     }
 
     private boolean isInsideNode() {
-        return threads.isCurrent() || coreLock.isHeldByCurrentThread() || applier.isHeldByCurrentThread();
+        return threads.isCurrent() || coreLock.isHeldByCurrentThread() || applyWorker.isHeldByCurrentThread();
     }
 
     /**
@@ -358,22 +364,22 @@ public final class NodeRuntime {
     /** Transfers leadership if this node leads and can reach another voter. Waits at most one election timeout. */
     private void transferBeforeClose() {
         long deadline = System.nanoTime()
-                + MILLISECONDS.toNanos(parts.options().timing().electionTimeoutMaxMillis());
-        boolean another = parts.plan().voters().stream()
+                + MILLISECONDS.toNanos(components.options().timing().electionTimeoutMaxMillis());
+        boolean another = components.plan().voters().stream()
                 .anyMatch(voter -> !voter.equals(recovered.self().node())
-                        && parts.transport().isReachable(voter));
-        if (stop.isRequested() || !isLedHere(publication.status()) || !another) {
+                        && components.transport().isReachable(voter));
+        if (stop.isRequested() || !isLedHere(publisher.status()) || !another) {
             return;
         }
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         inbox.put(driver -> {
-            reporter.closes();
+            reporter.onClosing();
             driver.transferLeadership(null);
             begun.complete(driver.status().replica().role() == ReplicaStatus.Role.HANDING_OVER);
         });
         try {
             if (begun.get(deadline - System.nanoTime(), NANOSECONDS)) {
-                publication.await(
+                publisher.await(
                         status -> !status.replica().leader().isNone() && !isLedHere(status),
                         NANOSECONDS.toMillis(deadline - System.nanoTime()));
             }

@@ -31,10 +31,10 @@ final class NodeShutdown {
             OpenReads reads,
             TransferRequests transfers,
             ClientSessions clients,
-            StatusPublisher publication) {}
+            StatusPublisher publisher) {}
 
     private final String node;
-    private final NodeComponents parts;
+    private final NodeComponents components;
     private final StopSignal stop;
     private final CallbackExecutor callbacks;
     private final OpenRequests requests;
@@ -45,14 +45,14 @@ final class NodeShutdown {
     /** @param queueClosers close the queues that the node's threads wait on */
     NodeShutdown(
             String node,
-            NodeComponents parts,
+            NodeComponents components,
             StopSignal stop,
             CallbackExecutor callbacks,
             OpenRequests requests,
             NodeThreads threads,
             List<NodeThreads.Body> queueClosers) {
         this.node = node;
-        this.parts = parts;
+        this.components = components;
         this.stop = stop;
         this.callbacks = callbacks;
         this.requests = requests;
@@ -71,7 +71,7 @@ final class NodeShutdown {
      * checks instead of time, so that a pause of the whole process does not stop the node.
      */
     private void watchCore(LongSupplier iterations) {
-        long checksMax = Math.max(2, parts.options().disk().stopAfterMillis() / CHECK_MILLIS);
+        long checksMax = Math.max(2, components.options().disk().stopAfterMillis() / CHECK_MILLIS);
         long previous = -1;
         long idleChecks = 0;
         while (!awaitStopRequest()) {
@@ -97,7 +97,7 @@ final class NodeShutdown {
     /** Completes all open requests, ends the threads, and closes the transport and the journal. */
     void shutDown() {
         StopSignal.Stop reason = stop.reason();
-        attempt(requests.publication()::end);
+        attempt(requests.publisher()::end);
         if (reason != null && reason.kind() == StopSignal.Kind.FAILED) {
             // Notify the application first, because closing the transport or the journal may hang.
             attempt(() -> requests.submissions().completeAll(reason.outcome()));
@@ -105,7 +105,7 @@ final class NodeShutdown {
             attempt(() -> LOG.error("{}: stopped permanently: {}", node, reason.reason(), reason.cause()));
             attempt(() -> callbacks.failed(reason.reason(), reason.cause()));
         }
-        attempt(parts.transport()::close);
+        attempt(components.transport()::close);
         queueClosers.forEach(this::attempt);
         long deadline = System.nanoTime() + END_NANOS;
         coreEnded = threads.awaitEnd(ThreadRole.CORE, deadline);
@@ -121,7 +121,7 @@ final class NodeShutdown {
         boolean readEnded = threads.awaitEnd(ThreadRole.READ, deadline);
         boolean snapshotEnded = threads.awaitEnd(ThreadRole.SNAPSHOT, deadline);
         if (threads.awaitEnd(ThreadRole.JOURNAL, deadline) && readEnded && snapshotEnded) {
-            attempt(parts.journal()::close);
+            attempt(components.journal()::close);
         } else {
             attempt(() -> LOG.warn("{}: a disk operation did not end; the directory stays locked", node));
         }

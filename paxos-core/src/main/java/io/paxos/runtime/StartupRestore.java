@@ -18,7 +18,7 @@ final class StartupRestore {
     private StartupRestore() {}
 
     static RestorePoint restore(
-            LogApplier sequence, String node, StartupState found, SnapshotFiles files, DurableState remembered)
+            LogApplier logApplier, String node, StartupState found, SnapshotFiles files, DurableState remembered)
             throws IOException {
         found.damaged().forEach(damaged -> LOG.warn("{}: ignoring a damaged snapshot: {}", node, damaged.reason()));
         if (found.isLost()) {
@@ -32,7 +32,7 @@ final class StartupRestore {
         }
         long begun = System.nanoTime();
         LOG.info("{}: restores snapshot {}", node, found.snapshot());
-        RestorePoint restored = found.restore(sequence, files, remembered);
+        RestorePoint restored = found.restore(logApplier, files, remembered);
         LOG.info("{}: restored in {} ms", node, (System.nanoTime() - begun) / 1_000_000);
         return restored;
     }

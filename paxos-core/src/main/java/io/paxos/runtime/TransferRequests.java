@@ -60,7 +60,7 @@ final class TransferRequests {
                 takenMillis = nowMillis;
             }
             case NOT_TAKEN -> refuse(ended.target() + " did not take over in time; this node has resigned");
-            case NOBODY_FIT ->
+            case NO_SUCCESSOR ->
                 refuse(
                         ended.target().equals(NodeId.NONE)
                                 ? "no other member is reachable and able to lead"

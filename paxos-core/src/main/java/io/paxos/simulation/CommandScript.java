@@ -9,12 +9,12 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fixed sequence of commands that several instances receive. A workload can use earlier answers, so one instance
- * applies each command before the next one is drawn.
+ * A fixed sequence of commands that several instances of a state machine receive. A workload can use earlier answers,
+ * so one instance applies each command before the next one is generated.
  *
  * @param inputs the workload's inputs
  * @param commands their encodings, in the same order
- * @param outputs the outputs of the instance that answered during the draw
+ * @param outputs the outputs of the instance that applied the commands as they were generated
  */
 record CommandScript<I>(List<I> inputs, List<ScriptedCommand> commands, MachineOutputs outputs) {
 

@@ -40,7 +40,7 @@ final class CrashPoint {
         inside = now == step && --stepsLeft == 0;
         if (inside) {
             met = true;
-            disk.loseCurrentIn(call);
+            disk.losePowerAtCall(call);
         }
     }
 

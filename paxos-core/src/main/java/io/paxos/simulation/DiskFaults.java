@@ -31,32 +31,32 @@ final class DiskFaults implements FaultScheduler.Fault {
     public void begin() {
         RunConfig config = cluster.config();
         if (config.has(FaultClass.SLOW_DISK)) {
-            faultScheduler.often(800, this::slow);
+            faultScheduler.repeat(800, this::slow);
         }
         if (config.has(FaultClass.FORCE_FAILS)) {
-            faultScheduler.often(800, this::failForce);
+            faultScheduler.repeat(800, this::failForce);
         }
         if (config.has(FaultClass.WRITE_FAILS)) {
-            faultScheduler.often(800, this::failWrite);
+            faultScheduler.repeat(800, this::failWrite);
         }
         if (config.has(FaultClass.READ_FAILS)) {
-            faultScheduler.often(800, this::failRead);
+            faultScheduler.repeat(800, this::failRead);
         }
         if (config.has(FaultClass.DISK_FULL)) {
-            faultScheduler.often(1_000, this::fill);
+            faultScheduler.repeat(1_000, this::fill);
         }
         if (config.has(FaultClass.BIT_FLIPS)) {
-            faultScheduler.often(1_500, this::flipBit);
+            faultScheduler.repeat(1_500, this::flipBit);
         }
         if (config.has(FaultClass.LOST_SECTORS)) {
             cluster.nodes().forEach(node -> node.disk().keepOlderSectors());
-            faultScheduler.often(1_500, this::loseSector);
+            faultScheduler.repeat(1_500, this::loseSector);
         }
         if (config.has(FaultClass.WIPED_DIRECTORY)) {
-            faultScheduler.often(2_000, this::wipe);
+            faultScheduler.repeat(2_000, this::wipe);
         }
         if (config.has(FaultClass.ROLLED_BACK_DIRECTORY)) {
-            faultScheduler.often(700, this::copyOrRollBack);
+            faultScheduler.repeat(700, this::copyOrRollBack);
         }
     }
 
@@ -70,7 +70,7 @@ final class DiskFaults implements FaultScheduler.Fault {
         }
     }
 
-    private SimulatedNode any() {
+    private SimulatedNode randomNode() {
         return faultScheduler.oneOf(cluster.nodes());
     }
 
@@ -79,22 +79,22 @@ final class DiskFaults implements FaultScheduler.Fault {
     }
 
     private void slow() {
-        SimulatedNode node = any();
-        long millis = faultScheduler.spread(20, 3_000);
+        SimulatedNode node = randomNode();
+        long millis = faultScheduler.logUniform(20, 3_000);
         node.slowDisk(true);
         record(node, Harm.SLOW, "for " + millis + " ms");
         cluster.scheduler().after(1_000 * millis, () -> node.slowDisk(false));
     }
 
     private void failForce() {
-        SimulatedNode node = any();
+        SimulatedNode node = randomNode();
         int calls = faultScheduler.random().nextInt(1, CALLS_AHEAD_MAX + 1);
         node.disk().failForce(calls);
         record(node, Harm.FORCE_FAILS, "force " + calls + " from now");
     }
 
     private void failWrite() {
-        SimulatedNode node = any();
+        SimulatedNode node = randomNode();
         int calls = faultScheduler.random().nextInt(1, CALLS_AHEAD_MAX + 1);
         node.disk().failWrite(calls);
         record(node, Harm.WRITE_FAILS, "write " + calls + " from now");
@@ -102,7 +102,7 @@ final class DiskFaults implements FaultScheduler.Fault {
 
     /** Also restarts the node half of the time, because a running node rarely reads. */
     private void failRead() {
-        SimulatedNode node = any();
+        SimulatedNode node = randomNode();
         int calls = faultScheduler.random().nextInt(1, CALLS_AHEAD_MAX + 1);
         node.disk().failRead(calls);
         record(node, Harm.READ_FAILS, "read " + calls + " from now");
@@ -113,11 +113,11 @@ final class DiskFaults implements FaultScheduler.Fault {
     }
 
     private void fill() {
-        SimulatedNode node = any();
+        SimulatedNode node = randomNode();
         int free = faultScheduler.random().nextInt(FREE_BYTES_MAX);
         node.disk().limitCapacity(node.disk().bytesUsed() + free);
         record(node, Harm.FULL, free + " bytes are left");
-        cluster.scheduler().after(1_000 * faultScheduler.spread(50, 2_000), () -> node.disk()
+        cluster.scheduler().after(1_000 * faultScheduler.logUniform(50, 2_000), () -> node.disk()
                 .limitCapacity(Long.MAX_VALUE));
     }
 
@@ -132,13 +132,13 @@ final class DiskFaults implements FaultScheduler.Fault {
     }
 
     /** Stops a node, corrupts its disk and restarts it. */
-    private void damage(Harm harm, Function<SimulatedDisk, @Nullable String> done) {
-        SimulatedNode node = any();
+    private void damage(Harm harm, Function<SimulatedDisk, @Nullable String> corruption) {
+        SimulatedNode node = randomNode();
         if (!cluster.canLose(node)) {
             return;
         }
         node.crash(faultScheduler.oneIn(2));
-        String where = done.apply(node.disk());
+        String where = corruption.apply(node.disk());
         if (where != null) {
             node.damage();
             record(node, harm, where);
@@ -150,7 +150,7 @@ final class DiskFaults implements FaultScheduler.Fault {
     }
 
     private void wipe() {
-        SimulatedNode node = any();
+        SimulatedNode node = randomNode();
         if (cluster.canLose(node)) {
             node.crash(true);
             boolean byMistake = faultScheduler.oneIn(4);
@@ -158,13 +158,13 @@ final class DiskFaults implements FaultScheduler.Fault {
             node.wipe(byMistake);
             node.tryToStart();
             if (byMistake) {
-                cluster.scheduler().after(1_000 * faultScheduler.spread(20, 2_000), node::rejoin);
+                cluster.scheduler().after(1_000 * faultScheduler.logUniform(20, 2_000), node::rejoin);
             }
         }
     }
 
     private void copyOrRollBack() {
-        SimulatedNode node = any();
+        SimulatedNode node = randomNode();
         SortedMap<String, byte[]> copy = copies.remove(node.index());
         if (copy == null) {
             copies.put(node.index(), node.disk().copy());

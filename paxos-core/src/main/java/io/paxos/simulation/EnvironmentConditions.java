@@ -13,20 +13,20 @@ final class EnvironmentConditions {
     boolean reorders;
     long bytesPerMilli;
     long linkQueueBytesMax;
-    long delayLeastMicros = 100;
-    long delayMostMicros = 1_000;
+    long delayMicrosMin = 100;
+    long delayMicrosMax = 1_000;
 
     /** Frames per thousand that get an extra delay of up to {@link #stragglerMicros}. */
     int stragglersPerMille;
 
     long stragglerMicros;
 
-    long forceLeastMicros = 50;
-    long forceMostMicros = 1_000;
-    long applyMostMicros = 200;
+    long forceMicrosMin = 50;
+    long forceMicrosMax = 1_000;
+    long applyMicrosMax = 200;
 
     long delayMicros(SplittableRandom random) {
-        long delay = random.nextLong(delayLeastMicros, delayMostMicros + 1);
+        long delay = random.nextLong(delayMicrosMin, delayMicrosMax + 1);
         if (stragglersPerMille > 0 && random.nextInt(1000) < stragglersPerMille) {
             delay += random.nextLong(stragglerMicros);
         }
@@ -42,10 +42,10 @@ final class EnvironmentConditions {
         reorders = false;
         bytesPerMilli = 0;
         stragglersPerMille = 0;
-        delayLeastMicros = Math.min(delayLeastMicros, 1_000);
-        delayMostMicros = Math.min(delayMostMicros, 5_000);
-        forceLeastMicros = Math.min(forceLeastMicros, 1_000);
-        forceMostMicros = Math.min(forceMostMicros, 5_000);
-        applyMostMicros = Math.min(applyMostMicros, 1_000);
+        delayMicrosMin = Math.min(delayMicrosMin, 1_000);
+        delayMicrosMax = Math.min(delayMicrosMax, 5_000);
+        forceMicrosMin = Math.min(forceMicrosMin, 1_000);
+        forceMicrosMax = Math.min(forceMicrosMax, 5_000);
+        applyMicrosMax = Math.min(applyMicrosMax, 1_000);
     }
 }

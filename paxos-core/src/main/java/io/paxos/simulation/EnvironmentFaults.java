@@ -17,7 +17,7 @@ final class EnvironmentFaults implements FaultScheduler.Fault {
     @Override
     public void begin() {
         change();
-        faultScheduler.often(CHANGES_EVERY_MILLIS, this::change);
+        faultScheduler.repeat(CHANGES_EVERY_MILLIS, this::change);
     }
 
     private boolean has(FaultClass fault) {
@@ -25,30 +25,30 @@ final class EnvironmentFaults implements FaultScheduler.Fault {
     }
 
     private void change() {
-        EnvironmentConditions weather = cluster.conditions();
+        EnvironmentConditions conditions = cluster.conditions();
         if (has(FaultClass.LOSS)) {
-            weather.lossPerMille = (int) faultScheduler.spread(1, 400);
+            conditions.lossPerMille = (int) faultScheduler.logUniform(1, 400);
         }
         if (has(FaultClass.DUPLICATION)) {
-            weather.duplicatePerMille = (int) faultScheduler.spread(1, 500);
+            conditions.duplicatePerMille = (int) faultScheduler.logUniform(1, 500);
         }
         if (has(FaultClass.LATE_REPLAY)) {
-            weather.replayPerMille = (int) faultScheduler.spread(1, 200);
+            conditions.replayPerMille = (int) faultScheduler.logUniform(1, 200);
         }
-        weather.reorders = has(FaultClass.REORDERING);
+        conditions.reorders = has(FaultClass.REORDERING);
         if (has(FaultClass.DELAY)) {
-            weather.delayMostMicros = 1_000 * faultScheduler.spread(2, 120);
-            weather.delayLeastMicros = weather.delayMostMicros / 4;
-            weather.stragglersPerMille = (int) faultScheduler.spread(1, 100);
-            weather.stragglerMicros = 1_000 * faultScheduler.spread(50, 2_000);
+            conditions.delayMicrosMax = 1_000 * faultScheduler.logUniform(2, 120);
+            conditions.delayMicrosMin = conditions.delayMicrosMax / 4;
+            conditions.stragglersPerMille = (int) faultScheduler.logUniform(1, 100);
+            conditions.stragglerMicros = 1_000 * faultScheduler.logUniform(50, 2_000);
         }
         if (has(FaultClass.BANDWIDTH)) {
-            weather.bytesPerMilli = faultScheduler.spread(10, 2_000);
-            weather.linkQueueBytesMax = faultScheduler.spread(2_000, 200_000);
+            conditions.bytesPerMilli = faultScheduler.logUniform(10, 2_000);
+            conditions.linkQueueBytesMax = faultScheduler.logUniform(2_000, 200_000);
         }
         if (has(FaultClass.SLOW_DISK) && faultScheduler.oneIn(2)) {
-            weather.forceMostMicros = 1_000 * faultScheduler.spread(2, 100);
-            weather.applyMostMicros = 1_000 * faultScheduler.spread(1, 50);
+            conditions.forceMicrosMax = 1_000 * faultScheduler.logUniform(2, 100);
+            conditions.applyMicrosMax = 1_000 * faultScheduler.logUniform(1, 50);
         }
     }
 

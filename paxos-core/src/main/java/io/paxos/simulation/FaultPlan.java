@@ -163,15 +163,15 @@ public final class FaultPlan {
             if (each == FaultClass.CLOCKS_OUT_OF_BOUND && choice == Choice.OFF) {
                 continue; // consumes no random number, which keeps recorded seeds valid
             }
-            boolean chance = random.nextInt(100) < (each == FaultClass.SNAPSHOTS ? 50 : percent);
-            if (choice == Choice.ON || (choice == Choice.DRAWN && chance)) {
+            boolean drawnOn = random.nextInt(100) < (each == FaultClass.SNAPSHOTS ? 50 : percent);
+            if (choice == Choice.ON || (choice == Choice.DRAWN && drawnOn)) {
                 drawn.add(each);
             }
         }
         for (FaultClass each : OF_SNAPSHOTS) {
-            boolean chance = apart.nextInt(100) < OF_SNAPSHOTS_PERCENT && drawn.contains(FaultClass.SNAPSHOTS);
+            boolean drawnOn = apart.nextInt(100) < OF_SNAPSHOTS_PERCENT && drawn.contains(FaultClass.SNAPSHOTS);
             Choice choice = choices.getOrDefault(each, Choice.OFF);
-            if (choice == Choice.ON || (choice == Choice.DRAWN && chance)) {
+            if (choice == Choice.ON || (choice == Choice.DRAWN && drawnOn)) {
                 drawn.add(FaultClass.SNAPSHOTS);
                 drawn.add(each);
             }

@@ -42,17 +42,17 @@ final class FaultScheduler {
     }
 
     /** Repeats an action at random intervals with the given mean. */
-    void often(long meanMillis, VirtualTimeScheduler.Action action) {
+    void repeat(long meanMillis, VirtualTimeScheduler.Action action) {
         scheduler.after(microsUpTo(2 * meanMillis), () -> {
             if (!ended) {
                 action.run();
-                often(meanMillis, action);
+                repeat(meanMillis, action);
             }
         });
     }
 
     /** Runs an action once within the given time, unless the faults end first. */
-    void within(long millis, VirtualTimeScheduler.Action action) {
+    void runWithin(long millis, VirtualTimeScheduler.Action action) {
         scheduler.after(microsUpTo(millis), () -> {
             if (!ended) {
                 action.run();
@@ -65,9 +65,9 @@ final class FaultScheduler {
     }
 
     /** Draws a value from a log-uniform distribution. The lower bound must be at least 1. */
-    long spread(long leastMillis, long mostMillis) {
-        double ratio = (double) mostMillis / leastMillis;
-        return Math.round(leastMillis * StrictMath.pow(ratio, random.nextDouble()));
+    long logUniform(long min, long max) {
+        double ratio = (double) max / min;
+        return Math.round(min * StrictMath.pow(ratio, random.nextDouble()));
     }
 
     boolean oneIn(int times) {

@@ -31,19 +31,19 @@ final class LinkFaults implements FaultScheduler.Fault {
         }
         RunConfig config = cluster.config();
         if (config.has(FaultClass.ONE_WAY_CUTS)) {
-            faultScheduler.often(300, this::oneWay);
+            faultScheduler.repeat(300, this::oneWay);
         }
         if (config.has(FaultClass.PARTITIONS)) {
-            faultScheduler.often(800, this::partition);
+            faultScheduler.repeat(800, this::partition);
         }
         if (config.has(FaultClass.TOPOLOGIES)) {
-            faultScheduler.often(1_500, this::topology);
+            faultScheduler.repeat(1_500, this::topology);
         }
         if (config.has(FaultClass.FLAPPING)) {
-            faultScheduler.often(100, this::flap);
+            faultScheduler.repeat(100, this::flap);
         }
         if (config.has(FaultClass.SWIZZLE)) {
-            faultScheduler.often(2_000, this::swizzle);
+            faultScheduler.repeat(2_000, this::swizzle);
         }
     }
 
@@ -101,7 +101,7 @@ final class LinkFaults implements FaultScheduler.Fault {
         // Cut all outgoing links of a node, all its incoming links, or one direction of one link.
         String shape = !allOfIt ? "one way" : from < to ? "mute" : "deaf";
         cutFor(
-                faultScheduler.spread(20, 3_000),
+                faultScheduler.logUniform(20, 3_000),
                 shape,
                 linksWhere((a, b) -> !allOfIt ? a == from && b == to : from < to ? a == from : b == from));
     }
@@ -115,7 +115,7 @@ final class LinkFaults implements FaultScheduler.Fault {
         // A bridge node reaches all groups, which can create two majorities that share one node.
         int bridge = faultScheduler.oneIn(4) ? faultScheduler.random().nextInt(nodes) : -1;
         cutFor(
-                faultScheduler.spread(50, 4_000),
+                faultScheduler.logUniform(50, 4_000),
                 bridge < 0 ? groups + " parts" : "bridge at n" + (bridge + 1),
                 linksWhere((a, b) -> group[a] != group[b] && a != bridge && b != bridge));
     }
@@ -127,11 +127,11 @@ final class LinkFaults implements FaultScheduler.Fault {
      */
     private void topology() {
         int centre = faultScheduler.random().nextInt(nodes);
-        long millis = faultScheduler.spread(500, 4_000);
+        long millis = faultScheduler.logUniform(500, 4_000);
         switch (faultScheduler.random().nextInt(3)) {
             case 0 -> cutFor(millis, "star around n" + (centre + 1), star(centre));
             case 1 -> {
-                long before = faultScheduler.spread(100, 1_000);
+                long before = faultScheduler.logUniform(100, 1_000);
                 cutFor(before, "n" + (centre + 1) + " alone", linksWhere((a, b) -> a == centre || b == centre));
                 cluster.scheduler().after(1_000 * before, () -> {
                     if (!faultScheduler.hasEnded()) {
@@ -151,7 +151,7 @@ final class LinkFaults implements FaultScheduler.Fault {
         int a = faultScheduler.random().nextInt(nodes);
         int b = faultScheduler.random().nextInt(nodes);
         cutFor(
-                faultScheduler.spread(2, 300),
+                faultScheduler.logUniform(2, 300),
                 "flap",
                 linksWhere((from, to) -> (from == a && to == b) || (from == b && to == a)));
     }

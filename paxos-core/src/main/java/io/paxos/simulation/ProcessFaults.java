@@ -20,35 +20,35 @@ final class ProcessFaults implements FaultScheduler.Fault {
     @Override
     public void begin() {
         RunConfig config = cluster.config();
-        faultScheduler.often(OPERATOR_CHECK_INTERVAL_MILLIS, this::startSome);
+        faultScheduler.repeat(OPERATOR_CHECK_INTERVAL_MILLIS, this::startSome);
         if (config.has(FaultClass.KILLS)) {
-            long mean = faultScheduler.spread(150, 2_000);
-            faultScheduler.often(mean, this::kill);
+            long mean = faultScheduler.logUniform(150, 2_000);
+            faultScheduler.repeat(mean, this::kill);
         }
         if (config.has(FaultClass.POWER_LOSS)) {
-            long mean = faultScheduler.spread(150, 2_000);
-            faultScheduler.often(mean, () -> any().crash(true));
+            long mean = faultScheduler.logUniform(150, 2_000);
+            faultScheduler.repeat(mean, () -> randomNode().crash(true));
         }
         if (config.has(FaultClass.POWER_LOSS_OF_ALL)) {
-            faultScheduler.often(1_500, () -> cluster.nodes().forEach(node -> node.crash(true)));
+            faultScheduler.repeat(1_500, () -> cluster.nodes().forEach(node -> node.crash(true)));
         }
         if (config.has(FaultClass.PAUSES)) {
-            faultScheduler.often(400, () -> pause(any()));
+            faultScheduler.repeat(400, () -> pause(randomNode()));
         }
         if (config.has(FaultClass.CLOCK_JUMPS)) {
-            faultScheduler.often(500, this::jump);
+            faultScheduler.repeat(500, this::jump);
         }
     }
 
     @Override
     public void end() {}
 
-    private SimulatedNode any() {
+    private SimulatedNode randomNode() {
         return faultScheduler.oneOf(cluster.nodes());
     }
 
     private void kill() {
-        SimulatedNode node = any();
+        SimulatedNode node = randomNode();
         if (faultScheduler.oneIn(4)) {
             node.close();
         } else {
@@ -58,16 +58,16 @@ final class ProcessFaults implements FaultScheduler.Fault {
 
     private void pause(SimulatedNode node) {
         if (node.isUp()) {
-            node.pause(1_000 * faultScheduler.spread(1, 4_000));
+            node.pause(1_000 * faultScheduler.logUniform(1, 4_000));
         }
     }
 
     private void jump() {
-        SimulatedNode node = any();
+        SimulatedNode node = randomNode();
         if (faultScheduler.oneIn(2)) {
             pause(node);
         }
-        long millis = faultScheduler.spread(1, 20_000);
+        long millis = faultScheduler.logUniform(1, 20_000);
         node.clock().jump(cluster.nowMicros(), millis);
         cluster.recorder().record(new TraceEvent.ClockJumped(cluster.nowMicros(), node.id(), millis));
     }

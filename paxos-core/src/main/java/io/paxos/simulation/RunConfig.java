@@ -14,13 +14,13 @@ import java.util.SplittableRandom;
 /** The configuration that a seed draws for one run. It is always one that an application could choose. */
 final class RunConfig {
 
-    private static final long DRIFT_MOST_PARTS_PER_MILLION = 50_000;
+    private static final long DRIFT_PARTS_PER_MILLION_MAX = 50_000;
     private static final long OUT_OF_BOUND_PARTS_PER_MILLION = 700_000;
     /** Only some runs end with a restart of all nodes, because it takes a third of the run's time. */
     private static final int STARTS_ALL_AGAIN_ONE_IN = 4;
 
     private static final long STALL_MILLIS = 5_000;
-    private static final int LEARNERS_MOST = 2;
+    private static final int LEARNERS_MAX = 2;
     private static final int FRAME_OVERHEAD_BYTES = 64 << 10;
 
     private final SimulationOptions options;
@@ -37,10 +37,10 @@ final class RunConfig {
     private final int submittedCommandsMax;
     private final long submittedBytesMax;
     private final long inboxBytesMax;
-    private final long turnMicros;
+    private final long iterationMicros;
     private final int clients;
-    private final boolean opensLoop;
-    private final boolean startsAllAgain;
+    private final boolean openLoop;
+    private final boolean restartsAllNodes;
     private final boolean hasRemoteClients;
     private final int readers;
     private final LeaseTerms leases;
@@ -56,8 +56,8 @@ final class RunConfig {
         this.driverOptions = faults.contains(FaultClass.SNAPSHOTS) ? drawn.with(drawSnapshots(random)) : drawn;
         this.segmentBytesMax = pick(random, 8 << 10, 16 << 10, 64 << 20);
         this.encodesFrames = random.nextInt(100) < options.encodedFramesPercent();
-        this.drifts = new long[nodes + LEARNERS_MOST];
-        this.clockOrigins = new long[nodes + LEARNERS_MOST];
+        this.drifts = new long[nodes + LEARNERS_MAX];
+        this.clockOrigins = new long[nodes + LEARNERS_MAX];
         for (int i = 0; i < nodes; i++) {
             drawClock(i, random);
         }
@@ -65,13 +65,13 @@ final class RunConfig {
         ProtocolLimits limits = driverOptions.limits();
         this.submittedBytesMax = Math.max(limits.batchBytesMax(), pick(random, 1 << 10, 1 << 20));
         this.inboxBytesMax = Math.max(limits.pageBytesMax(), pick(random, 16 << 10, 64 << 20));
-        this.turnMicros = pick(random, 10, 50, 500);
+        this.iterationMicros = pick(random, 10, 50, 500);
         this.clients = random.nextInt(1, 13);
-        this.opensLoop = random.nextInt(4) == 0;
-        this.startsAllAgain = random.nextInt(STARTS_ALL_AGAIN_ONE_IN) == 0;
+        this.openLoop = random.nextInt(4) == 0;
+        this.restartsAllNodes = random.nextInt(STARTS_ALL_AGAIN_ONE_IN) == 0;
         this.hasRemoteClients = random.nextBoolean();
         // The order of the draws is fixed, because recorded seeds depend on it.
-        this.learners = random.nextBoolean() ? random.nextInt(1, LEARNERS_MOST + 1) : 0;
+        this.learners = random.nextBoolean() ? random.nextInt(1, LEARNERS_MAX + 1) : 0;
         for (int i = nodes; i < nodes + learners; i++) {
             drawClock(i, random);
         }
@@ -80,7 +80,7 @@ final class RunConfig {
         boolean outOfBound = faults.contains(FaultClass.CLOCKS_OUT_OF_BOUND);
         // Clock jumps exceed any drift bound, so they rule out leases.
         this.leases = outOfBound || (leased && !faults.contains(FaultClass.CLOCK_JUMPS))
-                ? LeaseTerms.of(driverOptions.timing().electionTimeoutMinMillis(), (int) DRIFT_MOST_PARTS_PER_MILLION)
+                ? LeaseTerms.of(driverOptions.timing().electionTimeoutMinMillis(), (int) DRIFT_PARTS_PER_MILLION_MAX)
                 : LeaseTerms.OFF;
         if (outOfBound) {
             for (int i = 0; i < nodes; i++) {
@@ -91,7 +91,7 @@ final class RunConfig {
 
     private void drawClock(int index, SplittableRandom random) {
         drifts[index] = faults.contains(FaultClass.CLOCK_DRIFT)
-                ? random.nextLong(-DRIFT_MOST_PARTS_PER_MILLION, DRIFT_MOST_PARTS_PER_MILLION + 1)
+                ? random.nextLong(-DRIFT_PARTS_PER_MILLION_MAX, DRIFT_PARTS_PER_MILLION_MAX + 1)
                 : 0;
         clockOrigins[index] = random.nextLong(1L << 40);
     }
@@ -225,8 +225,8 @@ final class RunConfig {
     }
 
     /** Returns the delay between an input and the iteration that processes it. */
-    long turnMicros() {
-        return turnMicros;
+    long iterationMicros() {
+        return iterationMicros;
     }
 
     /** Returns the interval between the iterations of an idle node, as in the runtime. */
@@ -234,7 +234,7 @@ final class RunConfig {
         return Math.max(1, driverOptions.timing().heartbeatMillis() / 5) * 1_000;
     }
 
-    long slowForceMostMicros() {
+    long slowForceMicrosMax() {
         return 2_000 * electionTimeoutMaxMillis();
     }
 
@@ -242,8 +242,8 @@ final class RunConfig {
         return clients;
     }
 
-    boolean opensLoop() {
-        return opensLoop;
+    boolean isOpenLoop() {
+        return openLoop;
     }
 
     /** Returns whether every second client is remote and has its own session. */
@@ -252,8 +252,8 @@ final class RunConfig {
     }
 
     /** Returns whether the run ends with a power loss and restart of all nodes. */
-    boolean startsAllAgain() {
-        return startsAllAgain;
+    boolean restartsAllNodes() {
+        return restartsAllNodes;
     }
 
     int operations() {
@@ -281,7 +281,7 @@ final class RunConfig {
     public String toString() {
         return nodes + " nodes, " + (learners == 0 ? "" : learners + " learners, ") + quorums + ", alpha " + alpha
                 + ", " + clients + " clients"
-                + (opensLoop ? " in an open loop" : "") + (hasRemoteClients ? ", half of them remote" : "")
+                + (openLoop ? " in an open loop" : "") + (hasRemoteClients ? ", half of them remote" : "")
                 + (readers > 0 ? ", " + readers + " readers" : "")
                 + (leases.equals(LeaseTerms.OFF) ? "" : ", " + leases) + ", "
                 + driverOptions.timing() + ", " + driverOptions.limits()

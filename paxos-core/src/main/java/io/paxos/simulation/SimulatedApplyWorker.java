@@ -39,9 +39,9 @@ final class SimulatedApplyWorker {
     private final SimulatedRelease release;
     private final long boot;
     private final StateMachine machine;
-    private final LogApplier sequence;
+    private final LogApplier logApplier;
     private final RestorePoint restored;
-    private final SnapshotId partly;
+    private final SnapshotId partialSnapshot;
     private final ArrayDeque<ApplyTask> waiting = new ArrayDeque<>();
     private boolean applying;
     /** Lower than in production, because runs are short. */
@@ -65,10 +65,10 @@ final class SimulatedApplyWorker {
         this.release = release;
         this.boot = remembered.boot();
         this.machine = cluster.newStateMachine();
-        this.sequence =
+        this.logApplier =
                 new LogApplier(new Executing(machine), SessionId.ofNode(remembered.self()), boot, DIGEST_EVERY_SLOTS);
         StartupState found = StartupState.find(snapshots.files().store(), remembered);
-        this.partly = found.partly();
+        this.partialSnapshot = found.partly();
         this.restored = found.snapshot().isNone()
                 ? RestorePoint.NOTHING
                 : restore(found.snapshot()).restored();
@@ -80,20 +80,19 @@ final class SimulatedApplyWorker {
     }
 
     /** Returns the snapshot that an earlier process received in part. */
-    SnapshotId partly() {
-        return partly;
+    SnapshotId partialSnapshot() {
+        return partialSnapshot;
     }
 
-    void add(ApplyTask work) {
-        waiting.add(work);
+    void add(ApplyTask task) {
+        waiting.add(task);
     }
 
     /** Schedules the next batch, if work is waiting and none is in progress. */
     void begin() {
         if (!applying && !waiting.isEmpty()) {
             applying = true;
-            cluster.scheduler()
-                    .after(node.random().nextLong(1, cluster.conditions().applyMostMicros + 1), this::finish);
+            cluster.scheduler().after(node.random().nextLong(1, cluster.conditions().applyMicrosMax + 1), this::finish);
         }
     }
 
@@ -107,7 +106,7 @@ final class SimulatedApplyWorker {
             if (!slots.isEmpty()) {
                 apply(slots);
             } else {
-                doOther(waiting.removeFirst());
+                runOtherTask(waiting.removeFirst());
             }
         } catch (IOException unreadable) {
             process.fail(
@@ -149,38 +148,38 @@ final class SimulatedApplyWorker {
                     .value();
             cluster.recorder().record(new TraceEvent.Applied(cluster.nowMicros(), node.id(), boot, proposal, chain));
         }
-        AppliedReport report = sequence.apply(slots);
-        process.give(driver -> driver.applied(report));
+        AppliedReport report = logApplier.apply(slots);
+        process.enqueue(driver -> driver.applied(report));
     }
 
-    private void doOther(ApplyTask work) throws IOException {
-        if (work instanceof ApplyTask.Take take) {
+    private void runOtherTask(ApplyTask task) throws IOException {
+        if (task instanceof ApplyTask.Take take) {
             try {
-                snapshots.write(take.founding(), sequence.capture());
+                snapshots.write(take.founding(), logApplier.capture());
             } catch (UnsupportedOperationException none) {
                 snapshots.unsupported();
             }
-        } else if (work instanceof ApplyTask.Reads reads) {
+        } else if (task instanceof ApplyTask.Reads reads) {
             ReadBatchResult report =
-                    reads.readAll(sequence.applied(), () -> node.clock().millisAt(cluster.nowMicros()));
-            process.give(driver -> driver.readsDone(report));
-        } else if (work instanceof ApplyTask.Install install) {
+                    reads.readAll(logApplier.applied(), () -> node.clock().millisAt(cluster.nowMicros()));
+            process.enqueue(driver -> driver.readsDone(report));
+        } else if (task instanceof ApplyTask.Install install) {
             InstallResult report = restore(install.id());
             if (report.older()) {
-                cluster.tally().tooLate++;
+                cluster.snapshotCounters().tooLate++;
             } else {
-                cluster.tally().installed++;
+                cluster.snapshotCounters().installed++;
             }
-            process.give(driver -> driver.snapshots().installed(report));
-        } else if (work instanceof ApplyTask.Attach attach) {
-            sequence.attach(attach.session(), attach.boot(), attach.receiver());
-        } else if (work instanceof ApplyTask.Detach detach) {
-            sequence.detach(detach.session(), detach.receiver());
+            process.enqueue(driver -> driver.snapshots().installed(report));
+        } else if (task instanceof ApplyTask.Attach attach) {
+            logApplier.attach(attach.session(), attach.boot(), attach.receiver());
+        } else if (task instanceof ApplyTask.Detach detach) {
+            logApplier.detach(detach.session(), detach.receiver());
         }
     }
 
     private InstallResult restore(SnapshotId id) throws IOException {
-        InstallResult report = snapshots.files().restore(id, null, sequence);
+        InstallResult report = snapshots.files().restore(id, null, logApplier);
         if (!report.older()) {
             cluster.recorder().record(new TraceEvent.Restored(cluster.nowMicros(), node.id(), boot, id.slot(), chain));
         }
@@ -243,7 +242,7 @@ final class SimulatedApplyWorker {
 
     /** Returns the agreed time of the last applied slot. */
     long agreedTimeMillis() {
-        return sequence.agreedTimeMillis();
+        return logApplier.agreedTimeMillis();
     }
 
     byte[] query(byte[] query) {
@@ -252,6 +251,6 @@ final class SimulatedApplyWorker {
 
     /** Returns the last applied slot. */
     long applied() {
-        return sequence.applied();
+        return logApplier.applied();
     }
 }

@@ -34,7 +34,7 @@ final class SimulatedClients<I, O> {
     private final SplittableRandom random;
     private final History.Builder<I, O> history = History.builder(IN_FLIGHT_MAX);
     private final RunConfig config;
-    private final Tally tally = new Tally();
+    private final AnswerCounts counts = new AnswerCounts();
     private final Map<Integer, SimulatedSession> remote = new TreeMap<>();
     private final Map<Integer, @Nullable O> lastAnswers = new TreeMap<>();
     private LongConsumer answeredSlots = slot -> {};
@@ -97,7 +97,7 @@ final class SimulatedClients<I, O> {
         }
         left--;
         submit(client, node);
-        if (config.opensLoop()) {
+        if (config.isOpenLoop()) {
             scheduleNext(client);
         }
     }
@@ -114,7 +114,7 @@ final class SimulatedClients<I, O> {
         long invokedMicros = scheduler.nowMicros();
         cluster.recorder().record(new TraceEvent.ClientInvoked(invokedMicros, operation, client, node.id(), input));
         openOperations++;
-        tally.asked++;
+        counts.asked++;
         long timeoutMillis = afterFaults
                 ? FINAL_TIMEOUTS * config.electionTimeoutMaxMillis()
                 : random.nextLong(100, 8 * config.electionTimeoutMaxMillis());
@@ -124,10 +124,10 @@ final class SimulatedClients<I, O> {
             openOperations--;
             recordOutcome(client, node, operation, input, recorded, outcome);
             if (outcome instanceof CommandOutcome.Applied) {
-                tally.answered(scheduler.nowMicros() - invokedMicros);
+                counts.answered(scheduler.nowMicros() - invokedMicros);
                 progressed |= afterFaults;
             }
-            if (!config.opensLoop()) {
+            if (!config.isOpenLoop()) {
                 scheduleNext(client);
             }
         };
@@ -169,14 +169,14 @@ final class SimulatedClients<I, O> {
             history.leaveOpen(recorded);
             answer = Answer.UNKNOWN;
             shown = outcome.getClass().getSimpleName();
-            tally.unknown++;
+            counts.unknown++;
             // A snapshot may have hidden the result. Another operation must then show progress.
             left += faultsEnded && !progressed ? 1 : 0;
         } else {
             history.neverTookEffect(recorded);
             answer = Answer.REFUSED;
             shown = ((CommandOutcome.Refused) outcome).reason().name();
-            tally.refused++;
+            counts.refused++;
             // A refused operation does not count towards the total.
             left++;
         }
@@ -209,12 +209,12 @@ final class SimulatedClients<I, O> {
         return history.build();
     }
 
-    Tally tally() {
-        return tally;
+    AnswerCounts counts() {
+        return counts;
     }
 
     /** The counters and latencies of a run. */
-    static final class Tally {
+    static final class AnswerCounts {
         long asked;
         long refused;
         long unknown;

@@ -26,7 +26,7 @@ final class SimulatedCluster {
     private final Supplier<? extends StateMachine> stateMachines;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final SimulatedNetwork network;
-    private final SnapshotCounters tally = new SnapshotCounters();
+    private final SnapshotCounters snapshotCounters = new SnapshotCounters();
 
     /** Creates the nodes and formats their directories, without starting them. */
     SimulatedCluster(
@@ -93,8 +93,8 @@ final class SimulatedCluster {
         return stateMachines.get();
     }
 
-    SnapshotCounters tally() {
-        return tally;
+    SnapshotCounters snapshotCounters() {
+        return snapshotCounters;
     }
 
     /** Returns whether the founding is complete and both quorums would survive the permanent loss of this node. */
@@ -105,8 +105,8 @@ final class SimulatedCluster {
                 continue; // learners belong to no quorum
             }
             // A damaged node counts as lost, because it may lack the same data.
-            boolean gone = each.isLostPermanently() || each.isDamaged() || each.hasLostItsVote();
-            lost += each != node && gone ? 1 : 0;
+            boolean unavailable = each.isLostPermanently() || each.isDamaged() || each.hasLostItsVote();
+            lost += each != node && unavailable ? 1 : 0;
             if (!each.hasVoted()) {
                 return false;
             }

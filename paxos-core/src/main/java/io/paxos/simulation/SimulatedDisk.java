@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A power loss keeps or loses each unforced 512-byte sector at random. It can also undo unforced changes of the
  * directory. A kill loses nothing. After a failed force, all pages count as clean, although some never reach the disk.
  *
- * <p>{@link #loseCurrentIn} cuts the power between two calls of one operation.
+ * <p>{@link #losePowerAtCall} cuts the power between two calls of one operation.
  */
 final class SimulatedDisk implements Storage {
 
@@ -40,7 +40,7 @@ final class SimulatedDisk implements Storage {
     private TreeMap<String, SimulatedFile> durableEntries = new TreeMap<>();
     private boolean entriesChanged;
     private boolean locked;
-    private int life;
+    private int generation;
     private int callsUntilPowerLoss;
     private boolean currentLost;
     private int writesUntilFailure;
@@ -58,7 +58,7 @@ final class SimulatedDisk implements Storage {
     // ---- faults ---------------------------------------------------------------------------------------------
 
     /** Cuts the power at the given modifying call. All later ones fail too, until {@link #powerLoss}. */
-    void loseCurrentIn(int calls) {
+    void losePowerAtCall(int calls) {
         callsUntilPowerLoss = calls;
         currentLost = false;
     }
@@ -109,7 +109,7 @@ final class SimulatedDisk implements Storage {
 
     /** Releases the lock and the open files of a killed process. All data stays. */
     void kill() {
-        life++;
+        generation++;
         locked = false;
         callsUntilPowerLoss = 0;
     }
@@ -278,7 +278,7 @@ final class SimulatedDisk implements Storage {
         if (callsUntilPowerLoss > 0 && --callsUntilPowerLoss == 0) {
             callsUntilPowerLoss = 1;
             currentLost = true;
-            throw new IOException("the power is gone");
+            throw new IOException("the power has failed");
         }
     }
 
@@ -304,12 +304,12 @@ final class SimulatedDisk implements Storage {
         }
         files.put(file, content);
         entriesChanged = true;
-        return new Open(content, 1, life);
+        return new Open(content, 1, generation);
     }
 
     @Override
     public StorageFile open(String file) throws IOException {
-        return new Open(existing(file), 1, life);
+        return new Open(existing(file), 1, generation);
     }
 
     @Override
@@ -319,7 +319,7 @@ final class SimulatedDisk implements Storage {
 
     @Override
     public StorageFile openInBlocks(String file) throws IOException {
-        return new Open(existing(file), BLOCK_BYTES, life);
+        return new Open(existing(file), BLOCK_BYTES, generation);
     }
 
     private SimulatedFile existing(String file) throws FileNotFoundException {
@@ -360,9 +360,9 @@ final class SimulatedDisk implements Storage {
             throw new IOException(name + " is open already");
         }
         locked = true;
-        int lockedIn = life;
+        int lockedIn = generation;
         return () -> {
-            if (life == lockedIn) {
+            if (generation == lockedIn) {
                 locked = false;
             }
         };
@@ -391,7 +391,7 @@ final class SimulatedDisk implements Storage {
         }
 
         private void requireAlive() throws IOException {
-            if (life != openedIn) {
+            if (generation != openedIn) {
                 throw new IOException("the process that opened the file has ended");
             }
         }

@@ -94,7 +94,7 @@ final class SimulatedJournalWriter {
             writes.add(0, new Write(sequence, List.copyOf(records.subList(count, records.size()))));
             reportSpace();
         } else {
-            process.give(driver -> driver.forced(sequence));
+            process.enqueue(driver -> driver.forced(sequence));
             prepare();
         }
 
@@ -117,7 +117,7 @@ final class SimulatedJournalWriter {
         JournalSpace space = journal.space();
         if (space.isShort() != reportedShort) {
             reportedShort = space.isShort();
-            process.give(driver -> driver.journalSpace(!space.isShort(), space.detail()));
+            process.enqueue(driver -> driver.journalSpace(!space.isShort(), space.detail()));
         }
         if (space.isShort() && !checksSpace) {
             checksSpace = true;
@@ -182,9 +182,9 @@ final class SimulatedJournalWriter {
         }
         try {
             List<Proposal> page = journal.readChosen(read.slots(), read.bytesMax());
-            process.give(driver -> driver.chosenRead(read, page));
+            process.enqueue(driver -> driver.chosenRead(read, page));
         } catch (UnknownSlotsException unknown) {
-            process.give(driver -> driver.chosenUnknown(read, unknown.slots()));
+            process.enqueue(driver -> driver.chosenUnknown(read, unknown.slots()));
         } catch (IOException failed) {
             process.fail(
                     "the journal cannot be read: " + failed.getMessage(),
@@ -198,7 +198,7 @@ final class SimulatedJournalWriter {
         if (interrupted == null) {
             return;
         }
-        node.disk().loseCurrentIn(1 + node.random().nextInt(CALLS_OF_AN_APPEND_MAX));
+        node.disk().losePowerAtCall(1 + node.random().nextInt(CALLS_OF_AN_APPEND_MAX));
         try {
             journal.append(recordsOf(interrupted));
         } catch (IOException died) {

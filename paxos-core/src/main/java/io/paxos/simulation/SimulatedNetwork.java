@@ -47,7 +47,7 @@ final class SimulatedNetwork {
         this.scheduler = scheduler;
         this.recorder = recorder;
         this.random = scheduler.newRandom();
-        this.pieces = new PieceCorruption(scheduler.randomApart("pieces"));
+        this.pieces = new PieceCorruption(scheduler.independentRandom("pieces"));
         this.nodes = nodes;
         this.conditions = conditions;
         this.encodes = encodes;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedNode {
 
     private static final long START_LEAST_MICROS = 500;
-    private static final long START_MOST_MICROS = 10_000;
+    private static final long START_MICROS_MAX = 10_000;
 
     private final NodeId id;
     private Incarnation incarnation;
@@ -51,7 +51,7 @@ final class SimulatedNode {
         this.cluster = cluster;
         this.clock = clock;
         this.random = random;
-        this.crashRandom = cluster.scheduler().randomApart("crashes of " + id);
+        this.crashRandom = cluster.scheduler().independentRandom("crashes of " + id);
         this.incarnation = new Incarnation(random.nextLong(1, Long.MAX_VALUE));
         this.disk = new SimulatedDisk("disk of " + id, random.split());
     }
@@ -151,9 +151,9 @@ final class SimulatedNode {
 
     /** Draws the duration of the next force. */
     long forceMicros() {
-        EnvironmentConditions weather = cluster.conditions();
-        long micros = random.nextLong(weather.forceLeastMicros, weather.forceMostMicros + 1);
-        return diskIsSlow ? micros + random.nextLong(cluster.config().slowForceMostMicros()) : micros;
+        EnvironmentConditions conditions = cluster.conditions();
+        long micros = random.nextLong(conditions.forceMicrosMin, conditions.forceMicrosMax + 1);
+        return diskIsSlow ? micros + random.nextLong(cluster.config().slowForceMicrosMax()) : micros;
     }
 
     // ---- lifecycle -----------------------------------------------------------------------------------------
@@ -171,7 +171,7 @@ final class SimulatedNode {
     void start() {
         starts++;
         long wanted = starts;
-        cluster.scheduler().after(random.nextLong(START_LEAST_MICROS, START_MOST_MICROS), () -> {
+        cluster.scheduler().after(random.nextLong(START_LEAST_MICROS, START_MICROS_MAX), () -> {
             if (process == null && !lostPermanently && starts == wanted) {
                 startNow();
             }
@@ -264,7 +264,7 @@ final class SimulatedNode {
 
     /** Begins a start, and cuts the power at the given change of the directory. */
     void dieStarting(int calls) {
-        disk.loseCurrentIn(calls);
+        disk.losePowerAtCall(calls);
         try {
             SegmentedJournal.open(disk, SimulatedCluster.NAME, id, cluster.journalOptions())
                     .close();

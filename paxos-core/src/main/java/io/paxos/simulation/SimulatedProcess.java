@@ -57,9 +57,9 @@ final class SimulatedProcess implements DriverPorts {
     private final SimulatedNode node;
     private final SimulatedCluster cluster;
     private final VirtualTimeScheduler scheduler;
-    private final SubmissionLimiter window;
-    private final SimulatedJournalWriter journaling;
-    private final SimulatedApplyWorker applying;
+    private final SubmissionLimiter limiter;
+    private final SimulatedJournalWriter journalWriter;
+    private final SimulatedApplyWorker applyWorker;
     private final SimulatedSnapshots snapshots;
     private final SimulatedRelease release;
     private final Driver driver;
@@ -82,11 +82,11 @@ final class SimulatedProcess implements DriverPorts {
         SplittableRandom random = node.random();
         RunConfig config = cluster.config();
         DurableState remembered = journal.recovered();
-        this.window = new SubmissionLimiter(config.submittedCommandsMax(), config.submittedBytesMax());
-        this.journaling = new SimulatedJournalWriter(this, node, cluster, journal);
+        this.limiter = new SubmissionLimiter(config.submittedCommandsMax(), config.submittedBytesMax());
+        this.journalWriter = new SimulatedJournalWriter(this, node, cluster, journal);
         this.snapshots = new SimulatedSnapshots(this, node, cluster, SnapshotStore.open(node.disk()));
         this.release = SimulatedRelease.draw(scheduler, node.id(), remembered.boot());
-        this.applying = new SimulatedApplyWorker(this, node, cluster, snapshots, release, remembered);
+        this.applyWorker = new SimulatedApplyWorker(this, node, cluster, snapshots, release, remembered);
         Replica replica = new Replica(
                 remembered,
                 cluster.plan(),
@@ -96,8 +96,8 @@ final class SimulatedProcess implements DriverPorts {
                 cluster.driverOptions().leases(),
                 random.nextLong());
         this.driver = new Driver(
-                replica, remembered, applying.restored(), cluster.driverOptions(), window, this, random.nextLong());
-        driver.snapshots().resumeFrom(applying.partly());
+                replica, remembered, applyWorker.restored(), cluster.driverOptions(), limiter, this, random.nextLong());
+        driver.snapshots().resumeFrom(applyWorker.partialSnapshot());
     }
 
     // ---- iterations ----------------------------------------------------------------------------------------
@@ -119,9 +119,9 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     /** Queues an input for the next iteration, which follows after a short delay. */
-    void give(Input input) {
+    void enqueue(Input input) {
         inputs.add(input);
-        scheduleIterationBy(scheduler.nowMicros() + cluster.config().turnMicros());
+        scheduleIterationBy(scheduler.nowMicros() + cluster.config().iterationMicros());
     }
 
     private void runIterationIfDue() {
@@ -160,8 +160,8 @@ final class SimulatedProcess implements DriverPorts {
             driver.dropped(DropReason.INBOX_FULL, droppedFrames);
             droppedFrames = 0;
         }
-        journaling.begin();
-        applying.begin();
+        journalWriter.begin();
+        applyWorker.begin();
         scheduleIterationBy(scheduler.nowMicros() + cluster.config().tickMicros());
     }
 
@@ -172,7 +172,7 @@ final class SimulatedProcess implements DriverPorts {
             return Loss.INBOX_FULL;
         }
         inboxBytes += bytes;
-        give(target -> {
+        enqueue(target -> {
             inboxBytes -= bytes;
             target.receive(frame);
         });
@@ -198,7 +198,7 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     long applied() {
-        return applying.applied();
+        return applyWorker.applied();
     }
 
     boolean isDead() {
@@ -229,12 +229,12 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     boolean submit(byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion) {
-        if (!window.tryReserve(payload.length)) {
+        if (!limiter.tryReserve(payload.length)) {
             return false;
         }
         Ticket ticket = new Ticket(this, completion);
         open.add(ticket);
-        give(target -> target.submit(new SubmittedCommand(payload, timeoutMillis, ticket)));
+        enqueue(target -> target.submit(new SubmittedCommand(payload, timeoutMillis, ticket)));
         return true;
     }
 
@@ -257,21 +257,21 @@ final class SimulatedProcess implements DriverPorts {
 
     void submitForClients(List<Command> commands) {
         if (!dead) {
-            give(target -> target.submitForClients(commands));
+            enqueue(target -> target.submitForClients(commands));
         }
     }
 
     long agreedTimeMillis() {
-        return applying.agreedTimeMillis();
+        return applyWorker.agreedTimeMillis();
     }
 
     /** Starts a read. It completes once, even if the process ends. */
     void read(ReadTask.Kind kind, long slot, long timeoutMillis, SimulatedReads.Caller caller) {
         readers.removeIf(SimulatedReads.Caller::isCompleted);
         readers.add(caller);
-        caller.askedOf(applying::query);
+        caller.askedOf(applyWorker::query);
         ReadTask read = new ReadTask(kind, slot, timeoutMillis, caller);
-        give(target -> target.read(read));
+        enqueue(target -> target.read(read));
     }
 
     private void notifyReaders() {
@@ -291,7 +291,7 @@ final class SimulatedProcess implements DriverPorts {
     void die() {
         dead = true;
         snapshots.die();
-        journaling.die();
+        journalWriter.die();
         notifyCallers(new CommandOutcome.Failed("the process was killed", null));
     }
 
@@ -314,7 +314,7 @@ final class SimulatedProcess implements DriverPorts {
 
     @Override
     public void append(long writeSequence, List<DurableRecord> records) {
-        journaling.add(writeSequence, records);
+        journalWriter.add(writeSequence, records);
     }
 
     @Override
@@ -326,18 +326,18 @@ final class SimulatedProcess implements DriverPorts {
 
     @Override
     public void apply(List<Proposal> chosen) {
-        applying.add(new ApplyTask.Slots(chosen));
+        applyWorker.add(new ApplyTask.Slots(chosen));
     }
 
     @Override
     public void read(ApplyTask.Reads reads) {
-        applying.add(reads);
+        applyWorker.add(reads);
     }
 
     /** Queues work for the apply thread. */
     void work(ApplyTask more) {
-        applying.add(more);
-        applying.begin();
+        applyWorker.add(more);
+        applyWorker.begin();
     }
 
     @Override
@@ -348,7 +348,7 @@ final class SimulatedProcess implements DriverPorts {
     @Override
     public void readChosen(JournalRead read) {
         scheduler.after(
-                node.random().nextLong(1, cluster.conditions().forceMostMicros + 1), () -> journaling.read(read));
+                node.random().nextLong(1, cluster.conditions().forceMicrosMax + 1), () -> journalWriter.read(read));
     }
 
     @Override

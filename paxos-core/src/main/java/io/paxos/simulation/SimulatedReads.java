@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedReads<I, O> {
 
     private static final int FIRST_READER = 1_000;
-    private static final long THINK_MOST_MICROS = 120_000;
+    private static final long THINK_MICROS_MAX = 120_000;
     private static final int TRIES = 64;
     private static final List<ReadTask.Kind> KINDS = List.of(ReadTask.Kind.values());
 
@@ -144,7 +144,7 @@ final class SimulatedReads<I, O> {
     }
 
     private void think(int reader) {
-        scheduler.after(random.nextLong(1, THINK_MOST_MICROS), () -> {
+        scheduler.after(random.nextLong(1, THINK_MICROS_MAX), () -> {
             if (!stopped) {
                 ask(reader);
             }

@@ -24,12 +24,14 @@ record SimulatedRelease(int number) {
     private static final int MIXED_RUNS_ONE_IN = 4;
     private static final int RELEASES = 3;
 
-    static SimulatedRelease draw(VirtualTimeScheduler world, NodeId node, long boot) {
-        if (world.randomApart("mixed releases").nextInt(MIXED_RUNS_ONE_IN) != 0) {
+    static SimulatedRelease draw(VirtualTimeScheduler scheduler, NodeId node, long boot) {
+        if (scheduler.independentRandom("mixed releases").nextInt(MIXED_RUNS_ONE_IN) != 0) {
             return new SimulatedRelease(0);
         }
-        return new SimulatedRelease(
-                1 + world.randomApart("release of " + node + " at boot " + boot).nextInt(RELEASES));
+        return new SimulatedRelease(1
+                + scheduler
+                        .independentRandom("release of " + node + " at boot " + boot)
+                        .nextInt(RELEASES));
     }
 
     int releaseOf(StateMachine machine) {

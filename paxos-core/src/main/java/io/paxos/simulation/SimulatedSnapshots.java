@@ -86,7 +86,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
         if (interrupted == null) {
             return;
         }
-        node.disk().loseCurrentIn(1 + node.crashRandom().nextInt(CALLS_OF_A_TASK_MAX));
+        node.disk().losePowerAtCall(1 + node.crashRandom().nextInt(CALLS_OF_A_TASK_MAX));
         try {
             interrupted.work().run();
         } catch (IOException died) {
@@ -107,7 +107,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
     }
 
     void unsupported() {
-        process.give(driver -> driver.snapshots().notTaken(false));
+        process.enqueue(driver -> driver.snapshots().notTaken(false));
     }
 
     void write(Founding founding, SnapshotContent capture) {
@@ -115,9 +115,9 @@ final class SimulatedSnapshots implements SnapshotPorts {
             try {
                 SnapshotId id = files.write(founding, capture);
                 long floor = files.store().floor();
-                process.give(driver -> driver.snapshots().taken(id, floor));
+                process.enqueue(driver -> driver.snapshots().taken(id, floor));
             } catch (IOException failed) {
-                process.give(driver -> driver.snapshots().notTaken(true));
+                process.enqueue(driver -> driver.snapshots().notTaken(true));
             }
         });
     }
@@ -126,7 +126,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
 
     @Override
     public void read(SnapshotReadRequest read) {
-        cluster.scheduler().after(node.random().nextLong(1, cluster.conditions().forceMostMicros + 1), () -> {
+        cluster.scheduler().after(node.random().nextLong(1, cluster.conditions().forceMicrosMax + 1), () -> {
             if (!process.isDead()) {
                 answer(read);
             }
@@ -141,7 +141,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
             // The peer is answered as if the snapshot did not exist.
         }
         SnapshotFiles.Piece found = piece;
-        process.give(driver -> driver.snapshots().read(read, found.id(), found.bytes()));
+        process.enqueue(driver -> driver.snapshots().read(read, found.id(), found.bytes()));
     }
 
     @Override
@@ -156,10 +156,10 @@ final class SimulatedSnapshots implements SnapshotPorts {
         storing(CrashPoint.Step.RECEIVE, id, () -> {
             long offset = files.receive(id);
             if (firstReceive && offset > 0) {
-                cluster.tally().resumedAfterRestart++;
+                cluster.snapshotCounters().resumedAfterRestart++;
             }
             firstReceive = false;
-            process.give(driver -> driver.snapshots().stored(id, offset));
+            process.enqueue(driver -> driver.snapshots().stored(id, offset));
         });
     }
 
@@ -169,7 +169,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
         storing(CrashPoint.Step.STORE, id, () -> {
             queuedBytes -= piece.length();
             if (files.store(id, offset, piece)) {
-                process.give(driver -> driver.snapshots().stored(id, offset + piece.length()));
+                process.enqueue(driver -> driver.snapshots().stored(id, offset + piece.length()));
             }
         });
     }
@@ -197,11 +197,11 @@ final class SimulatedSnapshots implements SnapshotPorts {
                 boolean isStale =
                         failed instanceof SnapshotException refused && refused.kind() == SnapshotException.Kind.STALE;
                 if (isStale) {
-                    cluster.tally().tooLate++;
+                    cluster.snapshotCounters().tooLate++;
                 } else {
-                    cluster.tally().notStored++;
+                    cluster.snapshotCounters().notStored++;
                 }
-                process.give(driver -> driver.snapshots().notStored(id));
+                process.enqueue(driver -> driver.snapshots().notStored(id));
             }
         });
     }

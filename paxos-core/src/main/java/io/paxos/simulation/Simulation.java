@@ -108,7 +108,7 @@ public final class Simulation<S, I, O> {
         Run(long seed) {
             this.seed = seed;
             this.scheduler = new VirtualTimeScheduler(seed);
-            this.config = new RunConfig(options, scheduler.newRandom(), scheduler.randomApart("config"));
+            this.config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"));
             this.recorder =
                     new EventRecorder(scheduler, new Trace(options.traceEventsMax()), new Judges(properties.get()));
             this.cluster = new SimulatedCluster(scheduler, recorder, config, workload::newStateMachine);
@@ -124,7 +124,7 @@ public final class Simulation<S, I, O> {
             if (!recorder.hasViolation()) {
                 livenessPhase();
             }
-            if (!recorder.hasViolation() && config.startsAllAgain()) {
+            if (!recorder.hasViolation() && config.restartsAllNodes()) {
                 startAllAgain();
             }
             if (!recorder.hasViolation()) {
@@ -201,7 +201,7 @@ public final class Simulation<S, I, O> {
          */
         private void startAllAgain() {
             clients.stop();
-            long applied = mostApplied();
+            long applied = highestApplied();
             cluster.nodes().forEach(node -> node.crash(true));
             cluster.nodes().forEach(SimulatedNode::start);
             long deadline = deadline();
@@ -211,7 +211,7 @@ public final class Simulation<S, I, O> {
             recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), live()));
         }
 
-        private long mostApplied() {
+        private long highestApplied() {
             long slots = 0;
             for (SimulatedNode node : cluster.nodes()) {
                 SimulatedProcess process = node.process();
@@ -278,21 +278,21 @@ public final class Simulation<S, I, O> {
         }
 
         private SimulationMetrics metrics() {
-            SimulatedClients.Tally tally = clients.tally();
+            SimulatedClients.AnswerCounts counts = clients.counts();
             return new SimulationMetrics(
                     scheduler.nowMicros() / 1_000,
-                    tally.asked,
-                    tally.answers(),
-                    tally.refused,
-                    tally.unknown,
-                    tally.latencyMicros(50),
-                    tally.latencyMicros(99),
-                    mostApplied(),
+                    counts.asked,
+                    counts.answers(),
+                    counts.refused,
+                    counts.unknown,
+                    counts.latencyMicros(50),
+                    counts.latencyMicros(99),
+                    highestApplied(),
                     recorder.trace().count(TraceEvent.Kind.LEADER_CHANGED),
                     recoveryMillis,
-                    cluster.tally().installed,
-                    cluster.tally().resumedAfterRestart,
-                    cluster.tally().tooLate);
+                    cluster.snapshotCounters().installed,
+                    cluster.snapshotCounters().resumedAfterRestart,
+                    cluster.snapshotCounters().tooLate);
         }
     }
 }

@@ -37,9 +37,9 @@ public record SimulationOptions(
     /** The maximum number of voters in a simulated cluster. */
     public static final int NODES_MOST = 7;
 
-    private static final int OPERATIONS_MOST = 1_000_000;
+    private static final int OPERATIONS_MAX = 1_000_000;
     private static final long CHECK_STEPS_DEFAULT = 20_000_000;
-    private static final long CHECK_STEPS_MOST = 1_000_000_000_000L;
+    private static final long CHECK_STEPS_MAX = 1_000_000_000_000L;
     private static final long DAY_MILLIS = 86_400_000;
 
     /** 1 to 7 voters, 200 operations, three seconds of random survivable faults, and no kept events. */
@@ -49,14 +49,14 @@ public record SimulationOptions(
     public SimulationOptions {
         require("nodesMin", nodesMin, 1, NODES_MOST);
         require("nodesMax", nodesMax, nodesMin, NODES_MOST);
-        require("operations", operations, 1, OPERATIONS_MOST);
+        require("operations", operations, 1, OPERATIONS_MAX);
         require("safetyMillis", safetyMillis, 0, DAY_MILLIS);
         require("heartbeatMillis", heartbeatMillis, 1, DAY_MILLIS);
         require("electionTimeoutMinMillis", electionTimeoutMinMillis, 3 * heartbeatMillis, DAY_MILLIS);
         require("electionTimeoutMaxMillis", electionTimeoutMaxMillis, electionTimeoutMinMillis + 1, DAY_MILLIS);
         require("retransmitMillis", retransmitMillis, 1, DAY_MILLIS);
         require("encodedFramesPercent", encodedFramesPercent, 0, 100);
-        require("checkStepsMax", checkStepsMax, 1, CHECK_STEPS_MOST);
+        require("checkStepsMax", checkStepsMax, 1, CHECK_STEPS_MAX);
         require("traceEventsMax", traceEventsMax, 0, Integer.MAX_VALUE);
     }
 

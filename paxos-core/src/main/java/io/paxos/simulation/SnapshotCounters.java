@@ -4,7 +4,10 @@ package io.paxos.simulation;
 /** Counts the outcomes of the snapshots in a run. */
 final class SnapshotCounters {
     long installed;
+
+    /** Snapshots that were obsolete when the node tried to store or install them. */
     long tooLate;
+
     long resumedAfterRestart;
     long notStored;
     long damagedSnapshots;

@@ -13,17 +13,17 @@ final class SnapshotFaults implements FaultScheduler.Fault {
     SnapshotFaults(SimulatedCluster cluster) {
         this.cluster = cluster;
         this.faultScheduler =
-                new FaultScheduler(cluster.scheduler(), cluster.scheduler().randomApart("faults of snapshots"));
+                new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("faults of snapshots"));
     }
 
     @Override
     public void begin() {
         if (cluster.config().has(FaultClass.DAMAGED_SNAPSHOTS)) {
-            faultScheduler.often(700, this::damage);
+            faultScheduler.repeat(700, this::damage);
         }
         if (cluster.config().has(FaultClass.DAMAGED_PIECES)) {
             changePieces();
-            faultScheduler.often(1_000, this::changePieces);
+            faultScheduler.repeat(1_000, this::changePieces);
         }
     }
 
@@ -33,7 +33,7 @@ final class SnapshotFaults implements FaultScheduler.Fault {
     }
 
     private void changePieces() {
-        cluster.conditions().damagedPiecesPerMille = (int) faultScheduler.spread(1, 100);
+        cluster.conditions().damagedPiecesPerMille = (int) faultScheduler.logUniform(1, 100);
     }
 
     /** Corrupts a node's snapshots. Usually the node restarts and notices; otherwise a peer that fetches one does. */
@@ -42,8 +42,8 @@ final class SnapshotFaults implements FaultScheduler.Fault {
         if (!cluster.canLose(node) || !othersKnow(node, node.disk().newestSnapshotSlot())) {
             return;
         }
-        boolean goesOn = faultScheduler.oneIn(4);
-        if (!goesOn) {
+        boolean continues = faultScheduler.oneIn(4);
+        if (!continues) {
             node.crash(faultScheduler.oneIn(2));
         }
         String what = node.disk().damageSnapshots(faultScheduler.random());
@@ -51,7 +51,7 @@ final class SnapshotFaults implements FaultScheduler.Fault {
             node.damage();
             cluster.recorder()
                     .record(new TraceEvent.DiskFault(cluster.nowMicros(), node.id(), Harm.SNAPSHOTS_DAMAGED, what));
-            cluster.tally().damagedSnapshots++;
+            cluster.snapshotCounters().damagedSnapshots++;
         }
         node.tryToStart();
     }

@@ -48,7 +48,7 @@ final class VirtualTimeScheduler {
      * Returns a random stream that depends only on the seed and the name. Use it for new components, to keep recorded
      * seeds valid.
      */
-    SplittableRandom randomApart(String part) {
+    SplittableRandom independentRandom(String part) {
         return new SplittableRandom(seed + 0x9E3779B97F4A7C15L * part.hashCode());
     }
 
@@ -63,7 +63,7 @@ final class VirtualTimeScheduler {
             sequences = Arrays.copyOf(sequences, 2 * waiting);
             actions = Arrays.copyOf(actions, 2 * waiting);
         }
-        riseFrom(waiting++, Math.max(nowMicros, atMicros), ++lastSequence, action);
+        siftUp(waiting++, Math.max(nowMicros, atMicros), ++lastSequence, action);
     }
 
     void after(long delayMicros, Action action) {
@@ -82,7 +82,7 @@ final class VirtualTimeScheduler {
         Action last = Objects.requireNonNull(actions[waiting]);
         actions[waiting] = null;
         if (waiting > 0) {
-            sinkFromTop(dueMicros[waiting], sequences[waiting], last);
+            siftDown(dueMicros[waiting], sequences[waiting], last);
         }
         next.run();
         return true;
@@ -90,7 +90,7 @@ final class VirtualTimeScheduler {
 
     // ---- the heap: a parent is due before its children ------------------------------------------------------
 
-    private void riseFrom(int free, long due, long sequence, Action action) {
+    private void siftUp(int free, long due, long sequence, Action action) {
         int place = free;
         while (place > 0) {
             int parent = (place - 1) >>> 1;
@@ -103,7 +103,7 @@ final class VirtualTimeScheduler {
         put(place, due, sequence, action);
     }
 
-    private void sinkFromTop(long due, long sequence, Action action) {
+    private void siftDown(long due, long sequence, Action action) {
         int place = 0;
         int child = 1;
         while (child < waiting) {

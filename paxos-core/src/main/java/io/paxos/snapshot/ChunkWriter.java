@@ -5,7 +5,9 @@ import io.paxos.model.SnapshotId;
 import io.paxos.storage.Crc32c;
 import java.nio.ByteBuffer;
 
-/** Writes a snapshot file sequentially through a buffer of one chunk. {@link SnapshotLayout} describes the checksums. */
+/**
+ * Writes a snapshot file sequentially through a buffer of one chunk. {@link SnapshotLayout} describes the checksums.
+ */
 final class ChunkWriter {
 
     private final SnapshotFile file;
@@ -47,11 +49,11 @@ final class ChunkWriter {
         int at = from;
         int end = from + length;
         while (at < end) {
-            int room = SnapshotLayout.BUFFER_PAYLOAD + SnapshotLayout.PAYLOAD_BYTES_MAX - buffer.position();
-            int some = Math.min(room, end - at);
+            int space = SnapshotLayout.BUFFER_PAYLOAD + SnapshotLayout.PAYLOAD_BYTES_MAX - buffer.position();
+            int some = Math.min(space, end - at);
             buffer.put(bytes, at, some);
             at += some;
-            if (some == room) {
+            if (some == space) {
                 flush();
             }
         }

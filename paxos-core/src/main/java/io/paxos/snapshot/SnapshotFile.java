@@ -20,22 +20,22 @@ final class SnapshotFile implements Closeable {
     private final StorageFile file;
     private final String path;
     private final long forceEveryBytes;
-    private final WriteThrottle pace;
+    private final WriteThrottle throttle;
     private long unforcedBytes;
 
-    private SnapshotFile(Storage storage, StorageFile file, String path, long forceEveryBytes, WriteThrottle pace) {
+    private SnapshotFile(Storage storage, StorageFile file, String path, long forceEveryBytes, WriteThrottle throttle) {
         this.storage = storage;
         this.file = file;
         this.path = path;
         this.forceEveryBytes = forceEveryBytes;
-        this.pace = pace;
+        this.throttle = throttle;
     }
 
-    static SnapshotFile create(Storage storage, String name, long forceEveryBytes, WriteThrottle pace)
+    static SnapshotFile create(Storage storage, String name, long forceEveryBytes, WriteThrottle throttle)
             throws SnapshotException {
         String path = storage + "/" + name;
         try {
-            return new SnapshotFile(storage, storage.create(name), path, forceEveryBytes, pace);
+            return new SnapshotFile(storage, storage.create(name), path, forceEveryBytes, throttle);
         } catch (IOException failed) {
             throw SnapshotException.failed(path, "cannot be created", failed);
         }
@@ -97,7 +97,7 @@ final class SnapshotFile implements Closeable {
         unforcedBytes += length;
         if (unforcedBytes >= forceEveryBytes) {
             force();
-            pace.stepDone();
+            throttle.stepDone();
         }
     }
 

@@ -48,7 +48,7 @@ public final class SnapshotReader implements Closeable {
      * @throws SnapshotException of kind {@code DAMAGED} or {@code UNSUPPORTED} if it is no usable snapshot of the slot,
      *     or {@code FAILED} if a read fails
      */
-    static SnapshotId verify(SnapshotFile file, long slot, WriteThrottle pace) throws SnapshotException {
+    static SnapshotId verify(SnapshotFile file, long slot, WriteThrottle throttle) throws SnapshotException {
         long size = file.size();
         if (size < SnapshotLayout.FILE_BYTES_MIN) {
             throw SnapshotException.damaged(file.path(), size, "it is cut short, at " + size + " bytes");
@@ -60,7 +60,7 @@ public final class SnapshotReader implements Closeable {
             chunks.requireNext(size);
             if (chunks.position() - paced >= SnapshotStore.PACED_BYTES) {
                 paced = chunks.position();
-                pace.stepDone();
+                throttle.stepDone();
             }
         }
         requireLength(file, chunks.position());

@@ -132,7 +132,7 @@ public final class SnapshotStore {
                 return new NewestSnapshot(id, damaged);
             } catch (SnapshotException unusable) {
                 boolean isDamaged = unusable.kind() == SnapshotException.Kind.DAMAGED;
-                String now = isDamaged ? setAside(slot) : name;
+                String now = isDamaged ? quarantine(slot) : name;
                 damaged.add(new DamagedSnapshot(now, unusable.offset(), reasonOf(unusable)));
                 if (now.equals(name)) {
                     kept.markUncertain(slot);
@@ -142,7 +142,7 @@ public final class SnapshotStore {
             }
         }
         if (damaged.isEmpty()) {
-            reportSetAside(damaged);
+            reportQuarantined(damaged);
         }
         return new NewestSnapshot(null, damaged);
     }
@@ -151,31 +151,31 @@ public final class SnapshotStore {
         return String.valueOf(unusable.getMessage());
     }
 
-    private SnapshotId verify(String name, long slot, WriteThrottle pace) throws SnapshotException {
+    private SnapshotId verify(String name, long slot, WriteThrottle throttle) throws SnapshotException {
         try (SnapshotFile file = SnapshotFile.open(storage, name)) {
-            return SnapshotReader.verify(file, slot, pace);
+            return SnapshotReader.verify(file, slot, throttle);
         }
     }
 
     /** Renames a damaged snapshot. Returns its new name, or the old one if the rename fails. */
-    private String setAside(long slot) {
+    private String quarantine(long slot) {
         String name = SnapshotFileNames.snap(slot);
-        String aside = SnapshotFileNames.damaged(slot);
+        String damagedName = SnapshotFileNames.damaged(slot);
         try {
             for (String each : storage.list()) {
-                if (SnapshotFileNames.isDamaged(each) && !each.equals(aside)) {
+                if (SnapshotFileNames.isDamaged(each) && !each.equals(damagedName)) {
                     storage.delete(each);
                 }
             }
-            storage.rename(name, aside);
-            return aside;
+            storage.rename(name, damagedName);
+            return damagedName;
         } catch (IOException failed) {
             LOG.warn("snapshot file {}/{}: is damaged and cannot be renamed: {}", storage, name, failed.toString());
             return name;
         }
     }
 
-    private void reportSetAside(List<DamagedSnapshot> damaged) {
+    private void reportQuarantined(List<DamagedSnapshot> damaged) {
         try {
             for (String name : list()) {
                 if (SnapshotFileNames.isDamaged(name)) {
@@ -200,11 +200,11 @@ public final class SnapshotStore {
      * Begins to write a snapshot.
      *
      * @param sessions the encoded session table, at most {@link #SESSIONS_BYTES_MAX} bytes; not modified
-     * @param pace throttles writing and reading back
+     * @param throttle throttles writing and reading back
      * @throws SnapshotException of kind {@code STALE} if a snapshot of this slot or a later one exists
      * @throws IllegalStateException if another snapshot is being written
      */
-    public SnapshotWriter create(SnapshotMeta meta, byte[] sessions, WriteThrottle pace) throws SnapshotException {
+    public SnapshotWriter create(SnapshotMeta meta, byte[] sessions, WriteThrottle throttle) throws SnapshotException {
         if (sessions.length > SESSIONS_BYTES_MAX) {
             throw new IllegalArgumentException("snapshot sessions: " + sessions.length
                     + " bytes are outside the allowed range 0.." + SESSIONS_BYTES_MAX);
@@ -212,21 +212,21 @@ public final class SnapshotStore {
         if (writer != null && writer.isOpen()) {
             throw new IllegalStateException("snapshot store " + storage + ": a snapshot is being written");
         }
-        String aside = SnapshotFileNames.temporary(meta.slot());
-        requireNewer(meta.slot(), aside);
-        if (list().contains(aside)) {
-            deleteLeftover(aside); // left by a failed attempt
+        String damagedName = SnapshotFileNames.temporary(meta.slot());
+        requireNewer(meta.slot(), damagedName);
+        if (list().contains(damagedName)) {
+            deleteLeftover(damagedName); // left by a failed attempt
         }
-        SnapshotFile file = SnapshotFile.create(storage, aside, Math.min(forceEveryBytes, PACED_BYTES), pace);
+        SnapshotFile file = SnapshotFile.create(storage, damagedName, Math.min(forceEveryBytes, PACED_BYTES), throttle);
         SnapshotWriter created = null;
         try {
-            created = new SnapshotWriter(this, file, aside, meta, sessions, pace);
+            created = new SnapshotWriter(this, file, damagedName, meta, sessions, throttle);
             writer = created;
             return created;
         } finally {
             if (created == null) {
                 file.close();
-                deleteLeftover(aside);
+                deleteLeftover(damagedName);
             }
         }
     }
@@ -287,7 +287,7 @@ public final class SnapshotStore {
     }
 
     /** Publishes a complete, forced file as a snapshot. Deletes the file if that fails. */
-    synchronized void publish(SnapshotId id, String from, WriteThrottle pace) throws SnapshotException {
+    synchronized void publish(SnapshotId id, String from, WriteThrottle throttle) throws SnapshotException {
         String name = SnapshotFileNames.snap(id.slot());
         String now = from;
         boolean isPublished = false;
@@ -300,7 +300,7 @@ public final class SnapshotStore {
             }
             now = name;
             forceDirectory();
-            SnapshotId found = verify(name, id.slot(), pace);
+            SnapshotId found = verify(name, id.slot(), throttle);
             if (!found.equals(id)) {
                 throw SnapshotException.damaged(storage + "/" + name, -1, "it reads back as " + found + ", not " + id);
             }

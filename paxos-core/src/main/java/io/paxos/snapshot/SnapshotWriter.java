@@ -24,7 +24,7 @@ public final class SnapshotWriter implements Closeable {
     private final SnapshotStore store;
     private final SnapshotFile file;
     private final String temporaryName;
-    private final WriteThrottle pace;
+    private final WriteThrottle throttle;
     private final ChunkWriter chunks;
     private final DataOutputStream state = new DataOutputStream(new StateStream());
     private volatile boolean isOpen = true;
@@ -37,12 +37,12 @@ public final class SnapshotWriter implements Closeable {
             String temporaryName,
             SnapshotMeta meta,
             byte[] sessions,
-            WriteThrottle pace)
+            WriteThrottle throttle)
             throws SnapshotException {
         this.store = store;
         this.file = file;
         this.temporaryName = temporaryName;
-        this.pace = pace;
+        this.throttle = throttle;
         chunks = new ChunkWriter(file, meta);
         chunks.sessions(sessions);
     }
@@ -71,7 +71,7 @@ public final class SnapshotWriter implements Closeable {
         }
         isOpen = false;
         file.close();
-        store.publish(id, temporaryName, pace);
+        store.publish(id, temporaryName, throttle);
         return id;
     }
 

@@ -97,9 +97,9 @@ public final class DirectFile implements StorageFile {
             bytes = position + written;
             isLonger = true;
         }
-        int inPart = written & (BLOCK_BYTES - 1); // the next write must begin at a block boundary
-        source.position(source.position() - inPart);
-        return written - inPart;
+        int partialBytes = written & (BLOCK_BYTES - 1); // the next write must begin at a block boundary
+        source.position(source.position() - partialBytes);
+        return written - partialBytes;
     }
 
     @Override

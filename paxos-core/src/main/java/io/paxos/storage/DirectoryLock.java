@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>This class first takes a <i>guard</i>, a shared lock on the directory itself. The JVM refuses a second guard
  *       across all class loaders, so a second node in the process never opens the lock file.
- *   <li>{@link #renew} locks the file again, in case other code has opened it. The lock consists of two regions that are
- *       renewed in turn, so renewal never leaves the file unlocked.
+ *   <li>{@link #renew} locks the file again, in case other code has opened it. The lock consists of two regions that
+ *       are renewed in turn, so renewal never leaves the file unlocked.
  * </ul>
  */
 final class DirectoryLock implements Closeable {

@@ -75,7 +75,8 @@ public class FileStorage implements Storage {
         try {
             return new ChannelFile(FileChannel.open(file, StandardOpenOption.READ));
         } catch (FileSystemException failed) {
-            // Java hides the error number. Missing and forbidden files have subclasses, and a bad inode fails stat too.
+            // Java hides errno, so rule out the other causes. A missing or forbidden file throws a subclass.
+            // A damaged inode also fails isRegularFile. That leaves a lack of descriptors or memory.
             boolean isShortage = failed.getClass() == FileSystemException.class && Files.isRegularFile(file);
             throw isShortage ? new ResourceShortageException(failed) : failed;
         }

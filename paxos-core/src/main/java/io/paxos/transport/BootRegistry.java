@@ -16,7 +16,7 @@ final class BootRegistry {
     /**
      * One start of a transport.
      *
-     * @param run tells two starts with the same boot number apart; unique within the network
+     * @param run distinguishes two starts with the same boot number; unique within the network
      */
     record TransportStart(Introduction self, long run) {}
 

@@ -228,7 +228,10 @@ class LogApplierTest {
                 new DataInputStream(new ByteArrayInputStream(written(from))));
     }
 
-    /** A captured at slot 2; the next slots bring the retry of 3 and then 4. Were the sessions not in it, 3 took effect twice. */
+    /**
+     * A captured at slot 2; the next slots bring the retry of 3 and then 4. Were the sessions not in it, 3 took effect
+     * twice.
+     */
     @Test
     void aSnapshotHoldsTheSessionsAndTheAgreedTimeToo() throws IOException {
         Keeping first = new Keeping();

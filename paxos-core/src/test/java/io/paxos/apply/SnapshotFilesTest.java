@@ -43,7 +43,7 @@ class SnapshotFilesTest {
 
     private final MemoryStorage storage = new MemoryStorage();
     private final Machine machine = new Machine();
-    private final LogApplier sequence = new LogApplier(machine, SessionId.ofNode(SELF), 1);
+    private final LogApplier logApplier = new LogApplier(machine, SessionId.ofNode(SELF), 1);
 
     /** Its state is a hundred bytes of which it reads as many as it is told to. */
     private static final class Machine implements Application {
@@ -98,28 +98,28 @@ class SnapshotFilesTest {
     }
 
     /**
-     * The state machine got to the slot by itself while the last pieces came. Its unread bytes were taken for a restore that
-     * forgot some, and the node stopped.
+     * The state machine got to the slot by itself while the last pieces came. Its unread bytes were taken for a restore
+     * that forgot some, and the node stopped.
      */
     @Test
     void aSnapshotThatIsNotNewerIsLeftAloneAndEndsNothing() throws IOException {
         SnapshotFiles files = with(FOUNDING, 10);
-        sequence.apply(slots(1, 12));
-        InstallResult replaced = files.restore(files.newest(), null, sequence);
+        logApplier.apply(slots(1, 12));
+        InstallResult replaced = files.restore(files.newest(), null, logApplier);
         assertTrue(replaced.older());
         assertEquals(0, machine.restores);
-        assertEquals(12, sequence.applied());
-        sequence.apply(slots(13, 13));
+        assertEquals(12, logApplier.applied());
+        logApplier.apply(slots(13, 13));
     }
 
     @Test
     void aNewerOneTakesThePlaceOfTheStateAndTheHashGoesOnFromThere() throws IOException {
         SnapshotFiles files = with(FOUNDING, 10);
-        sequence.apply(slots(1, 9));
-        InstallResult replaced = files.restore(files.newest(), FOUNDING.id(), sequence);
+        logApplier.apply(slots(1, 9));
+        InstallResult replaced = files.restore(files.newest(), FOUNDING.id(), logApplier);
         assertFalse(replaced.older());
-        assertEquals(chain, sequence.capture().chain());
-        assertEquals(10, sequence.applied());
+        assertEquals(chain, logApplier.capture().chain());
+        assertEquals(10, logApplier.applied());
     }
 
     /** Hazard R7: a transfer that takes longer than the next two snapshots would begin anew for ever. */
@@ -151,11 +151,14 @@ class SnapshotFilesTest {
     void aStateMachineThatLeavesBytesHasNotRestoredAll() throws IOException {
         SnapshotFiles files = with(FOUNDING, 10);
         machine.reads = STATE_BYTES - 1;
-        IOException refused = assertThrows(IOException.class, () -> files.restore(files.newest(), null, sequence));
+        IOException refused = assertThrows(IOException.class, () -> files.restore(files.newest(), null, logApplier));
         assertTrue(refused.getMessage() != null && refused.getMessage().contains("left 1 bytes"), refused.toString());
     }
 
-    /** Who restores it elsewhere goes on with the members that are in force at its slot, not with older ones (hazard R8). */
+    /**
+     * Who restores it elsewhere goes on with the members that are in force at its slot, not with older ones (hazard
+     * R8).
+     */
     @Test
     void aSnapshotHoldsTheMembershipInForceAndItsFounding() throws IOException {
         Membership three = new Membership(
@@ -179,7 +182,7 @@ class SnapshotFilesTest {
         SnapshotFiles files = with(OTHER_FOUNDING, 10);
         StartupState found = StartupState.find(files.store(), remembered(0));
         assertEquals(10, found.snapshot().slot());
-        assertThrows(IOException.class, () -> found.restore(sequence, files, remembered(0)));
+        assertThrows(IOException.class, () -> found.restore(logApplier, files, remembered(0)));
         assertEquals(0, machine.restores);
     }
 
@@ -193,7 +196,7 @@ class SnapshotFilesTest {
         assertEquals(10, older.snapshot().slot());
         assertEquals(1, older.damaged().size());
         assertFalse(older.isLost());
-        assertEquals(10, older.restore(sequence, files, remembered(10)).slot());
+        assertEquals(10, older.restore(logApplier, files, remembered(10)).slot());
 
         storage.remove(storage.list().get(0));
         StartupState none = StartupState.find(files().store(), remembered(10));
@@ -210,7 +213,7 @@ class SnapshotFilesTest {
         StartupState found = StartupState.find(files.store(), remembered(11));
         assertTrue(found.isLost());
         assertTrue(found.snapshot().isNone());
-        assertEquals(RestorePoint.NOTHING, found.restore(sequence, files, remembered(11)));
+        assertEquals(RestorePoint.NOTHING, found.restore(logApplier, files, remembered(11)));
     }
 
     @Test

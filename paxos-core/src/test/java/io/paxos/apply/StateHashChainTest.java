@@ -7,7 +7,9 @@ import io.paxos.session.SessionTable;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** The expected values follow from {@code docs/snapshot-format.md} and {@code docs/wire-format.md}. Never change them. */
+/**
+ * The expected values follow from {@code docs/snapshot-format.md} and {@code docs/wire-format.md}. Never change them.
+ */
 class StateHashChainTest {
     @Test
     void hashesFollowTheDocumentedFormulas() {

@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks the main code against {@link LayerTable} and {@link BannedApis}. docs/architecture.md describes the layers. */
+/**
+ * Checks the main code against {@link LayerTable} and {@link BannedApis}. docs/architecture.md describes the layers.
+ */
 class ArchitectureTest {
     private static JavaClasses library;
 

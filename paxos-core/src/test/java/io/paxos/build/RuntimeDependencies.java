@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Holds what a module brings to a host application at run time to a checked-in list. A dependency comes in easily, and every
- * host application pays for it: one library with "only a logging dependency" brought eighteen jars by mistake.
+ * Holds what a module brings to a host application at run time to a checked-in list. A dependency comes in easily, and
+ * every host application pays for it: one library with "only a logging dependency" brought eighteen jars by mistake.
  *
- * <p>The actual list is what Maven resolved, written by the build to {@code target/runtime-dependencies.txt} before the tests
- * run; the expected one is {@code src/test/resources/runtime-dependencies.txt} of the same module.
+ * <p>The actual list is what Maven resolved, written by the build to {@code target/runtime-dependencies.txt} before the
+ * tests run; the expected one is {@code src/test/resources/runtime-dependencies.txt} of the same module.
  */
 public final class RuntimeDependencies {
     private static final Path ACTUAL = Path.of("target", "runtime-dependencies.txt");
@@ -53,8 +53,8 @@ public final class RuntimeDependencies {
     }
 
     /**
-     * From the lines of {@code dependency:list}, group:artifact:version each; our own modules without version, since it is
-     * always the same one. Maven paints its output in some consoles, so that colours are taken off first.
+     * From the lines of {@code dependency:list}, group:artifact:version each; our own modules without version, since it
+     * is always the same one. Maven paints its output in some consoles, so that colours are taken off first.
      */
     static List<String> resolved(List<String> lines) {
         return lines.stream()

@@ -10,12 +10,12 @@ import java.util.function.Consumer;
 /**
  * What a load was seen to cost, against {@link Bound}s.
  *
- * <p>The least of several blocks counts. Compilers, which run when they like, only ever take costs away, and what a block has too
- * many of (a segment that began, a mark that came because the machine stood still) the next one has not. So a good build
- * passes at its first warm block, and a bad one fails however often it is measured.
+ * <p>The least of several blocks counts. Compilers, which run when they like, only ever take costs away, and what a
+ * block has too many of (a segment that began, a mark that came because the machine stood still) the next one has not.
+ * So a good build passes at its first warm block, and a bad one fails however often it is measured.
  *
- * <p>To record bounds anew, run the tests with {@code -Dcosts.record=true}: nothing fails then, all blocks are measured, and
- * each figure is printed with its bound.
+ * <p>To record bounds anew, run the tests with {@code -Dcosts.record=true}: nothing fails then, all blocks are
+ * measured, and each figure is printed with its bound.
  */
 public final class Costs {
 

@@ -35,8 +35,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three nodes with all their threads, files that are forced, and the in-process network. They hardly ever say anything by
- * themselves: with heartbeats at their usual rate a busy machine would see more of them for each command than an idle one.
+ * Three nodes with all their threads, files that are forced, and the in-process network. They hardly ever say anything
+ * by themselves: with heartbeats at their usual rate a busy machine would see more of them for each command than an
+ * idle one.
  */
 final class NodesUnderLoad implements Closeable {
 

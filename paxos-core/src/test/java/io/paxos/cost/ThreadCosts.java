@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * What the threads of this JVM have cost since they began: bytes they allocated, and how often they waited in a queue or
- * lock, each wait being one time that somebody had to wake them. Waits in a system call, for a disk or a socket, are not
- * counted.
+ * What the threads of this JVM have cost since they began: bytes they allocated, and how often they waited in a queue
+ * or lock, each wait being one time that somebody had to wake them. Waits in a system call, for a disk or a socket, are
+ * not counted.
  */
 public final class ThreadCosts {
 

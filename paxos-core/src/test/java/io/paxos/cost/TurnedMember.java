@@ -45,8 +45,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One member, whole but for its threads: the real driver, journal, files, apply side and codec, turned by the thread of a test,
- * which learns what each part allocates.
+ * One member, whole but for its threads: the real driver, journal, files, apply side and codec, turned by the thread of
+ * a test, which learns what each part allocates.
  */
 final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
 
@@ -76,7 +76,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     private final NodeId node;
     private final SegmentedJournal journal;
     private final LogApplier apply;
-    private final SubmissionLimiter window = new SubmissionLimiter(100_000, 1 << 30);
+    private final SubmissionLimiter limiter = new SubmissionLimiter(100_000, 1 << 30);
     private final Driver driver;
     private final List<Frame> received = new ArrayList<>();
     private final List<Frame> frames = new ArrayList<>();
@@ -101,7 +101,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         DriverOptions options = DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 28, 1 << 28, 30_000);
         Replica replica = new Replica(
                 remembered, plan, new FoundingId(7, number), options.timing(), options.limits(), 31L * number);
-        driver = new Driver(replica, remembered, RestorePoint.NOTHING, options, window, this, 31L * number);
+        driver = new Driver(replica, remembered, RestorePoint.NOTHING, options, limiter, this, 31L * number);
         apply = new LogApplier(entry -> new byte[Long.BYTES], SessionId.ofNode(remembered.self()), remembered.boot());
         for (Part part : Part.values()) {
             allocated.put(part, 0L);
@@ -131,7 +131,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
 
     /** The caller has room for it in mind: there is some for 100,000. */
     void submit(byte[] payload, SubmittedCommand.Completion completion) {
-        if (!window.tryReserve(payload.length)) {
+        if (!limiter.tryReserve(payload.length)) {
             throw new IllegalStateException("no room for a submission");
         }
         submissions.add(new SubmittedCommand(payload, 60_000, completion));

@@ -58,13 +58,13 @@ class DiskHealthTest {
         assertEquals(new DiskStatus(false, true, List.of("disk slow: oldest write 812 ms")), disk.report());
         disk.observe(0, 1_300);
         assertEquals(
-                List.of("disk slow: oldest write was 812 ms, well again for 300 of 2000 ms"),
+                List.of("disk slow: oldest write was 812 ms, healthy again for 300 of 2000 ms"),
                 disk.report().reasons());
         disk.space(false, "no next segment in data/n1: wanted 67108864 bytes, free 4096");
         assertEquals(
                 List.of(
                         "disk full: no next segment in data/n1: wanted 67108864 bytes, free 4096",
-                        "disk slow: oldest write was 812 ms, well again for 300 of 2000 ms"),
+                        "disk slow: oldest write was 812 ms, healthy again for 300 of 2000 ms"),
                 disk.report().reasons());
         assertFalse(disk.report().mayVote());
         disk.space(true, "");

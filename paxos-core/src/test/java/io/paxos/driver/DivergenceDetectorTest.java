@@ -31,12 +31,13 @@ class DivergenceDetectorTest {
     private final List<String> sent = new ArrayList<>();
     private final List<Divergence> reports = new ArrayList<>();
     private final List<String> stops = new ArrayList<>();
-    private final DivergenceDetector agreement =
+    private final DivergenceDetector divergenceDetector =
             new DivergenceDetector(A, REPEAT_MILLIS, this::send, new HashComparison(A, reports::add, stops::add));
     private long nowMillis;
 
     DivergenceDetectorTest() {
-        agreement.members(new Membership(1, List.of(A, B, C), List.of(), new QuorumSystem.Majority(), 64));
+        divergenceDetector.setMembership(
+                new Membership(1, List.of(A, B, C), List.of(), new QuorumSystem.Majority(), 64));
     }
 
     private static MemberId member(int number) {
@@ -61,11 +62,11 @@ class DivergenceDetectorTest {
     }
 
     private void receive(MemberId from, StateDigest hashes) {
-        agreement.onHashes(from, DivergenceDetector.toMessage(hashes, true));
+        divergenceDetector.onHashes(from, DivergenceDetector.toMessage(hashes, true));
     }
 
     private void compare(StateDigest own, StateDigest ofBothOthers) {
-        agreement.onApplied(own);
+        divergenceDetector.onApplied(own);
         receive(B, ofBothOthers);
         receive(C, ofBothOthers);
     }
@@ -73,7 +74,7 @@ class DivergenceDetectorTest {
     private void waitForAllRepeats(long applied) {
         for (int i = 0; i < 2 * DivergenceDetector.REPEATS_MAX; i++) {
             nowMillis += REPEAT_MILLIS;
-            agreement.onTime(nowMillis, applied);
+            divergenceDetector.onTime(nowMillis, applied);
         }
     }
 
@@ -99,7 +100,7 @@ class DivergenceDetectorTest {
     void aMemberThatAMajorityContradictsStopsAndNamesTheRemedy() {
         receive(B, digest(256, 0, 0xb));
         receive(C, digest(256, 0, 0xb));
-        agreement.onApplied(digest(256, 0, 0xa));
+        divergenceDetector.onApplied(digest(256, 0, 0xa));
         assertStopped("digest a at slot 256 here, b on 2 members");
         assertStopped("call snapshot() on the healthy nodes");
         assertStopped("docs/operations.md");
@@ -107,11 +108,11 @@ class DivergenceDetectorTest {
 
     @Test
     void aDifferenceWithoutAMajorityIsOnlyReported() {
-        agreement.onApplied(digest(256, 0, 0xa));
+        divergenceDetector.onApplied(digest(256, 0, 0xa));
         receive(B, digest(256, 0, 0xb));
         assertEquals(List.of(new Divergence(Divergence.Subject.DIGEST, 256, 0xa, B, 0xb)), reports);
         receive(C, digest(256, 0, 0xa));
-        assertNull(agreement.divergence());
+        assertNull(divergenceDetector.divergence());
         assertEquals(List.of(), stops);
     }
 
@@ -138,10 +139,10 @@ class DivergenceDetectorTest {
     void otherResultsOfReleaseZeroAreReportedOnceUntilLaterSlotsAgree() {
         compare(results(256, 0, 0xa), results(256, 0, 0xb));
         compare(results(512, 0, 0xc), results(512, 0, 0xd));
-        assertTrue(String.valueOf(agreement.divergence()).contains("an upgrade of the state machine"));
+        assertTrue(String.valueOf(divergenceDetector.divergence()).contains("an upgrade of the state machine"));
         compare(results(768, 0, 0xe), results(768, 0, 0xe));
         receive(B, results(512, 0, 0xd));
-        assertNull(agreement.divergence());
+        assertNull(divergenceDetector.divergence());
         assertEquals(1, reports.size());
         assertEquals(List.of(), stops);
     }
@@ -162,19 +163,19 @@ class DivergenceDetectorTest {
 
     @Test
     void theMajorityReportsAnotherLogUntilThatMemberRestarts() {
-        agreement.onApplied(log(256, 0, 0xa));
+        divergenceDetector.onApplied(log(256, 0, 0xa));
         receive(C, log(256, 0, 0xa));
         receive(B, log(256, 0, 0xb));
         compare(log(512, 0, 0xc), log(512, 0, 0xc));
-        assertEquals(new Divergence(Divergence.Subject.LOG, 256, 0xa, B, 0xb), agreement.divergence());
-        agreement.onPeerStarted(B);
-        assertNull(agreement.divergence());
+        assertEquals(new Divergence(Divergence.Subject.LOG, 256, 0xa, B, 0xb), divergenceDetector.divergence());
+        divergenceDetector.onPeerStarted(B);
+        assertNull(divergenceDetector.divergence());
     }
 
     @Test
     void lateHashesAreStillCompared() {
-        agreement.onApplied(digest(256, 0, 1));
-        agreement.onApplied(digest(512, 0, 2));
+        divergenceDetector.onApplied(digest(256, 0, 1));
+        divergenceDetector.onApplied(digest(512, 0, 2));
         receive(C, digest(256, 0, 3));
         receive(B, digest(256, 0, 3));
         assertStopped("at slot 256");
@@ -182,7 +183,7 @@ class DivergenceDetectorTest {
 
     @Test
     void aMemberWithoutAVoteIsAnsweredButDoesNotCount() {
-        agreement.onApplied(digest(256, 0, 1));
+        divergenceDetector.onApplied(digest(256, 0, 1));
         sent.clear();
         receive(member(9), digest(256, 0, 3));
         assertEquals(List.of("answer n9 256"), sent);
@@ -191,20 +192,20 @@ class DivergenceDetectorTest {
 
     @Test
     void aSilentVoterIsAskedAFewTimesAndAgainWhenItReturns() {
-        agreement.onApplied(digest(256, 0, 1));
+        divergenceDetector.onApplied(digest(256, 0, 1));
         receive(B, digest(256, 0, 1));
         sent.clear();
         waitForAllRepeats(256);
         assertEquals(Collections.nCopies(DivergenceDetector.REPEATS_MAX, "ask n3 256"), sent);
-        agreement.onPeerStarted(C);
+        divergenceDetector.onPeerStarted(C);
         waitForAllRepeats(256);
         assertEquals(Collections.nCopies(2 * DivergenceDetector.REPEATS_MAX, "ask n3 256"), sent);
     }
 
     @Test
     void trimmedSlotsAreNeitherRepeatedNorAnswered() {
-        agreement.onApplied(digest(256, 0, 1));
-        agreement.onFloor(256);
+        divergenceDetector.onApplied(digest(256, 0, 1));
+        divergenceDetector.onFloor(256);
         sent.clear();
         receive(B, digest(256, 0, 2));
         waitForAllRepeats(256);
@@ -223,11 +224,11 @@ class DivergenceDetectorTest {
 
     @Test
     void restoredAndForgottenSlotsAreNotMistakenForAnotherLog() {
-        agreement.onRestored(9);
+        divergenceDetector.onRestored(9);
         receive(B, log(9, 0, 0xb));
         waitForAllRepeats(9);
         for (int slot = 10; slot <= 10 + DivergenceDetector.REMEMBERED_MAX; slot++) {
-            agreement.onApplied(log(slot, 0, 0xb));
+            divergenceDetector.onApplied(log(slot, 0, 0xb));
         }
         sent.clear();
         receive(B, log(10, 0, 0xb));

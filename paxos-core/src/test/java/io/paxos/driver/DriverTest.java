@@ -38,8 +38,8 @@ class DriverTest {
     // ---- the order of persist and send ----------------------------------------------------------------------
 
     /**
-     * Step 1 queues a promise; step 2 gets the same prepare again, writes nothing, and answers. Were its answer to leave
-     * at once, a crash would forget a promise that was revealed.
+     * Step 1 queues a promise; step 2 gets the same prepare again, writes nothing, and answers. Were its answer to
+     * leave at once, a crash would forget a promise that was revealed.
      */
     @Test
     void aRepeatedAnswerWaitsForTheEarlierWriteItReveals() {
@@ -247,8 +247,8 @@ class DriverTest {
         assertEquals(List.of(), outcome);
         cluster.run(20);
         assertEquals(List.of(NodeOutcomes.NO_LEADER), outcome);
-        assertEquals(0, node.window.commands());
-        assertEquals(0, node.window.bytes());
+        assertEquals(0, node.limiter.commands());
+        assertEquals(0, node.limiter.bytes());
     }
 
     /** Its caller gives up on a command that left; the session does not, because what is behind it needs it. */
@@ -262,14 +262,14 @@ class DriverTest {
         cluster.run(80);
         CommandOutcome.Unknown unknown = assertInstanceOf(CommandOutcome.Unknown.class, given.get(0));
         assertEquals(2, unknown.sequence());
-        assertEquals(2, follower.window.commands());
+        assertEquals(2, follower.limiter.commands());
         cluster.lost = sent -> false;
         cluster.run(1_000);
         assertEquals(1, given.size());
         assertEquals("done patient", resultOf(patient));
         assertEquals(List.of("given up", "patient"), follower.applied());
-        assertEquals(0, follower.window.commands());
-        assertEquals(0, follower.window.bytes());
+        assertEquals(0, follower.limiter.commands());
+        assertEquals(0, follower.limiter.bytes());
     }
 
     @Test
@@ -282,7 +282,7 @@ class DriverTest {
         assertEquals(List.of(NodeOutcomes.OVERLOADED), outcomes.get(100));
         cluster.run(500);
         assertEquals("done c99", resultOf(outcomes.get(99)));
-        assertEquals(0, node.window.commands());
+        assertEquals(0, node.limiter.commands());
         List<CommandOutcome> later = node.submit("later", 5_000);
         cluster.run(500);
         assertEquals("done later", resultOf(later));
@@ -399,7 +399,10 @@ class DriverTest {
         assertEquals(0, dropped.get(DropReason.JOURNAL_BEHIND));
     }
 
-    /** Hazard S18: n2's directory was lost, and it comes back as another incarnation. A vote of it is not even looked at. */
+    /**
+     * Hazard S18: n2's directory was lost, and it comes back as another incarnation. A vote of it is not even looked
+     * at.
+     */
     @Test
     void votesOfANodeWithoutAVoteAreDroppedAndCountedButItsRequestsAreHeard() {
         TurnedNode leader = cluster.settle();
@@ -584,8 +587,8 @@ class DriverTest {
     }
 
     /**
-     * Simulator, seed 198: a leader takes a forward whole or not at all, and a follower's page was longer than the leader's
-     * queue. It was refused as overload for ever, by an idle leader.
+     * Simulator, seed 198: a leader takes a forward whole or not at all, and a follower's page was longer than the
+     * leader's queue. It was refused as overload for ever, by an idle leader.
      */
     @Test
     void aForwardIsNoLongerThanTheQueueOfTheLeader() {

@@ -36,7 +36,7 @@ class FrameFilterTest {
             new FoundingId(1, 2),
             new Membership(1, List.of(A, member(2)), List.of(LEARNER.node()), new QuorumSystem.Majority(), 64));
 
-    private final FrameFilter gate = new FrameFilter(new NodeId(2));
+    private final FrameFilter filter = new FrameFilter(new NodeId(2));
 
     private static MemberId member(int number) {
         return new MemberId(new NodeId(number), new Incarnation(number));
@@ -47,7 +47,7 @@ class FrameFilterTest {
     }
 
     private boolean admits(MemberId from, Message message, boolean journalBehind) {
-        return gate.admits(new Frame(FOUNDING.id(), 0, from, 1, message), FOUNDING, journalBehind, false);
+        return filter.admits(new Frame(FOUNDING.id(), 0, from, 1, message), FOUNDING, journalBehind, false);
     }
 
     @Test
@@ -74,7 +74,7 @@ class FrameFilterTest {
         for (Message each : votes) {
             assertFalse(admits(LEARNER, each), each::toString);
         }
-        assertEquals(3 + votes.size(), gate.dropped().get(DropReason.NO_VOTE));
+        assertEquals(3 + votes.size(), filter.dropped().get(DropReason.NO_VOTE));
     }
 
     @Test
@@ -82,7 +82,7 @@ class FrameFilterTest {
         Message values = new Message.ChosenValues(List.of(new Proposal(1, BALLOT, Value.of(new byte[] {1}))), 1);
         assertTrue(admits(A, values));
         assertFalse(admits(A, values, true));
-        assertEquals(1, gate.dropped().get(DropReason.JOURNAL_BEHIND));
+        assertEquals(1, filter.dropped().get(DropReason.JOURNAL_BEHIND));
     }
 
     @Test
@@ -100,7 +100,7 @@ class FrameFilterTest {
 
     private String allowedSenders(Message message) {
         assertTrue(admits(A, message), message::toString);
-        if (gate.admits(new Frame(FoundingId.NONE, 0, member(9), 1, message), FOUNDING, false, false)) {
+        if (filter.admits(new Frame(FoundingId.NONE, 0, member(9), 1, message), FOUNDING, false, false)) {
             return "any node";
         }
         if (admits(WIPED, message)) {
@@ -124,7 +124,7 @@ class FrameFilterTest {
 
     private String diskThatDrops(Message message) {
         boolean slow = !admits(A, message, true);
-        boolean full = !gate.admits(new Frame(FOUNDING.id(), 0, A, 1, message), FOUNDING, false, true);
+        boolean full = !filter.admits(new Frame(FOUNDING.id(), 0, A, 1, message), FOUNDING, false, true);
         return (slow ? "slow or " : "") + (full ? "full" : "none");
     }
 }

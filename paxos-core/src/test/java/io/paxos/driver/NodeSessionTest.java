@@ -27,9 +27,9 @@ class NodeSessionTest {
     /** The first delay is 50 to 100 ms, the longest 800. */
     private static final long RETRY_MILLIS = 100;
 
-    private final SubmissionLimiter window = new SubmissionLimiter(1_000, 1 << 20);
+    private final SubmissionLimiter limiter = new SubmissionLimiter(1_000, 1 << 20);
     private final NodeSession session =
-            new NodeSession(ID, BOOT, 77, 1_000, window, new RetryBackoff(RETRY_MILLIS, 800, 42));
+            new NodeSession(ID, BOOT, 77, 1_000, limiter, new RetryBackoff(RETRY_MILLIS, 800, 42));
     private long nowMillis = 5_000;
 
     // ---- handing on -----------------------------------------------------------------------------------------
@@ -113,7 +113,7 @@ class NodeSessionTest {
         session.expire(nowMillis + 60_000);
         assertEquals(List.of(NodeOutcomes.timedOut(ID, BOOT, 2)), first);
         assertEquals(List.of(NodeOutcomes.NO_LEADER), second);
-        assertEquals(1, window.commands());
+        assertEquals(1, limiter.commands());
     }
 
     @Test
@@ -135,7 +135,7 @@ class NodeSessionTest {
         session.chunkRejected(session.nextChunk(nowMillis), RefusalReason.OVERLOADED, nowMillis);
         session.expire(nowMillis + 60_000);
         assertEquals(List.of(NodeOutcomes.OVERLOADED), outcome);
-        assertEquals(0, window.commands());
+        assertEquals(0, limiter.commands());
     }
 
     /** Another copy of the forward may have been taken, so the outcome is open; it is sent again after a while. */
@@ -223,7 +223,9 @@ class NodeSessionTest {
         assertEquals(List.of(), session.nextChunk(nowMillis));
     }
 
-    /** Hazard V4: a slow cluster gets one page from the head, ever more seldom, and not all there is again and again. */
+    /**
+     * Hazard V4: a slow cluster gets one page from the head, ever more seldom, and not all there is again and again.
+     */
     @Test
     void silenceMakesAPageFromTheHeadGoOutAgainEverMoreSeldom() {
         open();
@@ -303,14 +305,14 @@ class NodeSessionTest {
     private List<CommandOutcome> submit(int commands) {
         List<CommandOutcome> outcomes = new ArrayList<>();
         for (int i = 0; i < commands; i++) {
-            assertTrue(window.tryReserve(1));
+            assertTrue(limiter.tryReserve(1));
             session.submit(new SubmittedCommand(new byte[1], 30_000, outcomes::add), nowMillis);
         }
         return outcomes;
     }
 
     private void submitBytes(int length) {
-        assertTrue(window.tryReserve(length));
+        assertTrue(limiter.tryReserve(length));
         session.submit(new SubmittedCommand(new byte[length], 30_000, outcome -> {}), nowMillis);
     }
 

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 class OutcomeQueriesTest {
 
     private final List<String> told = new ArrayList<>();
-    private final OutcomeQueries lookups = new OutcomeQueries();
+    private final OutcomeQueries outcomeQueries = new OutcomeQueries();
 
     private long begin(String caller, long deadlineMillis) {
-        return lookups.begin(
+        return outcomeQueries.begin(
                 deadlineMillis,
                 outcome -> told.add(caller + (outcome.equals(NodeOutcomes.LOST) ? " found" : " in vain")),
                 NodeOutcomes.NO_LEADER);
@@ -24,16 +24,16 @@ class OutcomeQueriesTest {
         long a = begin("a", 100);
         long b = begin("b", 50);
         long c = begin("c", 100);
-        lookups.expire(49);
+        outcomeQueries.expire(49);
         assertEquals(List.of(), told);
-        lookups.found(a, NodeOutcomes.LOST);
-        lookups.expire(50);
-        lookups.found(b, NodeOutcomes.LOST);
-        lookups.found(a, NodeOutcomes.LOST);
-        lookups.expire(99);
+        outcomeQueries.found(a, NodeOutcomes.LOST);
+        outcomeQueries.expire(50);
+        outcomeQueries.found(b, NodeOutcomes.LOST);
+        outcomeQueries.found(a, NodeOutcomes.LOST);
+        outcomeQueries.expire(99);
         assertEquals(List.of("a found", "b in vain"), told);
-        lookups.expire(100);
-        lookups.found(c, NodeOutcomes.LOST);
+        outcomeQueries.expire(100);
+        outcomeQueries.found(c, NodeOutcomes.LOST);
         assertEquals(List.of("a found", "b in vain", "c in vain"), told);
     }
 }

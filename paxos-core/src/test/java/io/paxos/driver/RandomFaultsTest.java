@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Drivers under random losses, crashes and slow disks, then well again. What every caller was told must be true: applied
- * means once, on every node, in the order of its session; never left means nowhere; unknown means at most once.
+ * Drivers under random losses, crashes and slow disks, then well again. What every caller was told must be true:
+ * applied means once, on every node, in the order of its session; never left means nowhere; unknown means at most once.
  */
 class RandomFaultsTest {
 
@@ -102,7 +102,7 @@ class RandomFaultsTest {
         for (TurnedNode node : cluster.nodes) {
             assertEquals(applied, node.applied());
             assertEquals(List.of(), node.stops);
-            assertEquals(0, node.window.commands());
+            assertEquals(0, node.limiter.commands());
         }
         assertEquals(applied.size(), new HashSet<>(applied).size(), "nothing is applied twice");
         for (Told each : told) {

@@ -26,8 +26,8 @@ class RestoredStartTest {
             DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000);
 
     /**
-     * The floor that the first turn writes was timed from the origin of the clock: a host that was up for a minute, and a
-     * disk that seemed not to have forced it for as long.
+     * The floor that the first turn writes was timed from the origin of the clock: a host that was up for a minute, and
+     * a disk that seemed not to have forced it for as long.
      */
     @Test
     void whatTheFirstTurnWritesIsTimedFromThatTurnOn() {
@@ -51,7 +51,10 @@ class RestoredStartTest {
         assertEquals(10, again.status().oldestUnforcedMillis());
     }
 
-    /** Its own log tells no time then. It led from 0 on, and agreed time stood still for as long as the cluster had lived. */
+    /**
+     * Its own log tells no time then. It led from 0 on, and agreed time stood still for as long as the cluster had
+     * lived.
+     */
     @Test
     void aLogThatEndsAtItsFloorLeadsFromTheTimeOfTheSnapshotOn() {
         TurnedCluster cluster = new TurnedCluster(1);

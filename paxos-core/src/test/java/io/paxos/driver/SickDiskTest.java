@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Fault cases 5, 13 and 14, hazards S13 and S17: leadership leaves a sick disk, and comes back to nobody who is not well. */
+/** Hazards S13 and S17: leadership leaves a sick disk, and comes back to nobody who is not well. */
 class SickDiskTest {
 
     private static final long TIMEOUT_MILLIS = TurnedCluster.TIMING.electionTimeoutMaxMillis();

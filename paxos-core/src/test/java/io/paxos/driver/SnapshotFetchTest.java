@@ -15,9 +15,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Fetching a snapshot, step by step. Catches: a piece of another snapshot or another request stored (R5, P10), pieces out of
- * order, more under way than allowed, what is stored fetched again, a source that fell silent waited for, an older snapshot
- * taken, a transfer that never ends.
+ * Fetching a snapshot, step by step. Catches: a piece of another snapshot or another request stored (R5, P10), pieces
+ * out of order, more under way than allowed, what is stored fetched again, a source that fell silent waited for, an
+ * older snapshot taken, a transfer that never ends.
  */
 class SnapshotFetchTest {
 

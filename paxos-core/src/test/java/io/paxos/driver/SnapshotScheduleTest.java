@@ -9,7 +9,10 @@ import io.paxos.model.SnapshotId;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** When snapshots are taken and how far the log goes. Catches: two at once, all members at once, a trim that outruns a fetch (R7). */
+/**
+ * When snapshots are taken and how far the log goes. Catches: two at once, all members at once, a trim that outruns a
+ * fetch (R7).
+ */
 class SnapshotScheduleTest {
 
     private static SnapshotSchedule every(long bytes, long slots, long seed) {
@@ -78,7 +81,10 @@ class SnapshotScheduleTest {
         assertEquals(SnapshotId.NONE, schedule.held(7_000));
     }
 
-    /** It has installed the snapshot and asks for what comes behind it: a newer snapshot's floor would send it back to the start. */
+    /**
+     * It has installed the snapshot and asks for what comes behind it: a newer snapshot's floor would send it back to
+     * the start.
+     */
     @Test
     void whoGoesOnBehindTheSnapshotItFetchedKeepsItsLog() {
         SnapshotSchedule schedule = every(0, 10, 1);

@@ -29,7 +29,9 @@ class SnapshotSourcesTest {
             },
             1);
 
-    /** The leader alone has what is needed: the others fell behind together, and were asked again and again for ever. */
+    /**
+     * The leader alone has what is needed: the others fell behind together, and were asked again and again for ever.
+     */
     @Test
     void theLeaderIsAskedLastButItIsAsked() {
         fetch.members(nodes(1, 2, 3, 4));

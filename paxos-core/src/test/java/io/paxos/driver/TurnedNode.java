@@ -37,7 +37,7 @@ final class TurnedNode implements DriverPorts {
     final MemberId self;
     final RecordLog log;
     final Driver driver;
-    final SubmissionLimiter window;
+    final SubmissionLimiter limiter;
     final LogApplier apply;
 
     final List<Sent> sent = new ArrayList<>();
@@ -74,16 +74,16 @@ final class TurnedNode implements DriverPorts {
             RestorePoint restored,
             FoundingPlan plan,
             DriverOptions options,
-            SubmissionLimiter window,
+            SubmissionLimiter limiter,
             int release,
             long seed) {
         this.self = new MemberId(new NodeId(number), new Incarnation(1_000 + number));
         this.log = log;
-        this.window = window;
+        this.limiter = limiter;
         var remembered = log.recover(self, boot);
         Replica replica =
                 new Replica(remembered, plan, new FoundingId(7, number), options.timing(), options.limits(), seed);
-        this.driver = new Driver(replica, remembered, restored, options, window, this, seed);
+        this.driver = new Driver(replica, remembered, restored, options, limiter, this, seed);
         Application application = new Application() {
             @Override
             public byte[] apply(Entry entry) {
@@ -169,8 +169,8 @@ final class TurnedNode implements DriverPorts {
 
     int unappliedSlots() {
         int slots = 0;
-        for (ApplyTask work : unapplied) {
-            slots += work instanceof ApplyTask.Slots some ? some.chosen().size() : 0;
+        for (ApplyTask task : unapplied) {
+            slots += task instanceof ApplyTask.Slots some ? some.chosen().size() : 0;
         }
         return slots;
     }
@@ -187,7 +187,7 @@ final class TurnedNode implements DriverPorts {
     List<CommandOutcome> submit(String command, long timeoutMillis) {
         byte[] payload = command.getBytes(StandardCharsets.UTF_8);
         List<CommandOutcome> outcomes = new ArrayList<>();
-        if (window.tryReserve(payload.length)) {
+        if (limiter.tryReserve(payload.length)) {
             driver.submit(new SubmittedCommand(payload, timeoutMillis, outcomes::add));
         } else {
             outcomes.add(NodeOutcomes.OVERLOADED);

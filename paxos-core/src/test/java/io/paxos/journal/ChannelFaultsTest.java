@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Channels of a real file system that do less than asked, or are closed under the journal (hazard S15, fault case 12): a
+ * Channels of a real file system that do less than asked, or are closed under the journal (hazard S15): a
  * transfer goes on until it is whole, and a closed channel is a failed write.
  */
 final class ChannelFaultsTest {
@@ -43,7 +43,10 @@ final class ChannelFaultsTest {
     @TempDir
     private Path directory;
 
-    /** Files of a real directory; at most so many bytes move at once, and the newest file can be closed by somebody else. */
+    /**
+     * Files of a real directory; at most so many bytes move at once, and the newest file can be closed by somebody
+     * else.
+     */
     private static final class Channels extends ForwardingStorage {
         private final int bytesMax;
         private final List<StorageFile> written = new ArrayList<>();

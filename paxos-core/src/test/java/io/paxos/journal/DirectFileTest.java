@@ -32,7 +32,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Blocks past the page cache, where the file system is one of those that can, and the ordinary way where it is none. */
+/**
+ * Blocks past the page cache, where the file system is one of those that can, and the ordinary way where it is none.
+ */
 final class DirectFileTest {
 
     private static final int BLOCK_BYTES = StorageIo.BLOCK_BYTES;
@@ -131,7 +133,10 @@ final class DirectFileTest {
         return Integer.parseInt(line.substring("flags:".length()).strip(), 8);
     }
 
-    /** Some kernels set the length of a file only behind a synchronous write: who was told of it would lose it with the power. */
+    /**
+     * Some kernels set the length of a file only behind a synchronous write: who was told of it would lose it with the
+     * power.
+     */
     @Test
     void aWriteThatMadeTheFileLongerIsForcedBesides() throws IOException {
         Path path = directory.resolve("f");
@@ -216,8 +221,8 @@ final class DirectFileTest {
     }
 
     /**
-     * A reader that is always close behind the writer, in the very block that is written over and over, finds each value that was
-     * forced: the page cache never shows an older block.
+     * A reader that is always close behind the writer, in the very block that is written over and over, finds each
+     * value that was forced: the page cache never shows an older block.
      */
     @Test
     void aReaderCloseBehindTheWriterFindsAllThatWasForced() throws Exception {

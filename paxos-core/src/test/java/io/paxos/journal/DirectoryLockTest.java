@@ -30,7 +30,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.function.Executable;
 
-/** An open journal keeps its directory locked, or stops writing. The kernel's lock table shows what others would see. */
+/**
+ * An open journal keeps its directory locked, or stops writing. The kernel's lock table shows what others would see.
+ */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc/locks")
 final class DirectoryLockTest {
 

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The journal against the bare disk, in one run: group commit, recovery, bytes on the device, memory.
  *
- * <p>{@code java -Xmx256m -cp … io.paxos.journal.JournalBenchmark DIRECTORY [LOG_MIB]}. The directory has to be on the disk
- * to be measured; a log of 4096 MiB is what the last bar asks for. What the figures mean, and were, is in
+ * <p>{@code java -Xmx256m -cp … io.paxos.journal.JournalBenchmark DIRECTORY [LOG_MIB]}. The directory has to be on the
+ * disk to be measured; a log of 4096 MiB is what the last bar asks for. What the figures mean, and were, is in
  * {@code docs/performance.md}.
  */
 final class JournalBenchmark {
@@ -101,8 +101,8 @@ final class JournalBenchmark {
     }
 
     /**
-     * Three lives of a journal, each against a bare file in the same state: what is written over blocks that the file has
-     * already is about twice as fast as what makes it longer.
+     * Three lives of a journal, each against a bare file in the same state: what is written over blocks that the file
+     * has already is about twice as fast as what makes it longer.
      */
     private void groupCommit() throws IOException {
         Value value = value(256);
@@ -162,8 +162,8 @@ final class JournalBenchmark {
     }
 
     /**
-     * Short blocks of both, one right after the other and in changing order, so that what else the machine does hits both.
-     * The median says what a commit costs; what comes once a segment is in the sum of all.
+     * Short blocks of both, one right after the other and in changing order, so that what else the machine does hits
+     * both. The median says what a commit costs; what comes once a segment is in the sum of all.
      */
     private final class Pairs {
 

@@ -45,8 +45,8 @@ public abstract class JournalContract {
     protected abstract MemberId self();
 
     /**
-     * Opens the one journal of this test: an empty one the first time, with what was appended after that. The one before
-     * was closed.
+     * Opens the one journal of this test: an empty one the first time, with what was appended after that. The one
+     * before was closed.
      */
     protected abstract Journal openJournal() throws IOException;
 
@@ -213,8 +213,8 @@ public abstract class JournalContract {
     }
 
     /**
-     * A snapshot was installed while the disk had no room for more than the floor; the mark was not written. The start took
-     * slot 81 for the last known one, with the state at 372, and nobody had slot 82 any more.
+     * A snapshot was installed while the disk had no room for more than the floor; the mark was not written. The start
+     * took slot 81 for the last known one, with the state at 372, and nobody had slot 82 any more.
      */
     @Test
     void whatIsInASnapshotIsKnownChosenWithoutTheMark() throws IOException {

@@ -35,8 +35,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Power losses and kills at every place. The records are votes for slots 1, 2, 3, … in that order, so that what is
- * recovered says how many of them survived: all that were acknowledged, none that was never appended, none skipped. All of it
- * with segments that are written byte by byte, and with such that are written in blocks, through the page cache and past it.
+ * recovered says how many of them survived: all that were acknowledged, none that was never appended, none skipped. All
+ * of it with segments that are written byte by byte, and with such that are written in blocks, through the page cache
+ * and past it.
  */
 @ParameterizedClass
 @ValueSource(ints = {1, 4096})
@@ -263,7 +264,10 @@ final class JournalCrashTest {
         }
     }
 
-    /** What {@link io.paxos.storage.DirectFile} does where a kernel sets the length of a file behind a write that was to be durable. */
+    /**
+     * What {@link io.paxos.storage.DirectFile} does where a kernel sets the length of a file behind a write that was to
+     * be durable.
+     */
     @Test
     void whatMadeItsSegmentLongerIsThereAfterAPowerLossThoughEachWriteWasDurable() throws IOException {
         MemoryStorage storage = MemoryStorage.thatWritesThrough();

@@ -198,7 +198,7 @@ final class JournalDamageTest {
         }
     }
 
-    /** Fault case 8. The idle mark proves the last batch, so that there is no exception but the mark itself. */
+    /** The idle mark proves the last batch, so that there is no exception but the mark itself. */
     @Test
     void aFlippedBitInAnyByteOfTheLogIsToldAndNothingWrongIsSaid() throws IOException {
         DurableState truth = smallLog(founded());
@@ -294,8 +294,8 @@ final class JournalDamageTest {
     }
 
     /**
-     * Nothing was appended after the start, and yet these records are no torn tail: the header says they were forced. Behind the
-     * last of them there might have been others, which would have told what was promised.
+     * Nothing was appended after the start, and yet these records are no torn tail: the header says they were forced.
+     * Behind the last of them there might have been others, which would have told what was promised.
      */
     @Test
     void aFlippedBitInWhatARestartTookOverIsDamage() throws IOException {
@@ -357,8 +357,8 @@ final class JournalDamageTest {
     }
 
     /**
-     * Its header and the identity tell the promise that was in force when the segment began. What was promised and voted behind that
-     * is in the records alone, of which the first sector held all.
+     * Its header and the identity tell the promise that was in force when the segment began. What was promised and
+     * voted behind that is in the records alone, of which the first sector held all.
      */
     @Test
     void aLastSegmentOfWhichNoRecordCanBeReadMakesTheNodeAWipedOne() throws IOException {
@@ -515,7 +515,9 @@ final class JournalDamageTest {
                 refused.getMessage());
     }
 
-    /** A client may store a piece of a journal. After a torn tail it must not look like proof that the tail was forced. */
+    /**
+     * A client may store a piece of a journal. After a torn tail it must not look like proof that the tail was forced.
+     */
     @Test
     void recordsInsideAValueAreNotTakenForRecordsOfTheSegment() throws IOException {
         SegmentedJournal journal = founded();
@@ -557,7 +559,9 @@ final class JournalDamageTest {
         assertEquals(JournalException.Kind.UNSUPPORTED, refused.kind());
     }
 
-    /** Found by fuzzing: the numbers of the records before and behind show that none is missing, so no slot is in doubt. */
+    /**
+     * Found by fuzzing: the numbers of the records before and behind show that none is missing, so no slot is in doubt.
+     */
     @Test
     void bytesBetweenTwoRecordsThatFollowEachOtherLoseNothing() throws IOException {
         SegmentedJournal journal = founded();
@@ -586,7 +590,7 @@ final class JournalDamageTest {
         }
     }
 
-    /** Fault case 6. What cannot be read may have been forced, so it is never cut. */
+    /** What cannot be read may have been forced, so it is never cut. */
     @Test
     void aFailingReadIsNoTornTail() throws IOException {
         SegmentedJournal journal = founded();

@@ -422,7 +422,7 @@ final class JournalDirectoryTest {
         }
     }
 
-    /** Fault case 25 for the journal alone: a process is killed in the middle of its appends, again and again. */
+    /** A process is killed in the middle of its appends, again and again. */
     @Test
     void whatAKilledProcessAcknowledgedIsThere() throws Exception {
         format(new FileStorage(directory));

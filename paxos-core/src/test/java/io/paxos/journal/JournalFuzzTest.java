@@ -25,9 +25,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Any bytes at all in the files of a journal: it opens, or says in a {@link JournalException} why not, and allocates nothing by a
- * length that it did not check. In {@code mvn verify} Jazzer runs the seeds; how to let it look for more is in {@code
- * docs/testing.md}.
+ * Any bytes at all in the files of a journal: it opens, or says in a {@link JournalException} why not, and allocates
+ * nothing by a length that it did not check. In {@code mvn verify} Jazzer runs the seeds; how to let it look for more
+ * is in {@code docs/testing.md}.
  */
 final class JournalFuzzTest {
 
@@ -193,9 +193,9 @@ final class JournalFuzzTest {
     }
 
     /**
-     * What one start told is durable: the next one says the same, and may know more, where records stand in an order that only
-     * fuzzing makes. Where checksums were made right for headers that lie, somebody wrote them with intent, and the next
-     * start may see through it.
+     * What one start told is durable: the next one says the same, and may know more, where records stand in an order
+     * that only fuzzing makes. Where checksums were made right for headers that lie, somebody wrote them with intent,
+     * and the next start may see through it.
      */
     private static void openTwice(MemoryStorage storage, boolean forged) throws IOException {
         DurableState first;

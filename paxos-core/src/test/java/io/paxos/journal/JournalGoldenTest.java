@@ -73,7 +73,10 @@ final class JournalGoldenTest {
         assertEquals(GoldenFile.print(GoldenFile.read(golden)), GoldenFile.print(written), golden);
     }
 
-    /** Every type of record, in four batches of one process and an idle mark, and what the start after it took over and added. */
+    /**
+     * Every type of record, in four batches of one process and an idle mark, and what the start after it took over and
+     * added.
+     */
     @Test
     void segmentsAreWrittenAndReadAsEver() throws IOException {
         MemoryStorage storage = new MemoryStorage();

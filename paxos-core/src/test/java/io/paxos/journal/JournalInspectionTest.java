@@ -170,7 +170,7 @@ final class JournalInspectionTest {
         JournalInspection.End end = Objects.requireNonNull(told.end());
         assertEquals("end of log", end.label());
         assertEquals(segment.bytes(), end.offset());
-        assertEquals(0, end.bytesBehind());
+        assertEquals(0, end.trailingBytes());
     }
 
     @Test
@@ -205,7 +205,7 @@ final class JournalInspectionTest {
         assertEquals("4208 value damaged: 1", heard.get(1));
     }
 
-    /** Issue 4: what is said is what a start then does. Every byte of the identity and of the segment. */
+    /** The inspection predicts what a start does. Covers every byte of the identity and of the segment. */
     @Test
     void whateverByteIsFlippedAStartDoesWhatWasSaid() throws IOException {
         SegmentedJournal journal = founded(storage);
@@ -277,8 +277,8 @@ final class JournalInspectionTest {
         Segment last = sound.segments().get(sound.segments().size() - 1);
         assertEquals(2, last.generation());
         JournalInspection.End end = Objects.requireNonNull(sound.end());
-        assertEquals(last.bytes() - end.offset(), end.bytesBehind());
-        assertTrue(end.bytesBehind() > 0);
+        assertEquals(last.bytes() - end.offset(), end.trailingBytes());
+        assertTrue(end.trailingBytes() > 0);
         for (int at = 0; at < last.bytes(); at += Effort.of(37, 11)) {
             MemoryStorage copy = storage.afterKill();
             copy.flip(last.file(), at);
@@ -324,7 +324,7 @@ final class JournalInspectionTest {
         assertTrue(torn.isTorn());
         assertEquals("torn tail", torn.label());
         assertEquals(end, torn.offset());
-        assertEquals(length - 1 - end, torn.bytesBehind());
+        assertEquals(length - 1 - end, torn.trailingBytes());
     }
 
     @Test

@@ -82,8 +82,8 @@ final class JournalReadingTest {
     }
 
     /**
-     * Against a second, dumb implementation: a map that holds for each slot the last chosen record, or else the vote of the
-     * highest ballot.
+     * Against a second, dumb implementation: a map that holds for each slot the last chosen record, or else the vote of
+     * the highest ballot.
      */
     @Test
     void anyOrderOfVotesAndFetchesReadsAsTheLastFetchOrElseTheHighestVote() throws IOException {

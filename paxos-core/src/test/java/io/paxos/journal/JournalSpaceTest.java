@@ -28,7 +28,9 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Segments that are obtained before they are needed, and used again: what a crash, damage and a full disk make of them. */
+/**
+ * Segments that are obtained before they are needed, and used again: what a crash, damage and a full disk make of them.
+ */
 @ParameterizedClass
 @ValueSource(ints = {1, 4096})
 final class JournalSpaceTest {
@@ -106,7 +108,9 @@ final class JournalSpaceTest {
         }
     }
 
-    /** A force of records inside the file changes no metadata; what is behind them is zeros, as in space obtained ahead. */
+    /**
+     * A force of records inside the file changes no metadata; what is behind them is zeros, as in space obtained ahead.
+     */
     @Test
     void theFirstSegmentIsMadeLongerAheadOfItsRecords() throws IOException {
         SegmentedJournal journal = founded();
@@ -207,9 +211,9 @@ final class JournalSpaceTest {
     }
 
     /**
-     * A start takes a promise over into segment 2, and the power is lost: so is the promise, which nothing proves, and the name
-     * of the new segment, so that its bytes lie in a spare again. The next start writes its own segment 2 over their beginning.
-     * What is left of them behind it has the right salt and the right sequence.
+     * A start takes a promise over into segment 2, and the power is lost: so is the promise, which nothing proves, and
+     * the name of the new segment, so that its bytes lie in a spare again. The next start writes its own segment 2 over
+     * their beginning. What is left of them behind it has the right salt and the right sequence.
      */
     @Test
     void recordsOfAStartThatLostItsSegmentsNameAreNotTakenForOnesOfTheNext() throws IOException {
@@ -240,8 +244,8 @@ final class JournalSpaceTest {
     }
 
     /**
-     * Fails every call once in a life with segments that are used again, loses any of the unforced sectors, and starts. The
-     * sectors that are lost hold bytes of an older generation, not zeros.
+     * Fails every call once in a life with segments that are used again, loses any of the unforced sectors, and starts.
+     * The sectors that are lost hold bytes of an older generation, not zeros.
      */
     @Test
     void whatWasAcknowledgedSurvivesAFailureOfAnyCall() throws IOException {
@@ -336,8 +340,9 @@ final class JournalSpaceTest {
     }
 
     /**
-     * The step that failed came just before the segment was full, and the append behind it went on in a file of its own. From
-     * then on nothing is voted for, so nothing is written, and the new segment never gets half full: it must not wait for that.
+     * The step that failed came just before the segment was full, and the append behind it went on in a file of its
+     * own. From then on nothing is voted for, so nothing is written, and the new segment never gets half full: it must
+     * not wait for that.
      */
     @Test
     void whatCouldNotBeHadOnceIsTriedAgainThoughTheSegmentIsYoungNow() throws IOException {

@@ -67,8 +67,8 @@ public final class MemoryStorage implements Storage {
     }
 
     /**
-     * What is opened in blocks is written past the page cache: each write is durable when it returns, but for the length that it gave
-     * the file, which is forced like a change of the directory.
+     * What is opened in blocks is written past the page cache: each write is durable when it returns, but for the
+     * length that it gave the file, which is forced like a change of the directory.
      */
     public static MemoryStorage thatWritesThrough() {
         return new MemoryStorage(StorageIo.BLOCK_BYTES, true);

@@ -42,15 +42,15 @@ final class RecoveryTableTest {
         List<RecoveryCase> all = everySituation();
         assertEquals(8 * 6 * 2 * 11 * 2, all.size());
         EnumSet<RecoveryTable> used = EnumSet.noneOf(RecoveryTable.class);
-        for (RecoveryCase situation : all) {
+        for (RecoveryCase recoveryCase : all) {
             List<RecoveryTable> rows = new ArrayList<>();
             for (RecoveryTable row : RecoveryTable.values()) {
-                if (row.matches(situation)) {
+                if (row.matches(recoveryCase)) {
                     rows.add(row);
                 }
             }
-            assertEquals(1, rows.size(), situation + " matches " + rows);
-            assertEquals(rows.get(0), RecoveryTable.rowFor(situation));
+            assertEquals(1, rows.size(), recoveryCase + " matches " + rows);
+            assertEquals(rows.get(0), RecoveryTable.rowFor(recoveryCase));
             used.add(rows.get(0));
         }
         assertEquals(EnumSet.allOf(RecoveryTable.class), used);
@@ -59,11 +59,11 @@ final class RecoveryTableTest {
     /** Hazard S9, over the whole table: what is proven forced is never cut off. */
     @Test
     void nothingThatIsProvenForcedIsCutOff() {
-        for (RecoveryCase situation : everySituation()) {
-            boolean forced = situation.proof() == Proof.FORCED || situation.place() == Place.FOLLOWED;
-            Decision decision = RecoveryTable.rowFor(situation).decision();
-            if (forced && situation.directory() == DirectoryState.ACTIVATED) {
-                assertTrue(decision != Decision.STOP && decision != Decision.BEGIN, situation + ": " + decision);
+        for (RecoveryCase recoveryCase : everySituation()) {
+            boolean forced = recoveryCase.proof() == Proof.FORCED || recoveryCase.place() == Place.FOLLOWED;
+            Decision decision = RecoveryTable.rowFor(recoveryCase).decision();
+            if (forced && recoveryCase.directory() == DirectoryState.ACTIVATED) {
+                assertTrue(decision != Decision.STOP && decision != Decision.BEGIN, recoveryCase + ": " + decision);
             }
         }
     }

@@ -31,7 +31,10 @@ final class SegmentWriterTest {
         return journal;
     }
 
-    /** After each append, as each may be the last: segments of 1 MiB, so that batches are larger than the buffer, and fill it anywhere. */
+    /**
+     * After each append, as each may be the last: segments of 1 MiB, so that batches are larger than the buffer, and
+     * fill it anywhere.
+     */
     @RepeatedTest(8)
     void blocksHoldTheSameBytes(RepetitionInfo repetition) throws IOException {
         Random random = new Random(repetition.getCurrentRepetition());

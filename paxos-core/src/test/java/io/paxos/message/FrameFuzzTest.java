@@ -22,9 +22,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever the bytes, decoding ends in a frame or in {@link MalformedFrameException}, and allocates no more than a small
- * multiple of the bytes that are there (hazard V9). A failure names the seed of the one case; {@code -Dfuzz.seed=…} on
- * the command line of Maven runs that case alone.
+ * Whatever the bytes, decoding ends in a frame or in {@link MalformedFrameException}, and allocates no more than a
+ * small multiple of the bytes that are there (hazard V9). A failure names the seed of the one case;
+ * {@code -Dfuzz.seed=…} on the command line of Maven runs that case alone.
  */
 class FrameFuzzTest {
 

@@ -13,7 +13,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Bytes that were frozen, as hexadecimal text: rows of at most 16 bytes; what follows a {@code #} is for the reader. */
+/**
+ * Bytes that were frozen, as hexadecimal text: rows of at most 16 bytes; what follows a {@code #} is for the reader.
+ */
 final class GoldenFile {
 
     private static final String FOLDER = "/golden/wire/";

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Any bytes at all where a frame or a batch is expected: they are read as exactly what they say, or refused, and nothing else is
- * thrown. In {@code mvn verify} Jazzer runs the seeds; how to let it look for more is in {@code docs/testing.md}.
+ * Any bytes at all where a frame or a batch is expected: they are read as exactly what they say, or refused, and
+ * nothing else is thrown. In {@code mvn verify} Jazzer runs the seeds; how to let it look for more is in
+ * {@code docs/testing.md}.
  */
 final class WireFuzzTest {
 

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every subset of one to seven voters, against a second implementation that only counts (hazard P24). The sizes 2, 4 and
- * 6 are where "half" and "more than half" differ.
+ * Every subset of one to seven voters, against a second implementation that only counts (hazard P24). The sizes 2, 4
+ * and 6 are where "half" and "more than half" differ.
  */
 class QuorumSystemTest {
 

@@ -35,10 +35,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Every relation of a ballot to the promise and of a slot to what is known of it. No answer of an acceptor is ever in
- * {@code sendNow}: {@link Wanted} would show it. Catches: an answer sent at once (S1), {@code >} for {@code >=} or the other
- * way round in either phase, an accept that does not raise the promise (S4), a promise taken back by a lower ballot (S3), a
- * promise answered twice to two attempts at one ballot (S5), a page that says "nothing" beyond what it looked at, a vote
- * reported where the chosen value is known, a damaged slot reported as empty (S9).
+ * {@code sendNow}: {@link Wanted} would show it. Catches: an answer sent at once (S1), {@code >} for {@code >=} or the
+ * other way round in either phase, an accept that does not raise the promise (S4), a promise taken back by a lower
+ * ballot (S3), a promise answered twice to two attempts at one ballot (S5), a page that says "nothing" beyond what it
+ * looked at, a vote reported where the chosen value is known, a damaged slot reported as empty (S9).
  */
 class AcceptorTest {
 
@@ -294,7 +294,7 @@ class AcceptorTest {
         }
     }
 
-    /** DESIGN 3.2: "a fresh accept at b ≥ promised, or the chosen value, ends it". */
+    /** A new vote at or above the promise, or the chosen value, makes an unknown slot known again. */
     @Test
     void theChosenValueEndsASlotsBeingUnknown() {
         Bench bench = bench(promisedFive().unknown(slots(1, 5)));
@@ -469,7 +469,7 @@ class AcceptorTest {
 
     // ---- restart ---------------------------------------------------------------------------------------------
 
-    /** Fault case 1 in small: whatever was forced implies every answer it ever gave. */
+    /** Whatever was forced implies every answer it ever gave. */
     @Test
     void promiseAndVotesSurviveARestart() {
         Bench before = bench(memory(A, members(3)));

@@ -35,8 +35,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Who is asked for what, and what is answered. Catches: a page of another request taken (P10), values handed out that are
- * not known chosen, a value taken twice, requests that pile up, a lone member asked for ever in one step.
+ * Who is asked for what, and what is answered. Catches: a page of another request taken (P10), values handed out that
+ * are not known chosen, a value taken twice, requests that pile up, a lone member asked for ever in one step.
  */
 class CatchUpTest {
 
@@ -128,7 +128,10 @@ class CatchUpTest {
         assertEquals(B.node(), askedIn(a.at(1_600)));
     }
 
-    /** On a slow link it would be asked for again and again, each copy would delay the others, and none would ever count. */
+    /**
+     * On a slow link it would be asked for again and again, each copy would delay the others, and none would ever
+     * count.
+     */
     @Test
     void aPageThatComesLateIsLearntAndTheNextIsWaitedForLonger() {
         a.at(1_000);

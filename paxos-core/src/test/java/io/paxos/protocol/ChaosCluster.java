@@ -31,8 +31,9 @@ import java.util.TreeSet;
 
 /**
  * A cluster of real replicas under a random schedule, from one seed: messages lost, delayed, doubled and replayed late,
- * forces that take their time, disks that are sick or full and well again, leadership asked away, offers replayed late, crashes that lose what was not forced, links cut one way. An outside observer computes what
- * is chosen from durable votes alone and holds every replica to it.
+ * forces that take their time, disks that are sick or full and well again, leadership asked away, offers replayed late,
+ * crashes that lose what was not forced, links cut one way. An outside observer computes what is chosen from durable
+ * votes alone and holds every replica to it.
  */
 final class ChaosCluster {
 
@@ -312,8 +313,8 @@ final class ChaosCluster {
     }
 
     /**
-     * How long the members may take to fetch what they lack, page by page: where one vote is a quorum, a leader runs far
-     * ahead of a member that had no room.
+     * How long the members may take to fetch what they lack, page by page: where one vote is a quorum, a leader runs
+     * far ahead of a member that had no room.
      */
     long catchUpMillis() {
         long least = Long.MAX_VALUE;

@@ -28,8 +28,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Commands on their way to a leader. Catches: a second relay hop, a forward sent back where it came from, a refusal that
- * never reaches the session it is for, commands taken although they do not all fit.
+ * Commands on their way to a leader. Catches: a second relay hop, a forward sent back where it came from, a refusal
+ * that never reaches the session it is for, commands taken although they do not all fit.
  */
 class CommandForwarderTest {
 

@@ -33,9 +33,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * When to stand. Catches: a canvass that writes or promises, one that resets the timer of whoever hears it (P16 to P18), a
- * yes counted twice or for another canvass (P17), a quorum of one phase taken for both, a leader without a quorum that keeps
- * others from standing, waits that overflow (P9).
+ * When to stand. Catches: a canvass that writes or promises, one that resets the timer of whoever hears it (P16 to
+ * P18), a yes counted twice or for another canvass (P17), a quorum of one phase taken for both, a leader without a
+ * quorum that keeps others from standing, waits that overflow (P9).
  */
 class ElectionTest {
 
@@ -213,8 +213,8 @@ class ElectionTest {
     }
 
     /**
-     * C asks for a report of many pages, one each 200 ms. Were A to stand meanwhile, and then B against A, none would ever
-     * read to the end (the simulator saw them take turns for 40 timeouts).
+     * C asks for a report of many pages, one each 200 ms. Were A to stand meanwhile, and then B against A, none would
+     * ever read to the end (the simulator saw them take turns for 40 timeouts).
      */
     @Test
     void aCandidateThatReadsOnIsGivenTimeAndOneThatRepeatsItselfIsNot() {
@@ -286,7 +286,6 @@ class ElectionTest {
         assertTrue(longest > 1_500, "longest " + longest);
     }
 
-    /** Fault case 26. */
     @Test
     void afterAMillionFailuresTheWaitIsStillWithinItsBounds() {
         ElectionBackoff backoff = new ElectionBackoff(new SplittableRandom(Stepper.SEED));

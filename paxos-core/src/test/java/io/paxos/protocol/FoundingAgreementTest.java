@@ -37,9 +37,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each step of a founding, and each way in which it must not go on. Catches: an adoption or activation told before it is
- * forced, a second adoption, activation without one of the members, a wiped member or founder taken for the old one, votes
- * before the activation is durable (hazards S1, S18).
+ * Each step of a founding, and each way in which it must not go on. Catches: an adoption or activation told before it
+ * is forced, a second adoption, activation without one of the members, a wiped member or founder taken for the old one,
+ * votes before the activation is durable (hazards S1, S18).
  */
 class FoundingAgreementTest {
 

@@ -34,11 +34,11 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Why the founding voters are agreed by all of them before anybody votes (S18). A and C choose x, with B cut off. C's directory
- * is wiped. Then A is cut off, and B and the new C are a majority that knows of nothing.
+ * Why the founding voters are agreed by all of them before anybody votes (S18). A and C choose x, with B cut off. C's
+ * directory is wiped. Then A is cut off, and B and the new C are a majority that knows of nothing.
  *
- * <p>Real replicas, whose writes are on the disk at once; an observer counts durable votes by node, as a majority of nodes is
- * what each of the rules takes for a quorum.
+ * <p>Real replicas, whose writes are on the disk at once; an observer counts durable votes by node, as a majority of
+ * nodes is what each of the rules takes for a quorum.
  */
 class FoundingCounterExampleTest {
 
@@ -238,9 +238,9 @@ class FoundingCounterExampleTest {
     }
 
     /**
-     * C is the founder here, n1; A is n2, B is n3. B has greeted and then hears nothing, so it never meets the founding. C and A
-     * may not begin without it: were a majority of adoptions enough, they would choose x; then C is wiped, an old greeting of A
-     * comes late, and the new C founds with B, in all good faith, what A knows nothing of.
+     * C is the founder here, n1; A is n2, B is n3. B has greeted and then hears nothing, so it never meets the
+     * founding. C and A may not begin without it: were a majority of adoptions enough, they would choose x; then C is
+     * wiped, an old greeting of A comes late, and the new C founds with B, in all good faith, what A knows nothing of.
      */
     @Test
     void aFounderThatIsWipedDoesNotFoundASecondMajority() {

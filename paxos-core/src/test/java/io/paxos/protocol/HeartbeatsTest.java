@@ -26,8 +26,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * "I have a quorum": who may say it, and for how long. Catches: acknowledgements timed at their arrival, counted at another
- * promise, ballot or sequence, a leader that stays without a quorum (P12, P15), one that resigns for a single lost heartbeat.
+ * "I have a quorum": who may say it, and for how long. Catches: acknowledgements timed at their arrival, counted at
+ * another promise, ballot or sequence, a leader that stays without a quorum (P12, P15), one that resigns for a single
+ * lost heartbeat.
  */
 class HeartbeatsTest {
 

@@ -24,9 +24,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * A check that nothing can fail checks nothing: each invariant is shown a state that breaks it, and one that does not. The
- * roles are real; where they cannot be brought into the bad state, a field is forged. Catches: any one of the checks left
- * out.
+ * A check that nothing can fail checks nothing: each invariant is shown a state that breaks it, and one that does not.
+ * The roles are real; where they cannot be brought into the bad state, a field is forged. Catches: any one of the
+ * checks left out.
  */
 class InvariantsTest {
 
@@ -44,11 +44,11 @@ class InvariantsTest {
             DurableState state = memory.state();
             SplittableRandom random = new SplittableRandom(1);
             Memberships memberships = new Memberships(A, members(3));
-            MemberHealth fitness = new MemberHealth();
+            MemberHealth health = new MemberHealth();
             FollowedLeader followed = new FollowedLeader(Timing.DEFAULT);
             votes = new OpenVotes(state.votes());
-            learner = new Learner(state, votes, 16, fitness);
-            acceptor = new Acceptor(state, ProtocolLimits.DEFAULT, votes, learner, followed, fitness, new LostValues());
+            learner = new Learner(state, votes, 16, health);
+            acceptor = new Acceptor(state, ProtocolLimits.DEFAULT, votes, learner, followed, health, new LostValues());
             CatchUp catchUp = new CatchUp(Timing.DEFAULT, ProtocolLimits.DEFAULT, A, learner, random);
             proposer = new Proposer(
                     Timing.DEFAULT,
@@ -61,7 +61,7 @@ class InvariantsTest {
                     pending,
                     new LearnerReplication(Timing.DEFAULT, ProtocolLimits.DEFAULT, memberships),
                     new SessionExpiry(),
-                    fitness,
+                    health,
                     random);
         }
 

@@ -48,9 +48,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Leadership handed over, by its giver and by its taker, and what a sick disk allows. Catches: an offer taken from another
- * ballot, another sender, or twice; one that is unfit and stands (S17, P17); a leader that says "I have a quorum" after its
- * hand-over timed out; one that fights its successor; writes without room for them (S13).
+ * Leadership handed over, by its giver and by its taker, and what a sick disk allows. Catches: an offer taken from
+ * another ballot, another sender, or twice; one that is unfit and stands (S17, P17); a leader that says "I have a
+ * quorum" after its hand-over timed out; one that fights its successor; writes without room for them (S13).
  */
 class LeadershipTransferTest {
 
@@ -250,7 +250,10 @@ class LeadershipTransferTest {
                 .of(a.hear(B, prepare));
     }
 
-    /** C promised B above A, and follows nobody: any other leader begins again above that, and would fight its successor. */
+    /**
+     * C promised B above A, and follows nobody: any other leader begins again above that, and would fight its
+     * successor.
+     */
     @Test
     void aHigherPromiseOfAnotherEndsItToo() {
         for (boolean byAck : new boolean[] {true, false}) {
@@ -300,7 +303,7 @@ class LeadershipTransferTest {
         }
         Effects over = a.at(began + 225);
         assertEquals(
-                List.of(new TransferFinished(NodeId.NONE, Result.NOBODY_FIT), new LeaderChanged(mine[0], true)),
+                List.of(new TransferFinished(NodeId.NONE, Result.NO_SUCCESSOR), new LeaderChanged(mine[0], true)),
                 over.notices());
         assertTrue(Stepper.acceptsTo(B, a.votes(C, mine[0], slot(2))).isEmpty());
         assertEquals(1, Stepper.acceptsTo(B, a.submit(command(3, "z"))).size());
@@ -321,7 +324,7 @@ class LeadershipTransferTest {
                 .of(a.step(FULL));
         Effects resigned = a.later(225);
         assertEquals(
-                List.of(new TransferFinished(NodeId.NONE, Result.NOBODY_FIT), new LeaderChanged(Ballot.NONE, false)),
+                List.of(new TransferFinished(NodeId.NONE, Result.NO_SUCCESSOR), new LeaderChanged(Ballot.NONE, false)),
                 resigned.notices());
         assertEquals(Role.FOLLOWER, a.replica.status().role());
     }
@@ -338,11 +341,11 @@ class LeadershipTransferTest {
 
     @Test
     void whatCannotBeGivenIsSaidAtOnce() {
-        wanted().notice(new TransferFinished(C.node(), Result.NOBODY_FIT))
+        wanted().notice(new TransferFinished(C.node(), Result.NO_SUCCESSOR))
                 .of(leader(new Ballot[1], 1, true, 0, false).step(new TransferRequested(C.node())));
-        wanted().notice(new TransferFinished(NodeId.NONE, Result.NOBODY_FIT))
+        wanted().notice(new TransferFinished(NodeId.NONE, Result.NO_SUCCESSOR))
                 .of(leader(new Ballot[1], 1, false, 0, false).step(new TransferRequested(null)));
-        wanted().notice(new TransferFinished(A.node(), Result.NOBODY_FIT))
+        wanted().notice(new TransferFinished(A.node(), Result.NO_SUCCESSOR))
                 .of(leader(new Ballot[1], 1, true, 0, true).step(new TransferRequested(A.node())));
         wanted().notice(new TransferFinished(NodeId.NONE, Result.NOT_LEADING))
                 .of(Stepper.of(memory(A, members(3))).step(new TransferRequested(null)));

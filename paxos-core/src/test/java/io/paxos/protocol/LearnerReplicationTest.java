@@ -46,8 +46,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A, B and C vote, D and E learn; what the voters make of the learners. Catches: a learner that is waited for, sent more than
- * it takes, or counted in a quorum (M5), one that is told later than it could be.
+ * A, B and C vote, D and E learn; what the voters make of the learners. Catches: a learner that is waited for, sent
+ * more than it takes, or counted in a quorum (M5), one that is told later than it could be.
  */
 class LearnerReplicationTest {
 

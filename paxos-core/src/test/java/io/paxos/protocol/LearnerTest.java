@@ -28,9 +28,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What is believed, what is written and what is handed out. Catches: a notice believed at another ballot (P5), slots handed
- * out around a hole, the mark written before the value it stands for, a fetched value that a restart would forget, a second
- * value for a slot swallowed.
+ * What is believed, what is written and what is handed out. Catches: a notice believed at another ballot (P5), slots
+ * handed out around a hole, the mark written before the value it stands for, a fetched value that a restart would
+ * forget, a second value for a slot swallowed.
  */
 class LearnerTest {
 
@@ -88,7 +88,7 @@ class LearnerTest {
         assertEquals(0, bench.votes.count());
     }
 
-    /** Fault case 22: C voted for w at ballot 1; x was chosen at ballot 2 by others. */
+    /** C voted for w at ballot 1; x was chosen at ballot 2 by others. */
     @Test
     void aNoticeAtAnotherBallotThanTheVotesIsNotBelieved() {
         for (Ballot voted : List.of(OLD, ballot(3, B), ballot(2, A), ballot(2, C))) {
@@ -242,7 +242,9 @@ class LearnerTest {
                 .of(out.toEffects());
     }
 
-    /** B knows slots 4 and 5, and 1 to 3 are in nobody's log. Nothing else is ever proposed: nobody would call 4 again. */
+    /**
+     * B knows slots 4 and 5, and 1 to 3 are in nobody's log. Nothing else is ever proposed: nobody would call 4 again.
+     */
     @Test
     void whatWasKnownAboveTheGapIsHandedOutWhenASnapshotClosesIt() {
         Proposal four = proposal(4, NEW, "four");

@@ -37,8 +37,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Leases, by the leader that counts on them and by the members that grant them (hazard P19). Catches: one counted from when it
- * was granted; not shrunk by the drift; kept over a pause or a hand-over; a grant that is forgotten, at a start too.
+ * Leases, by the leader that counts on them and by the members that grant them (hazard P19). Catches: one counted from
+ * when it was granted; not shrunk by the drift; kept over a pause or a hand-over; a grant that is forgotten, at a start
+ * too.
  */
 class LeasesTest {
 

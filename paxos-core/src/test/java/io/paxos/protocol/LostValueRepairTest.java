@@ -33,9 +33,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Values that this member's journal lost. Catches: a prefix that goes back, a hole that is served or proposed in, a value
- * taken that nobody asked for, a member without the value asked for ever in one step (hazards S9, S10, S14); a cluster that
- * stands still because the only one that knew a value chosen lost it and stays in office.
+ * Values that this member's journal lost. Catches: a prefix that goes back, a hole that is served or proposed in, a
+ * value taken that nobody asked for, a member without the value asked for ever in one step (hazards S9, S10, S14); a
+ * cluster that stands still because the only one that knew a value chosen lost it and stays in office.
  */
 class LostValueRepairTest {
 
@@ -125,8 +125,8 @@ class LostValueRepairTest {
     }
 
     /**
-     * B knows 1, has the vote of slot 3 like C, and stands. A knew 9 and lost 3. If A vouched for 9, B would fetch up to 9
-     * before it leads, from A alone, and A cannot give it 3.
+     * B knows 1, has the vote of slot 3 like C, and stands. A knew 9 and lost 3. If A vouched for 9, B would fetch up
+     * to 9 before it leads, from A alone, and A cannot give it 3.
      */
     @Test
     void aPromiseVouchesForNothingFromTheFirstHoleOn() {

@@ -15,7 +15,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.jspecify.annotations.Nullable;
 
-/** Lost slots, held against a plain set. Catches: ranges that overlap or touch and are kept apart, a range cut wrongly. */
+/**
+ * Lost slots, held against a plain set. Catches: ranges that overlap or touch and are kept apart, a range cut wrongly.
+ */
 class LostValuesTest {
 
     private static final long KNOWN = 30;
@@ -40,35 +42,35 @@ class LostValuesTest {
 
     @Property(tries = 500)
     void itIsTheSetOfLostSlots(@ForAll("changes") List<Change> changes) {
-        LostValues holes = new LostValues();
+        LostValues lostValues = new LostValues();
         TreeSet<Long> model = new TreeSet<>();
         for (Change each : changes) {
             switch (each.kind()) {
                 case LOST -> {
-                    holes.add(new SlotRange(each.first(), each.last()));
+                    lostValues.add(new SlotRange(each.first(), each.last()));
                     for (long slot = each.first(); slot <= each.last(); slot++) {
                         model.add(slot);
                     }
                 }
-                case FILLED -> assertEquals(model.remove(each.first()), holes.remove(each.first()));
+                case FILLED -> assertEquals(model.remove(each.first()), lostValues.remove(each.first()));
                 case FORGOTTEN -> {
-                    holes.removeUpTo(each.first());
+                    lostValues.removeUpTo(each.first());
                     model.headSet(each.first(), true).clear();
                 }
             }
-            assertSame(model, holes);
+            assertSame(model, lostValues);
         }
     }
 
-    private static void assertSame(NavigableSet<Long> model, LostValues holes) {
-        assertEquals(model.isEmpty(), holes.isEmpty());
-        assertEquals(lowestRun(model), holes.lowest());
+    private static void assertSame(NavigableSet<Long> model, LostValues lostValues) {
+        assertEquals(model.isEmpty(), lostValues.isEmpty());
+        assertEquals(lowestRun(model), lostValues.lowest());
         for (long slot = 1; slot <= KNOWN + 1; slot++) {
-            assertEquals(model.contains(slot), holes.contains(slot));
+            assertEquals(model.contains(slot), lostValues.contains(slot));
             Long next = model.ceiling(slot);
-            assertEquals(next == null ? 0 : next, holes.lowestFrom(slot));
+            assertEquals(next == null ? 0 : next, lostValues.lowestFrom(slot));
             Long missed = slot > KNOWN ? model.ceiling(1L) : next;
-            assertEquals(missed == null ? KNOWN : missed - 1, holes.servablePrefix(slot, KNOWN));
+            assertEquals(missed == null ? KNOWN : missed - 1, lostValues.servablePrefix(slot, KNOWN));
         }
     }
 

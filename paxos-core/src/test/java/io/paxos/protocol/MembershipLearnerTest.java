@@ -50,8 +50,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * D is a learner of A, B and C. Catches: one that votes, promises or stands, one that takes part in the founding, values
- * believed of nobody who saw them chosen, a word about values that are not on its disk.
+ * D is a learner of A, B and C. Catches: one that votes, promises or stands, one that takes part in the founding,
+ * values believed of nobody who saw them chosen, a word about values that are not on its disk.
  */
 class MembershipLearnerTest {
 

@@ -58,8 +58,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * C was wiped and comes back as another incarnation that follows. Catches: a vote, promise or canvass of it, one that is
- * counted, a founding adopted from who is no member, values believed that no member sent (S18).
+ * C was wiped and comes back as another incarnation that follows. Catches: a vote, promise or canvass of it, one that
+ * is counted, a founding adopted from who is no member, values believed that no member sent (S18).
  */
 class NonVotingReplicaTest {
 

@@ -14,8 +14,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What waits at the leader. Catches: a session's repetitions that each take a slot, so that the cluster is the slower the
- * longer it has been slow (hazard V4; the simulator made 818 slots of 202 operations); a repetition left out that was needed.
+ * What waits at the leader. Catches: a session's repetitions that each take a slot, so that the cluster is the slower
+ * the longer it has been slow (hazard V4; the simulator made 818 slots of 202 operations); a repetition left out that
+ * was needed.
  */
 class PendingCommandsTest {
 

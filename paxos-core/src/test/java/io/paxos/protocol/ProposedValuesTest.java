@@ -38,8 +38,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What phase 1 demands of a new leader, slot by slot, and the stamps. Catches, among others: the value rule preferring the
- * own vote (P1); a hole left open, or a no-op over a chosen value (P3).
+ * What phase 1 demands of a new leader, slot by slot, and the stamps. Catches, among others: the value rule preferring
+ * the own vote (P1); a hole left open, or a no-op over a chosen value (P3).
  */
 class ProposedValuesTest {
 

@@ -47,9 +47,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Phase 1 as its proposer sees it: attempts, reports and their pages, quorums, the ends of the ranges. Catches, among
- * others: prepares sent at once instead of after the writes (S5); the round taken from the own promise alone (S5, P8); an
- * attempt's nonce not compared (P2, P10). What a new leader proposes is in {@link ProposedValuesTest}, what becomes of one
- * that is refused in {@link RefusedLeaderTest}.
+ * others: prepares sent at once instead of after the writes (S5); the round taken from the own promise alone (S5, P8);
+ * an attempt's nonce not compared (P2, P10). What a new leader proposes is in {@link ProposedValuesTest}, what becomes
+ * of one that is refused in {@link RefusedLeaderTest}.
  */
 class ProposerTest {
 
@@ -133,7 +133,7 @@ class ProposerTest {
         assertNotEquals(first.attempt(), second.attempt());
     }
 
-    /** Fault case 19: it crashes between prepare and accept, and hears its old promises again. */
+    /** It crashes between prepare and accept, and hears its old promises again. */
     @Test
     void afterARestartTheOldPromisesOpenNothing() {
         Effects begun = a.stand(B);

@@ -26,8 +26,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Read points, step by step. Catches: a leader that answers before it has recovered (P4), or without a quorum; answers of an
- * earlier round counted, or those of one that promised somebody else (P20); a request that joins a round which began before it.
+ * Read points, step by step. Catches: a leader that answers before it has recovered (P4), or without a quorum; answers
+ * of an earlier round counted, or those of one that promised somebody else (P20); a request that joins a round which
+ * began before it.
  */
 class ReadRoundsTest {
 

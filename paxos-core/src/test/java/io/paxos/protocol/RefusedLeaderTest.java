@@ -114,8 +114,8 @@ class RefusedLeaderTest {
     }
 
     /**
-     * The accepts of slot 2 are lost and A's own vote is not forced yet when A stands again; B, C and D promise, so slot 2
-     * is free for a no-op. Were the command still held to have its place, its session would ask for it in vain.
+     * The accepts of slot 2 are lost and A's own vote is not forced yet when A stands again; B, C and D promise, so
+     * slot 2 is free for a no-op. Were the command still held to have its place, its session would ask for it in vain.
      */
     @Test
     void aCommandWhoseSlotWasLostWhileTheLeaderStoodAgainIsTakenAgain() {

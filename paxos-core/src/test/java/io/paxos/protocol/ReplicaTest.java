@@ -61,8 +61,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A replica as a whole: dead is dead, time goes one way, and the same events under the same seed give the same effects.
- * Catches: a step that goes on behind a violation, a draw from anything but the seed, iteration in hash order, any answer of
- * the acceptor in {@code sendNow} (S1).
+ * Catches: a step that goes on behind a violation, a draw from anything but the seed, iteration in hash order, any
+ * answer of the acceptor in {@code sendNow} (S1).
  */
 class ReplicaTest {
 

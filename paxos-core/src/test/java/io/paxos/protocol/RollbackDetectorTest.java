@@ -30,8 +30,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A directory put back from an older copy (S20): the others remember. Catches: memory that is not told at a start, a vote
- * that is asked for although the slot is chosen since, a promise counted that leaves out what was seen.
+ * A directory put back from an older copy (S20): the others remember. Catches: memory that is not told at a start, a
+ * vote that is asked for although the slot is chosen since, a promise counted that leaves out what was seen.
  */
 class RollbackDetectorTest {
 

@@ -55,9 +55,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Phase 2 of a leader, stepped through a whole replica. Catches: the own vote counted when it is cast (S6), votes of another
- * ballot, slot, stranger or repetition counted (P2, S7), more slots open than the window or α allow, a notice without its
- * ballot's slots, accepts repeated to those who voted, commands taken twice or reordered.
+ * Phase 2 of a leader, stepped through a whole replica. Catches: the own vote counted when it is cast (S6), votes of
+ * another ballot, slot, stranger or repetition counted (P2, S7), more slots open than the window or α allow, a notice
+ * without its ballot's slots, accepts repeated to those who voted, commands taken twice or reordered.
  */
 class SlotWindowTest {
 
@@ -245,7 +245,10 @@ class SlotWindowTest {
                 .of(freed);
     }
 
-    /** 4 KiB commands, 4,096 at once: more was under way than the transport holds for a peer, and what it dropped came 100 ms later. */
+    /**
+     * 4 KiB commands, 4,096 at once: more was under way than the transport holds for a peer, and what it dropped came
+     * 100 ms later.
+     */
     @Test
     void noMoreBytesAreUnderWayThanATransportHolds() {
         ProtocolLimits limits = new ProtocolLimits(64, 1_024, 1, 1 << 20, 1_024, 64, 64);
@@ -262,7 +265,10 @@ class SlotWindowTest {
     }
 
     /** A place that frees out of order is filled too, but never α above what is known chosen. */
-    /** Hazard V1: B and C choose without A's disk, and nobody else may lead. What waits for that disk is bounded all the same. */
+    /**
+     * Hazard V1: B and C choose without A's disk, and nobody else may lead. What waits for that disk is bounded all the
+     * same.
+     */
     @Test
     void aLeaderWhoseDiskIsBehindOpensNoSlotsUntilItKeepsUpAgain() {
         Stepper narrow = Stepper.of(memory(A, members(3)), TWO_OPEN);
@@ -318,8 +324,8 @@ class SlotWindowTest {
     }
 
     /**
-     * Simulator, seed 11: A's table of votes was full when it opened slot 2, so it cast none of its own there, and never
-     * tried again. C was down, so A's vote was needed, and the cluster stood still for good.
+     * Simulator, seed 11: A's table of votes was full when it opened slot 2, so it cast none of its own there, and
+     * never tried again. C was down, so A's vote was needed, and the cluster stood still for good.
      */
     @Test
     void anOwnVoteThatFoundNoRoomIsCastWhenThereIsSome() {
@@ -346,7 +352,7 @@ class SlotWindowTest {
         assertEquals(2, full.replica.status().knownChosen());
     }
 
-    /** Fault case 21 in small: eight slots, every pattern of holes, mixed ballots. */
+    /** Eight slots, every pattern of holes, mixed ballots. */
     @Test
     void everyHoleOfAWindowIsFilledAndNothingElseIsReplaced() {
         for (long pattern = 1; pattern < 256; pattern++) {
@@ -468,7 +474,10 @@ class SlotWindowTest {
         assertEquals(List.of(100L), repeatedWithin(150, mine, 7));
     }
 
-    /** How many milliseconds behind a command its accepts were repeated, until B voted; B and C confirm heartbeats meanwhile. */
+    /**
+     * How many milliseconds behind a command its accepts were repeated, until B voted; B and C confirm heartbeats
+     * meanwhile.
+     */
     private List<Long> repeatedWithin(long millis, Ballot mine, long slot) {
         a.submit(command(slot, "x"));
         List<Long> repeated = new ArrayList<>();

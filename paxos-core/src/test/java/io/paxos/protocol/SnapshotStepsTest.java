@@ -33,9 +33,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Floors and installs, as the core sees them. Catches: a floor that goes back or above what is known; a slot at or below a
- * floor proposed in, voted in, or handed out again; what stands above a snapshot taken for more than it is (hazards R1, R2,
- * S22; fault cases 23 and 41).
+ * Floors and installs, as the core sees them. Catches: a floor that goes back or above what is known; a slot at or
+ * below a floor proposed in, voted in, or handed out again; what stands above a snapshot taken for more than it is
+ * (hazards R1, R2, S22).
  */
 class SnapshotStepsTest {
 

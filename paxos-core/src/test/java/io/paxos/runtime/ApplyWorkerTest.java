@@ -38,9 +38,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Catches: a state machine that does not say that it is quick called on a thread that has other things to do; slots applied by
- * two threads at once, out of order, or left lying because each thread thought that another one would; a read or a capture on
- * a lent thread; anything applied behind what threw.
+ * Catches: a state machine that does not say that it is quick called on a thread that has other things to do; slots
+ * applied by two threads at once, out of order, or left lying because each thread thought that another one would; a
+ * read or a capture on a lent thread; anything applied behind what threw.
  */
 @Timeout(60)
 class ApplyWorkerTest {
@@ -52,7 +52,7 @@ class ApplyWorkerTest {
     private final StopSignal stop = new StopSignal();
     private final CoreInbox inbox = new CoreInbox(1_000, false, stop);
     private final Machine machine = new Machine();
-    private ApplyWorker applier;
+    private ApplyWorker applyWorker;
     private Thread applyThread;
 
     /** Keeps who applied what, and does on the way what the test wants. */
@@ -77,7 +77,7 @@ class ApplyWorkerTest {
         }
 
         @Override
-        public boolean isQuick() {
+        public boolean appliesQuickly() {
             return quick;
         }
     }
@@ -86,13 +86,14 @@ class ApplyWorkerTest {
         CallbackExecutor callbacks =
                 new CallbackExecutor("n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop);
         SnapshotStore store = SnapshotStore.open(new MemoryStorage());
-        SnapshotWorker keeper =
+        SnapshotWorker snapshotWorker =
                 new SnapshotWorker("n1", store, callbacks, inbox, stop, new DutyCycleThrottle(100, stop));
-        LogApplier sequence = new LogApplier(machine, OWN, BOOT);
-        applier = new ApplyWorker("n1", sequence, machine.isQuick(), keeper, inbox, stop, new NodeClock());
+        LogApplier logApplier = new LogApplier(machine, OWN, BOOT);
+        applyWorker = new ApplyWorker(
+                "n1", logApplier, machine.appliesQuickly(), snapshotWorker, inbox, stop, new NodeClock());
         applyThread = new Thread(() -> {
             try {
-                applier.run();
+                applyWorker.run();
             } catch (Throwable thrown) {
                 assertTrue(stop.isRequested(), "the node hears of it first");
             }
@@ -106,7 +107,7 @@ class ApplyWorkerTest {
     @AfterEach
     void end() throws InterruptedException {
         stop.close();
-        applier.close();
+        applyWorker.close();
         applyThread.join();
         assertFalse(machine.met.get(), "two threads applied at once");
     }
@@ -121,20 +122,20 @@ class ApplyWorkerTest {
 
     /** What a turn does, and then the thread that made it. */
     private void turn(ApplyTask... work) {
-        applier.enqueue(List.of(work));
-        applier.tryApplyHere();
+        applyWorker.enqueue(List.of(work));
+        applyWorker.tryApplyHere();
     }
 
     @Test
     void aQuickMachineIsCalledByTheThreadThatTurned() throws Exception {
         start();
         List<Boolean> knows = new ArrayList<>();
-        machine.onApply = entry -> knows.add(applier.isHeldByCurrentThread());
+        machine.onApply = entry -> knows.add(applyWorker.isHeldByCurrentThread());
         turn(slot(2, 5));
         assertEquals(List.of(5L), machine.sequences);
         assertSame(Thread.currentThread(), machine.lastBy);
         assertEquals(List.of(true), knows, "a close in here must not wait for the end of applying");
-        assertFalse(applier.isHeldByCurrentThread());
+        assertFalse(applyWorker.isHeldByCurrentThread());
     }
 
     @Test
@@ -161,7 +162,7 @@ class ApplyWorkerTest {
         List<Thread> lookedBy = new ArrayList<>();
         CountDownLatch looks = new CountDownLatch(1);
         CountDownLatch goesOn = new CountDownLatch(1);
-        applier.put(new ApplyTask.StatusLookup(OWN, BOOT, 1, fate -> {
+        applyWorker.put(new ApplyTask.StatusLookup(OWN, BOOT, 1, fate -> {
             lookedBy.add(Thread.currentThread());
             looks.countDown();
             try {
@@ -195,13 +196,13 @@ class ApplyWorkerTest {
                         int slot = next.incrementAndGet();
                         more = slot <= slots;
                         if (more) {
-                            applier.enqueue(List.of(slot(slot, slot % 1_000)));
+                            applyWorker.enqueue(List.of(slot(slot, slot % 1_000)));
                         }
                     }
                     if (chance.nextInt(50) == 0) {
-                        applier.put(new ApplyTask.StatusLookup(OWN, BOOT, 1, fate -> assertNotNull(fate)));
+                        applyWorker.put(new ApplyTask.StatusLookup(OWN, BOOT, 1, fate -> assertNotNull(fate)));
                     }
-                    applier.tryApplyHere();
+                    applyWorker.tryApplyHere();
                 }
             });
             lent.add(thread);
@@ -257,7 +258,7 @@ class ApplyWorkerTest {
         assertTrue(reason.reason().contains("slot 2 is not applied"), reason.reason());
         machine.onApply = entry -> {};
         turn(slot(3, 1));
-        applier.close();
+        applyWorker.close();
         applyThread.join();
         assertEquals(0, machine.count);
     }
@@ -280,7 +281,7 @@ class ApplyWorkerTest {
         lent.start();
         assertTrue(inside.await(30, TimeUnit.SECONDS));
         stop.close();
-        applier.close();
+        applyWorker.close();
         eventually("it waits for the lent thread", () -> applyThread.getState() == Thread.State.WAITING);
         assertTrue(applyThread.isAlive());
         goesOn.countDown();

@@ -32,8 +32,8 @@ class CoreInboxTest {
     }
 
     /**
-     * Simulator, seed 490: a page of values that is as long as the inbox, with its headers longer, was dropped each time it
-     * came, and its receiver never caught up.
+     * Simulator, seed 490: a page of values that is as long as the inbox, with its headers longer, was dropped each
+     * time it came, and its receiver never caught up.
      */
     @Test
     void aFrameLongerThanTheBoundIsTakenWhenNothingElseWaits() {

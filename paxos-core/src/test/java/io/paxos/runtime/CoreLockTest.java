@@ -26,9 +26,9 @@ class CoreLockTest {
     private final CoreInbox inbox = new CoreInbox(1_000, false, stop);
 
     private CoreLock turnstile(CoreLock.Iteration turn) {
-        CoreLock turnstile = new CoreLock(inbox, stop, turn, () -> {});
-        inbox.setCoreLock(turnstile);
-        return turnstile;
+        CoreLock coreLock = new CoreLock(inbox, stop, turn, () -> {});
+        inbox.setCoreLock(coreLock);
+        return coreLock;
     }
 
     @Test
@@ -42,7 +42,9 @@ class CoreLockTest {
         assertEquals(List.of(Thread.currentThread()), turnedBy);
     }
 
-    /** Threads bring things in as fast as they can and wake nobody: whatever they brought is taken, by one at a time. */
+    /**
+     * Threads bring things in as fast as they can and wake nobody: whatever they brought is taken, by one at a time.
+     */
     @Test
     void nothingIsLeftLyingAndTurnsNeverMeet() throws Exception {
         int threads = 4;
@@ -50,7 +52,7 @@ class CoreLockTest {
         AtomicInteger inside = new AtomicInteger();
         AtomicBoolean met = new AtomicBoolean();
         AtomicInteger taken = new AtomicInteger();
-        CoreLock turnstile = turnstile(mayWait -> {
+        CoreLock coreLock = turnstile(mayWait -> {
             met.compareAndSet(false, inside.incrementAndGet() != 1);
             taken.addAndGet(inbox.poll().size());
             inside.decrementAndGet();
@@ -59,7 +61,7 @@ class CoreLockTest {
         Thread core = new Thread(() -> {
             while (!over.get()) {
                 inbox.await(TimeUnit.SECONDS.toNanos(30)); // no tick helps: it turns only when it is woken
-                turnstile.runWhenFree();
+                coreLock.runWhenFree();
             }
         });
         core.start();
@@ -114,7 +116,7 @@ class CoreLockTest {
     @Test
     void aCoreThatThrewIsTurnedNoMore() {
         AtomicInteger turns = new AtomicInteger();
-        CoreLock turnstile = turnstile(mayWait -> {
+        CoreLock coreLock = turnstile(mayWait -> {
             turns.incrementAndGet();
             throw new IllegalStateException("bug");
         });
@@ -122,7 +124,7 @@ class CoreLockTest {
         inbox.putAndRun(SOMETHING);
         assertEquals(1, turns.get());
         assertNotNull(stop.reason());
-        assertFalse(turnstile.isHeldByCurrentThread());
+        assertFalse(coreLock.isHeldByCurrentThread());
     }
 
     /** B throws inside while the core's thread waits outside: it may not go on with what B left half done. */
@@ -131,7 +133,7 @@ class CoreLockTest {
         CountDownLatch inside = new CountDownLatch(1);
         CountDownLatch throwsNow = new CountDownLatch(1);
         AtomicInteger turns = new AtomicInteger();
-        CoreLock turnstile = turnstile(mayWait -> {
+        CoreLock coreLock = turnstile(mayWait -> {
             turns.incrementAndGet();
             inside.countDown();
             assertTrue(throwsNow.await(30, TimeUnit.SECONDS));
@@ -140,7 +142,7 @@ class CoreLockTest {
         Thread in = new Thread(() -> inbox.putAndRun(SOMETHING));
         in.start();
         assertTrue(inside.await(30, TimeUnit.SECONDS));
-        Thread core = new Thread(turnstile::runWhenFree);
+        Thread core = new Thread(coreLock::runWhenFree);
         core.start();
         eventually("the core's thread waits outside", () -> core.getState() == Thread.State.WAITING);
         throwsNow.countDown();
@@ -154,7 +156,7 @@ class CoreLockTest {
         CountDownLatch inside = new CountDownLatch(1);
         CountDownLatch leaves = new CountDownLatch(1);
         AtomicInteger turns = new AtomicInteger();
-        CoreLock turnstile = turnstile(mayWait -> {
+        CoreLock coreLock = turnstile(mayWait -> {
             turns.incrementAndGet();
             inbox.poll();
             inside.countDown();
@@ -165,7 +167,7 @@ class CoreLockTest {
         assertTrue(inside.await(30, TimeUnit.SECONDS));
         CountDownLatch closed = new CountDownLatch(1);
         Thread closer = new Thread(() -> {
-            turnstile.closePermanently();
+            coreLock.closePermanently();
             closed.countDown();
         });
         closer.start();

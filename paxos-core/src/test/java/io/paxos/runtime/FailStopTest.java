@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Fault case 56, hazard V7: whatever is thrown, wherever: within a second no frame leaves any more, every caller is told,
+ * Hazard V7: whatever is thrown, wherever: within a second no frame leaves any more, every caller is told,
  * the listener is told once, and the node stays dead.
  */
 @Timeout(60)

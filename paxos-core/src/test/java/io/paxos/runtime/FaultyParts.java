@@ -35,7 +35,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/** The parts of one node over a journal in memory, any of which throws when it is told to, and which count what they saw. */
+/**
+ * The parts of one node over a journal in memory, any of which throws when it is told to, and which count what they
+ * saw.
+ */
 final class FaultyParts implements Journal, Transport, Application, RuntimeListener {
 
     /** Where to throw. */

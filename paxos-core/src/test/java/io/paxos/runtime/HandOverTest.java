@@ -25,7 +25,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Three running nodes in one process, with disks that hang when they are told to: leadership moves, and nothing is lost. */
+/**
+ * Three running nodes in one process, with disks that hang when they are told to: leadership moves, and nothing is
+ * lost.
+ */
 @Timeout(120)
 class HandOverTest {
 

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Whether a thread may append itself depends on how long appends took by the clock, and so on what else the machine does: where a
- * test needs such a thread, it tries until there is one.
+ * Whether a thread may append itself depends on how long appends took by the clock, and so on what else the machine
+ * does: where a test needs such a thread, it tries until there is one.
  */
 @Timeout(60)
 class JournalWriterTest {
@@ -324,7 +324,7 @@ class JournalWriterTest {
         turnUntilOneAppendsItself();
         int before = (int) sequence;
         AtomicInteger taken = new AtomicInteger(before);
-        CoreLock turnstile = new CoreLock(
+        CoreLock coreLock = new CoreLock(
                 inbox,
                 stop,
                 mayWait -> {
@@ -339,11 +339,11 @@ class JournalWriterTest {
                     }
                 },
                 writer::appendReserved);
-        inbox.setCoreLock(turnstile);
+        inbox.setCoreLock(coreLock);
         Thread core = new Thread(() -> {
             while (!stop.isRequested()) {
                 inbox.await(TimeUnit.MILLISECONDS.toNanos(2));
-                turnstile.runWhenFree();
+                coreLock.runWhenFree();
             }
         });
         core.start();
@@ -352,7 +352,7 @@ class JournalWriterTest {
             Thread bringer = new Thread(() -> {
                 for (int k = 0; k < each; k++) {
                     inbox.putWithoutWakeup(SOMETHING);
-                    turnstile.tryRun(true);
+                    coreLock.tryRun(true);
                 }
             });
             lent.add(bringer);

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A journal that keeps nothing but what was done with it and by whom; it hangs and throws for one thread when it is told to. */
+/**
+ * A journal that keeps nothing but what was done with it and by whom; it hangs and throws for one thread when it is
+ * told to.
+ */
 final class RecordingJournal implements Journal {
 
     /**

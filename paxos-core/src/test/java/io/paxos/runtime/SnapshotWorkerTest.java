@@ -23,8 +23,8 @@ class SnapshotWorkerTest {
     Path directory;
 
     /**
-     * A sends half of a snapshot and dies; B has a newer one. The half of A's was still open, and the thread that stores
-     * snapshots died of beginning with B's.
+     * A sends half of a snapshot and dies; B has a newer one. The half of A's was still open, and the thread that
+     * stores snapshots died of beginning with B's.
      */
     @Test
     void aTransferThatIsGivenUpMakesRoomForTheNext() throws IOException, InterruptedException {
@@ -32,22 +32,22 @@ class SnapshotWorkerTest {
         CoreInbox inbox = new CoreInbox(1_000, false, stop);
         CallbackExecutor callbacks = new CallbackExecutor("n1", null, 100, new NodeListenerOfNothing(), stop);
         SnapshotStore store = SnapshotStore.open(new FileStorage(directory));
-        SnapshotWorker keeper =
+        SnapshotWorker snapshotWorker =
                 new SnapshotWorker("n1", store, callbacks, inbox, stop, new DutyCycleThrottle(100, stop));
         SnapshotId first = new SnapshotId(10, 5_000, 1);
         SnapshotId second = new SnapshotId(20, 6_000, 2);
-        keeper.receive(first);
-        keeper.store(first, 0, Value.of(new byte[10]));
-        keeper.receive(second);
-        keeper.store(first, 10, Value.of(new byte[10])); // late, and of the wrong one
-        keeper.receive(first);
-        keeper.stopReceiving();
-        keeper.store(first, 20, Value.of(new byte[10])); // not answered: its file is closed
-        keeper.receive(first);
+        snapshotWorker.receive(first);
+        snapshotWorker.store(first, 0, Value.of(new byte[10]));
+        snapshotWorker.receive(second);
+        snapshotWorker.store(first, 10, Value.of(new byte[10])); // late, and of the wrong one
+        snapshotWorker.receive(first);
+        snapshotWorker.stopReceiving();
+        snapshotWorker.store(first, 20, Value.of(new byte[10])); // not answered: its file is closed
+        snapshotWorker.receive(first);
         AtomicReference<Throwable> thrown = new AtomicReference<>();
         Thread thread = new Thread(() -> {
             try {
-                keeper.run();
+                snapshotWorker.run();
             } catch (Throwable died) {
                 thrown.set(died);
             }
@@ -59,7 +59,7 @@ class SnapshotWorkerTest {
             answers += inbox.poll().size();
         }
         stop.close();
-        keeper.close();
+        snapshotWorker.close();
         thread.join();
         assertNull(thrown.get());
         assertEquals(5, answers);

@@ -168,7 +168,9 @@ class SessionTableTest {
         assertEquals(Long.MAX_VALUE, table.nothingExpiresBeforeMillis());
     }
 
-    /** Were a late copy of the opening to open it again, late copies of its commands would take effect a second time. */
+    /**
+     * Were a late copy of the opening to open it again, late copies of its commands would take effect a second time.
+     */
     @Test
     void anExpiredSessionIsNotOpenedAgainByALateCopyOfItsOpening() {
         judgeAt(1_000, openClient(1_000, 7));

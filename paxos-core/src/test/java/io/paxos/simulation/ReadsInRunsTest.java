@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads in whole runs: never old within the declared drift of clocks; beyond it old ones are found, or the checks were blind. */
+/**
+ * Reads in whole runs: never old within the declared drift of clocks; beyond it old ones are found, or the checks were
+ * blind.
+ */
 class ReadsInRunsTest {
 
     private static final int SEEDS_MAX = 300;
@@ -42,7 +45,7 @@ class ReadsInRunsTest {
         }
     }
 
-    /** Fault case 37: the proof that an old read would be seen. */
+    /** The proof that an old read would be seen. */
     @Test
     void beyondTheDeclaredDriftALeasedReadIsOldSoonerOrLater() {
         for (long seed = 1; seed <= SEEDS_MAX; seed++) {

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * A cluster with snapshots and clients to which a test, and not chance, does what it wants. All properties are judged, as in any
- * other run.
+ * A cluster with snapshots and clients to which a test, and not chance, does what it wants. All properties are judged,
+ * as in any other run.
  */
 final class Scene {
 
     private static final long SLICE_MICROS = 5_000;
 
-    final VirtualTimeScheduler world;
+    final VirtualTimeScheduler scheduler;
     final RunConfig config;
     final EventRecorder recorder;
     final SimulatedCluster cluster;
@@ -30,10 +30,10 @@ final class Scene {
     Scene(long seed, SimulationOptions options, Workload<?, ?, ?> workload, Property... more) {
         List<Property> properties = new ArrayList<>(Properties.all());
         properties.addAll(List.of(more));
-        world = new VirtualTimeScheduler(seed);
-        config = new RunConfig(options, world.newRandom(), world.randomApart("config"));
-        recorder = new EventRecorder(world, new Trace(0), new Judges(properties));
-        cluster = new SimulatedCluster(world, recorder, config, workload::newStateMachine);
+        scheduler = new VirtualTimeScheduler(seed);
+        config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"));
+        recorder = new EventRecorder(scheduler, new Trace(0), new Judges(properties));
+        cluster = new SimulatedCluster(scheduler, recorder, config, workload::newStateMachine);
         clients = new SimulatedClients<>(cluster, workload);
         List<MemberId> voters = new ArrayList<>();
         List<NodeId> learners = new ArrayList<>();
@@ -60,10 +60,10 @@ final class Scene {
 
     /** Until that is so, or for so long. */
     boolean runUntil(BooleanSupplier condition, long millisMax) {
-        long deadline = world.nowMicros() + 1_000 * millisMax;
-        while (world.nowMicros() < deadline && !recorder.hasViolation() && !condition.getAsBoolean()) {
-            long slice = world.nowMicros() + SLICE_MICROS;
-            while (!recorder.hasViolation() && world.runNext(slice)) {}
+        long deadline = scheduler.nowMicros() + 1_000 * millisMax;
+        while (scheduler.nowMicros() < deadline && !recorder.hasViolation() && !condition.getAsBoolean()) {
+            long slice = scheduler.nowMicros() + SLICE_MICROS;
+            while (!recorder.hasViolation() && scheduler.runNext(slice)) {}
             for (SimulatedNode each : cluster.nodes()) {
                 SimulatedProcess process = each.process();
                 if (process != null) {
@@ -84,15 +84,17 @@ final class Scene {
                 });
     }
 
-    /** Everything is well from now on: all become equal, and every property holds. Returns what does not, or nothing. */
+    /**
+     * Everything is well from now on: all become equal, and every property holds. Returns what does not, or nothing.
+     */
     String endedBy(long millisMax) {
-        recorder.record(new TraceEvent.FaultsEnded(world.nowMicros()));
+        recorder.record(new TraceEvent.FaultsEnded(scheduler.nowMicros()));
         clients.endFaults();
         cluster.nodes().forEach(SimulatedNode::start);
         runUntil(() -> clients.isDone() && clients.hasProgressed() && isEqual(), millisMax);
         List<NodeId> all = new ArrayList<>();
         cluster.nodes().forEach(each -> all.add(each.id()));
-        recorder.record(new TraceEvent.RunEnded(world.nowMicros(), all));
+        recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), all));
         Judges.Violation violation = recorder.judges().violation();
         return violation == null ? "" : violation.toString();
     }

@@ -15,7 +15,9 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What a disk does to bytes at rest and to reads. Catches: damage that changes nothing, or that a torn tail explains. */
+/**
+ * What a disk does to bytes at rest and to reads. Catches: damage that changes nothing, or that a torn tail explains.
+ */
 class SimulatedDiskTest {
 
     private static final int SECTOR = SimulatedDisk.SECTOR_BYTES;

@@ -51,7 +51,10 @@ class SimulationTest {
         assertEquals(Map.of(), bad);
     }
 
-    /** One client that asks for thousands of things is answered forty times a second; the nodes are compared when it stopped. */
+    /**
+     * One client that asks for thousands of things is answered forty times a second; the nodes are compared when it
+     * stopped.
+     */
     @Test
     void aLoadThatOutlastsTheTimeIsCutOffBeforeTheNodesAreCompared() {
         SimulationOptions options = SimulationOptions.DEFAULT

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A node loses power at the n-th call to its disk, for every n, in each step of writing, receiving and installing a snapshot and
- * of trimming behind it; it starts again, and has the state that the others have (hazards R2 and R5, fault cases 3 and 41). What
+ * A node loses power at the n-th call to its disk, for every n, in each step of writing, receiving and installing a
+ * snapshot and of trimming behind it; it starts again, and has the state that the others have (hazards R2 and R5). What
  * {@code SnapshotCrashTest} shows of the files, this shows of the whole node.
  */
 class SnapshotCrashPointsTest {
@@ -34,7 +34,7 @@ class SnapshotCrashPointsTest {
             assertTrue(seed < 100, "no seed installs");
             CrashPoint write = new CrashPoint(Step.WRITE, STEPS, Integer.MAX_VALUE);
             Scene scene = scene(write);
-            installs = scene.cluster.tally().installed > 0 && write.isMet();
+            installs = scene.cluster.snapshotCounters().installed > 0 && write.isMet();
         }
     }
 

@@ -64,12 +64,12 @@ class SnapshotScenesTest {
             scene.runMillis(1_000);
             assertEquals("", scene.endedBy(30_000), "seed " + seed);
             together += fetching.together ? 1 : 0;
-            installed += scene.cluster.tally().installed;
+            installed += scene.cluster.snapshotCounters().installed;
         }
         assertTrue(together >= 2 && installed >= 6, together + " runs with two at once, installed " + installed);
     }
 
-    /** Fault case 44: the others take snapshots and trim all the time, and the links are slow; the node gets there under load. */
+    /** The others take snapshots and trim all the time, and the links are slow; the node gets there under load. */
     @Test
     void aSlowLinkCatchesUpWhileTheOthersTrim() {
         int underLoad = 0;
@@ -83,19 +83,24 @@ class SnapshotScenesTest {
             scene.cluster.conditions().linkQueueBytesMax = 20_000;
             scene.node(3).start();
             scene.runUntil(() -> scene.node(3).isUp(), 100);
-            long before = scene.cluster.tally().installed;
+            long before = scene.cluster.snapshotCounters().installed;
             boolean caughtUp = scene.runUntil(
-                    () -> scene.cluster.tally().installed > before && scene.isEqual() && !scene.clients.isDone(),
+                    () -> scene.cluster.snapshotCounters().installed > before
+                            && scene.isEqual()
+                            && !scene.clients.isDone(),
                     1_500);
             underLoad += caughtUp ? 1 : 0;
             scene.cluster.conditions().clear();
             assertEquals("", scene.endedBy(30_000), "seed " + seed);
-            installed += scene.cluster.tally().installed;
+            installed += scene.cluster.snapshotCounters().installed;
         }
         assertTrue(underLoad >= 2 && installed >= 4, underLoad + " caught up under load, installed " + installed);
     }
 
-    /** A voter that lost its snapshots, but not its log above the floor: it votes, is never empty, and fetches the state. */
+    /**
+     * A voter that lost its snapshots, but not its log above the floor: it votes, is never empty, and fetches the
+     * state.
+     */
     @Test
     void aVoterWhoseSnapshotsAreGoneFetchesTheStateAndKeepsItsVotes() {
         int fetched = 0;
@@ -110,7 +115,7 @@ class SnapshotScenesTest {
             assertTrue(node.isUp(), "seed " + seed);
             scene.runMillis(1_000);
             assertEquals("", scene.endedBy(30_000), "seed " + seed);
-            fetched += gone && scene.cluster.tally().installed > 0 ? 1 : 0;
+            fetched += gone && scene.cluster.snapshotCounters().installed > 0 ? 1 : 0;
         }
         assertTrue(fetched >= 4, "fetched in " + fetched + " runs");
     }

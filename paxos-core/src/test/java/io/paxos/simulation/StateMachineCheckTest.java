@@ -89,7 +89,10 @@ class StateMachineCheckTest {
         }
     }
 
-    /** Counts what it was given, by amount; says how often it saw one. The ways to get snapshots wrong are its subclasses. */
+    /**
+     * Counts what it was given, by amount; says how often it saw one. The ways to get snapshots wrong are its
+     * subclasses.
+     */
     private static class Tally implements StateMachine {
         final Map<Long, Long> seen = new TreeMap<>();
 

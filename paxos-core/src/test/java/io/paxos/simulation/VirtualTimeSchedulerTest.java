@@ -17,43 +17,43 @@ class VirtualTimeSchedulerTest {
     @Test
     void thingsAreDoneInTheOrderOfTimeThenInWhichTheyWereScheduled() {
         SplittableRandom random = new SplittableRandom(7);
-        VirtualTimeScheduler world = new VirtualTimeScheduler(1);
+        VirtualTimeScheduler scheduler = new VirtualTimeScheduler(1);
         List<Done> wanted = new ArrayList<>();
         List<Done> done = new ArrayList<>();
         for (int number = 0; number < 5_000; number++) {
             Done each = new Done(random.nextLong(0, 500), number);
             wanted.add(each);
-            world.at(each.atMicros, () -> done.add(new Done(world.nowMicros(), each.number)));
+            scheduler.at(each.atMicros, () -> done.add(new Done(scheduler.nowMicros(), each.number)));
         }
         wanted.sort(Comparator.comparingLong(Done::atMicros));
-        runAll(world, 1_000);
+        runAll(scheduler, 1_000);
         assertEquals(wanted, done);
     }
 
     @Test
     void whatIsDoneMaySchedule() {
-        VirtualTimeScheduler world = new VirtualTimeScheduler(1);
+        VirtualTimeScheduler scheduler = new VirtualTimeScheduler(1);
         List<String> done = new ArrayList<>();
-        world.at(10, () -> {
+        scheduler.at(10, () -> {
             done.add("first");
-            world.after(0, () -> done.add("now, behind the others"));
-            world.at(3, () -> done.add("past, so now"));
-            world.after(5, () -> done.add("later"));
+            scheduler.after(0, () -> done.add("now, behind the others"));
+            scheduler.at(3, () -> done.add("past, so now"));
+            scheduler.after(5, () -> done.add("later"));
         });
-        world.at(10, () -> done.add("second"));
-        runAll(world, 12);
+        scheduler.at(10, () -> done.add("second"));
+        runAll(scheduler, 12);
         assertEquals(List.of("first", "second", "now, behind the others", "past, so now"), done);
-        assertEquals(12, world.nowMicros());
-        runAll(world, 15);
+        assertEquals(12, scheduler.nowMicros());
+        runAll(scheduler, 15);
         assertEquals("later", done.get(4));
-        assertFalse(world.runNext(1_000));
-        assertEquals(1_000, world.nowMicros());
+        assertFalse(scheduler.runNext(1_000));
+        assertEquals(1_000, scheduler.nowMicros());
     }
 
-    private static void runAll(VirtualTimeScheduler world, long untilMicros) {
+    private static void runAll(VirtualTimeScheduler scheduler, long untilMicros) {
         boolean ran = true;
         while (ran) {
-            ran = world.runNext(untilMicros);
+            ran = scheduler.runNext(untilMicros);
         }
     }
 }

@@ -200,7 +200,9 @@ final class IncomingSnapshotTest {
         assertNothingHappened();
     }
 
-    /** Hazard S12: what was received reads as whole, and a force that only forces what is dirty would keep none of it. */
+    /**
+     * Hazard S12: what was received reads as whole, and a force that only forces what is dirty would keep none of it.
+     */
     @Test
     void aPartOfAProcessWhoseForceFailedIsWrittenAgain() throws IOException {
         IncomingSnapshot incoming = store.receive(id);

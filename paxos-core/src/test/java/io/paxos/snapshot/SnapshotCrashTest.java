@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Slot 30 is written, or received, where 10 and 20 are: whatever call fails, and wherever the process or the power goes,
- * there is 20 or 30 afterwards, whole (fault cases 11 and 43, hazard S16).
+ * Slot 30 is written, or received, where 10 and 20 are: whatever call fails, and wherever the process or the power
+ * goes, there is 20 or 30 afterwards, whole (hazard S16).
  */
 final class SnapshotCrashTest {
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Fault case 43 and hazard R5: whatever happens to a file, it is found, and the one before it is used. */
+/** Hazard R5: whatever happens to a file, it is found, and the one before it is used. */
 final class SnapshotDamageTest {
 
     private static final String FIRST = SnapshotFileNames.snap(10);

@@ -110,7 +110,9 @@ final class SnapshotSamples {
         }
     }
 
-    /** Opens the directory as a start does and reads what is the newest; 0 if there is nothing. Nothing may be damaged. */
+    /**
+     * Opens the directory as a start does and reads what is the newest; 0 if there is nothing. Nothing may be damaged.
+     */
     static long newestSlot(Storage storage) throws IOException {
         SnapshotStore store = SnapshotStore.open(storage);
         NewestSnapshot newest = store.newest();

@@ -37,9 +37,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What {@link Transport} promises, as a test. Whoever writes a transport extends this class and says, in {@link #newWorld}, how
- * transports of that kind are made. Order is not promised, and neither is delivery; but what this test sends again and again
- * over a whole network must arrive before a deadline.
+ * What {@link Transport} promises, as a test. Whoever writes a transport extends this class and says, in
+ * {@link #newWorld}, how transports of that kind are made. Order is not promised, and neither is delivery; but what
+ * this test sends again and again over a whole network must arrive before a deadline.
  */
 public abstract class TransportContract {
 
@@ -59,7 +59,9 @@ public abstract class TransportContract {
     /** Transports of one kind that find each other. */
     public interface World {
 
-        /** A transport for that node, not started, that knows the nodes n1 to n5. A node that restarts gets a new one. */
+        /**
+         * A transport for that node, not started, that knows the nodes n1 to n5. A node that restarts gets a new one.
+         */
         Transport transport(NodeId node);
 
         /** What the message must name when the node's address is taken. */
@@ -72,12 +74,15 @@ public abstract class TransportContract {
         int frameBytesMax();
 
         /**
-         * Whether a receiver that hangs, as it must not, holds up its own node alone. Not so where the sender's thread calls
-         * it.
+         * Whether a receiver that hangs, as it must not, holds up its own node alone. Not so where the sender's thread
+         * calls it.
          */
         boolean survivesHangingReceivers();
 
-        /** Most bytes that can be on their way to a peer that takes none: the peer's budget and whatever the system holds. */
+        /**
+         * Most bytes that can be on their way to a peer that takes none: the peer's budget and whatever the system
+         * holds.
+         */
         long inFlightBytesMax();
     }
 

@@ -30,8 +30,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * One append of the vote for one slot, whose batch holds commands of 256 bytes, with segments that are used over and over. The
- * directory is under {@code java.io.tmpdir}, which should be on the disk that is meant.
+ * One append of the vote for one slot, whose batch holds commands of 256 bytes, with segments that are used over and
+ * over. The directory is under {@code java.io.tmpdir}, which should be on the disk that is meant.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

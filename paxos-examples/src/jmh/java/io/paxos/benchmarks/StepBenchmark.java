@@ -21,7 +21,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** All steps that a slot takes in the pure core, on a leader and on a follower; its batch holds commands of 256 bytes. */
+/**
+ * All steps that a slot takes in the pure core, on a leader and on a follower; its batch holds commands of 256 bytes.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -54,7 +56,10 @@ public class StepBenchmark {
         value = Sample.value(commands, BYTES);
     }
 
-    /** Commands are submitted, and proposed in one slot; the leader's vote is forced; a follower's arrives, and the slot is chosen. */
+    /**
+     * Commands are submitted, and proposed in one slot; the leader's vote is forced; a follower's arrives, and the slot
+     * is chosen.
+     */
     @Benchmark
     public Effects leader() {
         Effects proposed = leader.step(new Event.CommandsSubmitted(Sample.commands(sequence, commands, payload)));

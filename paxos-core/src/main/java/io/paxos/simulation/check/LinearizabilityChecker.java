@@ -84,7 +84,8 @@ public final class LinearizabilityChecker<S, I, O> {
     /**
      * Returns a copy whose search ends undecided when the supplier returns true.
      *
-     * @param supplier called on the checking thread, before each key and every {@value LinearizationSearch#STEPS_PER_POLL} steps
+     * @param supplier called on the checking thread, before each key and every
+     *     {@value LinearizationSearch#STEPS_PER_POLL} steps
      */
     public LinearizabilityChecker<S, I, O> cancelledWhen(BooleanSupplier supplier) {
         return new LinearizabilityChecker<>(

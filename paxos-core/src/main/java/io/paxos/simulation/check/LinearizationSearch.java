@@ -96,7 +96,7 @@ final class LinearizationSearch<S, I, O> {
                 0,
                 BitSets.none(table.bitCount()),
                 BitSets.none(table.openCount()),
-                pruner.plain(model.initial()));
+                pruner.representativeOf(model.initial()));
         Frame<S> top = settle(start);
         Frame<S> deepest = top;
         visit(top);
@@ -150,7 +150,7 @@ final class LinearizationSearch<S, I, O> {
         if (next == null) {
             return null;
         }
-        S plain = pruner.plain(next);
+        S plain = pruner.representativeOf(next);
         long[] placed = BitSets.with(frame.placed, bitIndex);
         return pruner.isDeadEnd(frame.state, plain, frame.explained, placed)
                 ? null
@@ -166,7 +166,7 @@ final class LinearizationSearch<S, I, O> {
         if (next == null) {
             return null;
         }
-        S plain = pruner.plain(next);
+        S plain = pruner.representativeOf(next);
         return plain.equals(frame.state) || pruner.isDeadEnd(frame.state, plain, frame.explained, frame.placed)
                 ? null
                 : settle(new Frame<>(

@@ -149,7 +149,7 @@ final class SearchPruner<S, I, O> {
     }
 
     /** Returns the representative of all states that no operation can distinguish from this one. */
-    S plain(S state) {
+    S representativeOf(S state) {
         return representative != null && isUnobserved(state) ? representative : state;
     }
 

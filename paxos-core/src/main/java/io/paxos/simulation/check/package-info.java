@@ -8,7 +8,7 @@
  *   History ──▶ LinearizabilityChecker ◀── Model                    ClientOracle ──▶ one ClientRule each:
  *                 │ one key at a time        Register, CasRegister,                  NoPhantomValues
  *                 ▼                          Counter, AppendList,                    OneEffectPerIdentity
- *               LinearizationSearch                    KeyValue of any of them                 MonotoneReads
+ *               LinearizationSearch          KeyValue of any of them                 MonotoneReads
  *                 │                                                                  ReadYourWrites
  *                 ▼                                                                     │
  *   Verdict: Linearizable (an order), NotLinearizable (where it breaks),                ▼

@@ -22,13 +22,13 @@ final class Legend {
     /** Returns the CSS rules for all message types. */
     static String colours() {
         StringBuilder style = new StringBuilder();
-        for (MessageStyle look : MessageStyle.values()) {
-            String name = ".k-" + look.title();
-            style.append(name).append(" path { stroke: ").append(look.colour()).append("; fill: none; }\n");
-            style.append(name).append(" text { fill: ").append(look.colour()).append("; }\n");
+        for (MessageStyle kind : MessageStyle.values()) {
+            String name = ".k-" + kind.title();
+            style.append(name).append(" path { stroke: ").append(kind.colour()).append("; fill: none; }\n");
+            style.append(name).append(" text { fill: ").append(kind.colour()).append("; }\n");
             style.append(name)
                     .append(" .head { marker-end: url(#h-")
-                    .append(look.title())
+                    .append(kind.title())
                     .append("); }\n");
             style.append(name).append(" .cross { stroke: #e00020; }\n");
         }

@@ -58,9 +58,9 @@ enum MessageStyle {
     }
 
     static MessageStyle of(Message message) {
-        for (MessageStyle look : values()) {
-            if (look.type == message.getClass()) {
-                return look;
+        for (MessageStyle style : values()) {
+            if (style.type == message.getClass()) {
+                return style;
             }
         }
         throw new IllegalArgumentException("no style for a message of " + message.getClass());

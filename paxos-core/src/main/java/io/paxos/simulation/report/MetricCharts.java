@@ -23,9 +23,9 @@ final class MetricCharts {
     private final long lastMicros;
     private final EventTimeline drawn;
 
-    MetricCharts(FigureCounters tally, EventTimeline drawn) {
-        this.points = tally.curve(POINTS_MAX);
-        this.lastMicros = Math.max(1, tally.lastMicros());
+    MetricCharts(FigureCounters counters, EventTimeline drawn) {
+        this.points = counters.curve(POINTS_MAX);
+        this.lastMicros = Math.max(1, counters.lastMicros());
         this.drawn = drawn;
     }
 
@@ -48,8 +48,8 @@ final class MetricCharts {
         out.close().newLine();
     }
 
-    private void chart(Markup out, String title, double fixedMost, List<Line> lines) {
-        double most = fixedMost;
+    private void chart(Markup out, String title, double fixedMax, List<Line> lines) {
+        double most = fixedMax;
         if (Double.isNaN(most)) {
             most = 0;
             for (Line line : lines) {

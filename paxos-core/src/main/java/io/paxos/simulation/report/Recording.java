@@ -77,7 +77,7 @@ public final class Recording implements Property {
         return figures.whole();
     }
 
-    FigureCounters tally() {
+    FigureCounters counters() {
         return figures;
     }
 

@@ -136,7 +136,7 @@ public final class RunReport {
         out.open("body");
         head(out, window);
         figures(out);
-        new MetricCharts(recording.tally(), timeline).draw(out);
+        new MetricCharts(recording.counters(), timeline).draw(out);
         legend(out, timeline);
         notice(out, window, timeline);
         out.open("div", "id", "lanes").raw(diagram.header()).close().newLine();
@@ -238,14 +238,14 @@ public final class RunReport {
         String family = "";
         List<MessageStyle> looks = new ArrayList<>(counts.keySet());
         List<String> families = looks.stream().map(MessageStyle::family).toList();
-        looks.sort(Comparator.comparingInt(look -> families.indexOf(look.family())));
-        for (MessageStyle look : looks) {
-            if (!look.family().equals(family)) {
+        looks.sort(Comparator.comparingInt(style -> families.indexOf(style.family())));
+        for (MessageStyle style : looks) {
+            if (!style.family().equals(family)) {
                 out.raw(family.isEmpty() ? "" : "</span>").raw("<span class=\"family\">");
-                family = look.family();
+                family = style.family();
                 out.element("b", family);
             }
-            Legend.box(out, look.title(), look.title() + " " + counts.get(look), look.colour());
+            Legend.box(out, style.title(), style.title() + " " + counts.get(style), style.colour());
         }
         out.raw(family.isEmpty() ? "" : "</span>");
         Legend.others(out);

@@ -123,11 +123,11 @@ final class SpaceTimeDiagram {
 
     private void arrowHeads() {
         out.open("defs");
-        for (MessageStyle look : MessageStyle.values()) {
+        for (MessageStyle style : MessageStyle.values()) {
             out.open(
                             "marker",
                             "id",
-                            "h-" + look.title(),
+                            "h-" + style.title(),
                             "viewBox",
                             "0 0 8 8",
                             "refX",
@@ -142,7 +142,7 @@ final class SpaceTimeDiagram {
                             "7",
                             "orient",
                             "auto")
-                    .raw("<path d=\"M0 1 L8 4 L0 7 z\" fill=\"" + look.colour() + "\"/>")
+                    .raw("<path d=\"M0 1 L8 4 L0 7 z\" fill=\"" + style.colour() + "\"/>")
                     .close();
         }
         out.raw("<pattern id=\"hatch\" width=\"6\" height=\"6\" patternUnits=\"userSpaceOnUse\">"

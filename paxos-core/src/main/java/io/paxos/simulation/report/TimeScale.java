@@ -14,8 +14,8 @@ import java.util.TreeMap;
  */
 final class TimeScale {
 
-    private static final double LEAST_STEP = 2.6;
-    private static final double MOST_STEP = 30;
+    private static final double STEP_MIN = 2.6;
+    private static final double STEP_MAX = 30;
     private static final double STEP_OF_A_MILLI = 8;
 
     private final NavigableMap<Long, Double> heights = new TreeMap<>();
@@ -31,8 +31,8 @@ final class TimeScale {
         for (Long time : times) {
             if (previous != null) {
                 double millis = (time - previous) / 1_000.0;
-                double stepMin = labeled.contains(previous) ? LabelLayout.LINE_HEIGHT : LEAST_STEP;
-                y += Math.max(stepMin, Math.min(MOST_STEP, STEP_OF_A_MILLI * Math.sqrt(millis)));
+                double stepMin = labeled.contains(previous) ? LabelLayout.LINE_HEIGHT : STEP_MIN;
+                y += Math.max(stepMin, Math.min(STEP_MAX, STEP_OF_A_MILLI * Math.sqrt(millis)));
             }
             heights.put(time, y);
             previous = time;

@@ -27,8 +27,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Members, the network between them, and the one rule of driving: {@code sendNow} leaves at once; {@code sendAfterWrites}
- * leaves when the writes of its own and all earlier steps are forced; what a replica tells itself comes back then.
+ * Members, the network between them, and the one rule of driving: {@code sendNow} leaves at once;
+ * {@code sendAfterWrites} leaves when the writes of its own and all earlier steps are forced; what a replica tells
+ * itself comes back then.
  */
 final class Cluster {
 

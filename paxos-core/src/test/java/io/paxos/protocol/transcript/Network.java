@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What is on its way, in the order in which it left, and which links are cut. A cut link loses what reaches its end. */
+/**
+ * What is on its way, in the order in which it left, and which links are cut. A cut link loses what reaches its end.
+ */
 final class Network {
 
     /**

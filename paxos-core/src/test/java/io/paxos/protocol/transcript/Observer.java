@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  * Looks on from outside, whatever the expected output says:
  *
  * <ul>
- *   <li><b>chosen once</b>: the value of a slot for which a phase-2 quorum has durable votes at one ballot never differs
- *       from that of another such ballot, and every later proposal for the slot repeats it (Paxos Made Simple, P2b);
+ *   <li><b>chosen once</b>: the value of a slot for which a phase-2 quorum has durable votes at one ballot never
+ *       differs from that of another such ballot, and every later proposal for the slot repeats it (Paxos Made Simple,
+ *       P2b);
  *   <li><b>agreement</b>: what a member hands out for a slot is the chosen value;
- *   <li><b>no message outruns the disk</b>: what a message reveals of promises, votes and foundings would survive a crash
- *       of its sender at the moment it leaves.
+ *   <li><b>no message outruns the disk</b>: what a message reveals of promises, votes and foundings would survive a
+ *       crash of its sender at the moment it leaves.
  * </ul>
  */
 final class Observer {

@@ -13,7 +13,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The sum of some {@link DurableRecord}s, as {@link DurableState} describes it; written without looking at the journal's. */
+/**
+ * The sum of some {@link DurableRecord}s, as {@link DurableState} describes it; written without looking at the
+ * journal's.
+ */
 final class Recollection {
 
     private final TreeMap<Long, Proposal> votes = new TreeMap<>();

@@ -16,8 +16,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Runs every transcript and compares its whole output. To accept new output, run with {@code -Dtranscripts.rewrite=true},
- * which writes the files and fails, and then read the difference: it is the behaviour that changed.
+ * Runs every transcript and compares its whole output. To accept new output, run with
+ * {@code -Dtranscripts.rewrite=true}, which writes the files and fails, and then read the difference: it is the
+ * behaviour that changed.
  */
 class TranscriptsTest {
 

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Everything as one short line. A nonce is shown as {@code #1}, {@code #2}, … in the order in which this transcript first
- * shows them; a proposal as {@code slot@ballot value}.
+ * Everything as one short line. A nonce is shown as {@code #1}, {@code #2}, … in the order in which this transcript
+ * first shows them; a proposal as {@code slot@ballot value}.
  */
 final class Wording {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Stories about the pure core, as text that is executed: {@code src/test/resources/transcripts}, with a README that lists
- * the verbs.
+ * Stories about the pure core, as text that is executed: {@code src/test/resources/transcripts}, with a README that
+ * lists the verbs.
  *
  * <pre>
  *   *.txt ──▶ Transcript ──▶ Script ──▶ Cluster ──▶ Member ──▶ Replica.step

@@ -10,8 +10,8 @@ import java.util.PriorityQueue;
 import java.util.Random;
 
 /**
- * A simulated object that does one operation at a moment, and clients that talk to it over slow links: its histories are
- * linearizable because of how they come about. Each event has its own time.
+ * A simulated object that does one operation at a moment, and clients that talk to it over slow links: its histories
+ * are linearizable because of how they come about. Each event has its own time.
  */
 final class AtomicObject<S, I, O> {
     private final Load<S, I, O> load;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The second implementation, as dumb as can be: every order that keeps real time, all keys together, nothing remembered.
- * For about seven operations.
+ * The second implementation, as dumb as can be: every order that keeps real time, all keys together, nothing
+ * remembered. For about seven operations.
  */
 final class BruteForce<S, I, O> {
     private final Model<S, I, O> model;

@@ -69,8 +69,8 @@ class BruteForceComparisonTest {
     }
 
     /**
-     * What the verdict says of a key: without the responses from the stuck one on there is an order. (The operations that
-     * respond later are open then, so this is the weaker half of it.)
+     * What the verdict says of a key: without the responses from the stuck one on there is an order. (The operations
+     * that respond later are open then, so this is the weaker half of it.)
      */
     private static <S, I, O> void theStuckResponseIsTheFirstThatCannotBeExplained(
             Model<S, I, O> model, History<I, O> history, Verdict<I, O> verdict, int seed) {

@@ -15,8 +15,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Ten thousand operations over 10 keys by 20 clients with up to 5 unknown outcomes a key: true histories are accepted, one lie
- * is found, both in time. Time is that of the processor, so that a busy machine does not fail the test.
+ * Ten thousand operations over 10 keys by 20 clients with up to 5 unknown outcomes a key: true histories are accepted,
+ * one lie is found, both in time. Time is that of the processor, so that a busy machine does not fail the test.
  */
 class LargeHistoriesTest {
     private static final int OPERATIONS = 10_000;

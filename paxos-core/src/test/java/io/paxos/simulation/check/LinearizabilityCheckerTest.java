@@ -210,7 +210,10 @@ class LinearizabilityCheckerTest {
                         .getMessage());
     }
 
-    /** Each of 25 unknown additions, of different powers of two, may have happened or not; no sum of them is the one read. */
+    /**
+     * Each of 25 unknown additions, of different powers of two, may have happened or not; no sum of them is the one
+     * read.
+     */
     private static History<Counter.Input, Long> hard() {
         List<Operation<Counter.Input, Long>> operations = new ArrayList<>();
         for (int i = 0; i < 25; i++) {

@@ -6,7 +6,8 @@ import java.util.function.BooleanSupplier;
 /**
  * How far to go.
  *
- * @param statesMax no more states than this are kept; about 30 bytes each, and what the members, messages and their sets take
+ * @param statesMax no more states than this are kept; about 30 bytes each, and what the members, messages and their
+ *     sets take
  * @param depthMax no path longer than this
  * @param stop asked every few thousand states; true ends the exploration
  */

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Explores the replicated log of whatever library it was loaded with. Speaks in types of the JDK only, because the caller has
- * another library.
+ * Explores the replicated log of whatever library it was loaded with. Speaks in types of the JDK only, because the
+ * caller has another library.
  *
- * <p>A configuration is numbers: members, phase-1 quorum, phase-2 quorum (0 and 0: majorities), proposers, attempts, crashes,
- * slots, states at most, and whether the model may be reduced (1) or not (0): the arguments for the reductions need the rules,
- * and a bug may break just the one that they need.
+ * <p>A configuration is numbers: members, phase-1 quorum, phase-2 quorum (0 and 0: majorities), proposers, attempts,
+ * crashes, slots, states at most, and whether the model may be reduced (1) or not (0): the arguments for the reductions
+ * need the rules, and a bug may break just the one that they need.
  */
 public final class ExplorationRunner implements Function<int[], String[]> {
 

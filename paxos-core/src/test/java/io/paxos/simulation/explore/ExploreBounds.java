@@ -6,8 +6,8 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 
 /**
- * Bounds for the configurations that are too large to exhaust. {@code -Dexplore.statesMax} sets the number of states, and
- * {@code -Dexplore.seconds} limits the processor time for each configuration.
+ * Bounds for the configurations that are too large to exhaust. {@code -Dexplore.statesMax} sets the number of states,
+ * and {@code -Dexplore.seconds} limits the processor time for each configuration.
  */
 final class ExploreBounds {
     private static final int STATES_MAX = Integer.getInteger("explore.statesMax", Effort.of(30_000, 300_000));

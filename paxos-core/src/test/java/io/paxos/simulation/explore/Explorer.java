@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Looks at every state that a model can reach, breadth first, so that the first violation found has a shortest path.
  *
- * <p>A state is a vector: for each member the number of its state and of the set of messages ever sent to it; the number of
- * the set of facts; the budgets spent. What a member does with a message depends on nothing else, so it is worked out once
- * for each pair of member state and message, by the real code, and looked up afterwards.
+ * <p>A state is a vector: for each member the number of its state and of the set of messages ever sent to it; the
+ * number of the set of facts; the budgets spent. What a member does with a message depends on nothing else, so it is
+ * worked out once for each pair of member state and message, by the real code, and looked up afterwards.
  *
  * <p>Threads: one. The same model gives the same result.
  *
@@ -155,8 +155,8 @@ public final class Explorer<S, M, F> {
     }
 
     /**
-     * Walks the path again under real names: a state that was kept stands for all its renamings, so at each step the one
-     * is taken that leads to a renaming of the next state kept.
+     * Walks the path again under real names: a state that was kept stands for all its renamings, so at each step the
+     * one is taken that leads to a renaming of the next state kept.
      */
     private Counterexample explain(Verdict verdict) {
         Deque<Integer> path = new ArrayDeque<>();

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A system of members that share nothing but messages. Everything must be deterministic, and {@code equals} of the three
- * types must tell all states apart that can ever behave differently.
+ * A system of members that share nothing but messages. Everything must be deterministic, and {@code equals} of the
+ * three types must tell all states apart that can ever behave differently.
  *
  * @param <S> state of a member, with its disk; immutable
  * @param <M> message, with its sender; immutable
@@ -42,16 +42,16 @@ public interface Model<S, M, F> {
     List<Property<S, F>> properties();
 
     /**
-     * Whether a message can change nothing any more, now and in whatever may still become of the member. Such messages are
-     * dropped, and states that differ only in them are one. Only ever true by an argument; false is always right.
+     * Whether a message can change nothing any more, now and in whatever may still become of the member. Such messages
+     * are dropped, and states that differ only in them are one. Only ever true by an argument; false is always right.
      */
     default boolean isSpent(int member, S state, M message) {
         return false;
     }
 
     /**
-     * The ways to exchange members that nobody could notice, as permutations: member {@code i} becomes {@code p[i]}. The
-     * identity need not be among them; the others must form a group with it.
+     * The ways to exchange members that nobody could notice, as permutations: member {@code i} becomes {@code p[i]}.
+     * The identity need not be among them; the others must form a group with it.
      */
     default List<int[]> symmetries() {
         return List.of();

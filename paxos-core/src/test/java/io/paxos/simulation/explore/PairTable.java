@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * Numbers for pairs of numbers, from 0, in the order in which they are first seen. 15 to 18 bytes for a pair.
  *
- * <p>Open addressing. Beside each place stands a byte of its pair's hash, or 0 if the place is free: most pairs that are not
- * the one wanted are passed over without a look at them, which would cost a cache miss each.
+ * <p>Open addressing. Beside each place stands a byte of its pair's hash, or 0 if the place is free: most pairs that
+ * are not the one wanted are passed over without a look at them, which would cost a cache miss each.
  */
 final class PairTable {
     private static final int CHUNK_BITS = 14;

@@ -19,8 +19,8 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the explorer leaves out makes no difference: where both ways can be walked to the end, the way with a reduction and
- * the way without see the same.
+ * What the explorer leaves out makes no difference: where both ways can be walked to the end, the way with a reduction
+ * and the way without see the same.
  */
 class ReductionsTest {
     private static final SynodBounds TWO_ATTEMPTS =
@@ -90,9 +90,9 @@ class ReductionsTest {
     private record Seen(List<SynodNode> members, Set<SynodFact> facts) {}
 
     /**
-     * Who voted when for which of the wishes, and who knows what, with the wishes numbered by the first ballot at which there
-     * is a vote for them. An attempt that is lost with its unforced promise leaves no trace but that the next one has another
-     * wish.
+     * Who voted when for which of the wishes, and who knows what, with the wishes numbered by the first ballot at which
+     * there is a vote for them. An attempt that is lost with its unforced promise leaves no trace but that the next one
+     * has another wish.
      */
     private record Outcome(Set<String> votes, List<Integer> known) {}
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The real roles of {@code protocol}, through {@code Replica}, in every interleaving that {@link ReplicaModel} allows. The
- * number of states is printed; {@link ExploreBounds} says how to see more.
+ * The real roles of {@code protocol}, through {@code Replica}, in every interleaving that {@link ReplicaModel} allows.
+ * The number of states is printed; {@link ExploreBounds} says how to see more.
  */
 class ReplicaExplorationTest {
     private static final QuorumSystem MAJORITY = new QuorumSystem.Majority();

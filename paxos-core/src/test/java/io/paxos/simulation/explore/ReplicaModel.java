@@ -43,14 +43,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The replicated log, driven through {@link Replica}, after the founding. A move of a member: it begins an attempt, its disk
- * forces the oldest step that waits, it crashes and starts again.
+ * The replicated log, driven through {@link Replica}, after the founding. A move of a member: it begins an attempt, its
+ * disk forces the oldest step that waits, it crashes and starts again.
  *
- * <p>What is left out, so that something is left to be explored: heartbeats, canvasses, refusals and forwards are all lost,
- * and time passes for a member only when it begins an attempt. An attempt is one move: time passes until the replica
- * canvasses, the others say yes (which changes nothing durable), and it begins. A leader gets one command as soon as it is
- * elected. Accepts above the last slot are lost. The no-ops of different members have different stamps, for their memories
- * begin with different ones; else a wrong no-op could not be told from the right one.
+ * <p>What is left out, so that something is left to be explored: heartbeats, canvasses, refusals and forwards are all
+ * lost, and time passes for a member only when it begins an attempt. An attempt is one move: time passes until the
+ * replica canvasses, the others say yes (which changes nothing durable), and it begins. A leader gets one command as
+ * soon as it is elected. Accepts above the last slot are lost. The no-ops of different members have different stamps,
+ * for their memories begin with different ones; else a wrong no-op could not be told from the right one.
  */
 class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
@@ -123,9 +123,9 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     }
 
     /**
-     * Whether a step that lets nothing out is forced in the same move, if nothing else waits. Until the force nobody knows of
-     * it, so its being late is its message's being late. Only where nobody crashes: what a member heard meanwhile may have
-     * made it talk, and a crash would take away what it talked of.
+     * Whether a step that lets nothing out is forced in the same move, if nothing else waits. Until the force nobody
+     * knows of it, so its being late is its message's being late. Only where nobody crashes: what a member heard
+     * meanwhile may have made it talk, and a crash would take away what it talked of.
      */
     boolean forcesUnseenSteps() {
         return crashes == 0;

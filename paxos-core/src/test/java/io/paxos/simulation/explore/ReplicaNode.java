@@ -17,8 +17,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A replica and its disk. The replica itself cannot be copied; it is made again from what its disk held at the start and
- * the events since. Nodes are equal if all that their replicas hold is, whatever led there.
+ * A replica and its disk. The replica itself cannot be copied; it is made again from what its disk held at the start
+ * and the events since. Nodes are equal if all that their replicas hold is, whatever led there.
  */
 final class ReplicaNode {
 

@@ -57,7 +57,9 @@ final class ReplicaProperties {
         return answer.isEmpty() ? null : answer;
     }
 
-    /** One value a slot and ballot; one value chosen in a slot; nothing handed out that is not chosen; nothing made up. */
+    /**
+     * One value a slot and ballot; one value chosen in a slot; nothing handed out that is not chosen; nothing made up.
+     */
     private String judge(Collection<ReplicaFact> facts) {
         TreeMap<SlotBallot, Value> values = new TreeMap<>(ORDER);
         TreeMap<SlotBallot, VoterSet> voters = new TreeMap<>(ORDER);

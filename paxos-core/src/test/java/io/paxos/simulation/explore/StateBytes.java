@@ -19,15 +19,15 @@ import java.util.SplittableRandom;
 
 /**
  * All that an object of the core holds, as bytes: every field of every object it reaches, collections in their order,
- * objects that are reached twice by the number of their first visit. A type that it does not know is refused. Two objects
- * with the same bytes behave the same in {@link ReplicaModel}, though three things are left out:
+ * objects that are reached twice by the number of their first visit. A type that it does not know is refused. Two
+ * objects with the same bytes behave the same in {@link ReplicaModel}, though three things are left out:
  *
  * <ul>
- *   <li>Random generators, for their state cannot be read. The nonce of an attempt stays in the bytes, so that equal bytes
- *       mean as many draws. That of a finished catch-up does not: it may come again, and an answer to the older request may
- *       then be taken. That is one more thing that can happen, not one less.
- *   <li>When a candidate is due, and how long it waits after failures: in the model time passes in steps that are longer than
- *       any timeout.
+ *   <li>Random generators, for their state cannot be read. The nonce of an attempt stays in the bytes, so that equal
+ *       bytes mean as many draws. That of a finished catch-up does not: it may come again, and an answer to the older
+ *       request may then be taken. That is one more thing that can happen, not one less.
+ *   <li>When a candidate is due, and how long it waits after failures: in the model time passes in steps that are
+ *       longer than any timeout.
  * </ul>
  */
 final class StateBytes {

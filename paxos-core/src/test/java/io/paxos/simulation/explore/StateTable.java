@@ -6,11 +6,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * All states reached so far, each with the one it was first reached from. A state is a vector of numbers, and none of it is
- * lost: its hash only says where to look.
+ * All states reached so far, each with the one it was first reached from. A state is a vector of numbers, and none of
+ * it is lost: its hash only says where to look.
  *
- * <p>A vector is folded: its numbers are taken two by two, each pair gets a number, and so on until one is left, which is the
- * state's.
+ * <p>A vector is folded: its numbers are taken two by two, each pair gets a number, and so on until one is left, which
+ * is the state's.
  *
  * <pre>
  *   n1's state, messages   n2's state, messages   facts, budgets
@@ -20,9 +20,9 @@ import java.util.List;
  *                                         state
  * </pre>
  *
- * Many of the pairs below the last come again, so that a state costs one pair, one parent, and a share of the others: 20 to 40
- * bytes. (The tree compression of model checkers: Laarman, van de Pol, Weber, Parallel Recursive State Compression for Free,
- * SPIN 2011.)
+ * Many of the pairs below the last come again, so that a state costs one pair, one parent, and a share of the others:
+ * 20 to 40 bytes. (The tree compression of model checkers: Laarman, van de Pol, Weber, Parallel Recursive State
+ * Compression for Free, SPIN 2011.)
  */
 final class StateTable {
     static final int KNOWN = -1;

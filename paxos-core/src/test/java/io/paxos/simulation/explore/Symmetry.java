@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Puts one state in the place of all that differ only in the names of members that nobody can tell apart: of all renamings
- * the smallest vector. Sound as long as the model's permutations are symmetries of its moves and properties.
+ * Puts one state in the place of all that differ only in the names of members that nobody can tell apart: of all
+ * renamings the smallest vector. Sound as long as the model's permutations are symmetries of its moves and properties.
  */
 final class Symmetry<S, M, F> {
     private final Transitions<S, M, F> transitions;

@@ -17,8 +17,8 @@ import java.util.List;
  * @param proposers the first so many voters propose; the others can be exchanged for each other
  * @param attempts so many attempts in one run, all proposers together: the number of ballots
  * @param crashes so many crashes with restart in one run, all members together
- * @param slowDisk whether a write may stay unforced, and be lost in a crash; if false it is forced in the step that asks
- *     for it
+ * @param slowDisk whether a write may stay unforced, and be lost in a crash; if false it is forced in the step that
+ *     asks for it
  * @param refusals whether {@code Rejected} travels; if false all of them are lost
  * @param notices whether {@code Chosen} travels; if false all of them are lost
  * @param reads whether an attempt may also be a read

@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  * Single-decree Paxos with all that can happen to it: the members are those of {@code io.paxos.synod}, the disk and the
  * network are worked by the explorer.
  *
- * <p>Moves of a member: it begins an attempt (a timeout: at any time); its disk forces the oldest step that waits, and what
- * waited for it leaves; it crashes, loses what was not forced, and restarts. Each attempt has another wish.
+ * <p>Moves of a member: it begins an attempt (a timeout: at any time); its disk forces the oldest step that waits, and
+ * what waited for it leaves; it crashes, loses what was not forced, and restarts. Each attempt has another wish.
  *
- * <p>A step that lets nothing out before it is forced, behind which nothing else waits, is forced in the same move. That
- * leaves nothing out: until the force nobody can know of the step, so its being late is its message's being late, and its
- * being lost in a crash is its message's being lost.
+ * <p>A step that lets nothing out before it is forced, behind which nothing else waits, is forced in the same move.
+ * That leaves nothing out: until the force nobody can know of the step, so its being late is its message's being late,
+ * and its being lost in a crash is its message's being lost.
  *
  * <p>Tests break it on purpose: the steps of a member go through the three protected methods.
  */
@@ -69,7 +69,10 @@ public class SynodModel implements Model<SynodNode, Packet<SynodMessage>, SynodF
         return Member.start(node.member().self(), bounds.group(), node.forced());
     }
 
-    /** Whether a step that lets nothing out is forced in the same move; see above. Tests show that it makes no difference. */
+    /**
+     * Whether a step that lets nothing out is forced in the same move; see above. Tests show that it makes no
+     * difference.
+     */
     protected boolean forcesUnseenSteps() {
         return true;
     }
@@ -139,8 +142,8 @@ public class SynodModel implements Model<SynodNode, Packet<SynodMessage>, SynodF
     }
 
     /**
-     * One move in the making. What a member addresses to itself does not travel: it comes back at once, or when the writes
-     * before it are forced, as in the driver.
+     * One move in the making. What a member addresses to itself does not travel: it comes back at once, or when the
+     * writes before it are forced, as in the driver.
      */
     private final class Turn {
         private final List<Sent<Packet<SynodMessage>>> sent = new ArrayList<>();
@@ -219,8 +222,8 @@ public class SynodModel implements Model<SynodNode, Packet<SynodMessage>, SynodF
     }
 
     /**
-     * A message is spent when it can change nothing any more, in no future of its receiver: what is on the disk never goes
-     * back, and no ballot is used twice. What a crash makes a member forget, it may have to be told again.
+     * A message is spent when it can change nothing any more, in no future of its receiver: what is on the disk never
+     * goes back, and no ballot is used twice. What a crash makes a member forget, it may have to be told again.
      */
     @Override
     public boolean isSpent(int member, SynodNode node, Packet<SynodMessage> packet) {

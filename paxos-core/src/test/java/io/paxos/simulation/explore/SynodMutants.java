@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class SynodMutants {
     private SynodMutants() {}
 
-    /** A mutant, in which no message is ever taken for spent: that argument needs the rules. */
+    /** A mutant treats no message as spent, because that optimization assumes a correct protocol. */
     abstract static class Mutant extends SynodModel {
         final Membership group;
 
@@ -54,7 +54,7 @@ final class SynodMutants {
         }
     }
 
-    /** Lets some of what should wait for the disk leave at once. */
+    /** Sends the selected messages without waiting for the disk. */
     private static Step<Member> hasty(Step<Member> step, Predicate<Envelope> chosen) {
         List<Envelope> now = new ArrayList<>(step.effects().sendNow());
         List<Envelope> later = new ArrayList<>();
@@ -110,7 +110,7 @@ final class SynodMutants {
             super(bounds);
         }
 
-        /** A broken word would be noticed at once; this shows what comes of it. */
+        /** Checks only agreement, because the broken promise would otherwise end the search first. */
         @Override
         public List<Property<SynodNode, SynodFact>> properties() {
             return super.properties().stream()

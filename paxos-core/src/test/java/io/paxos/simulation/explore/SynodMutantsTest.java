@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The ledger of planted bugs for single-decree Paxos: each rule of docs/single-decree.md broken, the property that notices,
- * and the length of the shortest way there. The way is printed. A new mutant is a class in {@link SynodMutants} and a line
- * here.
+ * The ledger of planted bugs for single-decree Paxos: each rule of docs/single-decree.md broken, the property that
+ * notices, and the length of the shortest way there. The way is printed. A new mutant is a class in
+ * {@link SynodMutants} and a line here.
  */
 class SynodMutantsTest {
     private static final QuorumSystem MAJORITY = new QuorumSystem.Majority();

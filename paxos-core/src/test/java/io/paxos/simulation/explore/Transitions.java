@@ -94,8 +94,8 @@ final class Transitions<S, M, F> {
     }
 
     /**
-     * What a member with these messages may do: by turns a message, or {@link #NO_MESSAGE}, and a transition. A member's states
-     * are its own, so that the key need not name it.
+     * What a member with these messages may do: by turns a message, or {@link #NO_MESSAGE}, and a transition. A
+     * member's states are its own, so that the key need not name it.
      */
     int[] steps(int member, int local, int inbox) {
         long key = LongIntMap.pair(local, inbox);

@@ -9,18 +9,18 @@ final class AcceptorMutants {
     private static final String ACCEPTOR = "protocol/Acceptor";
     private static final String LEARNER = "protocol/Learner";
     private static final String ONLY_ONE_KNEW =
-            "that the only one that knew a slot chosen loses it, and leads next, happens in one run of thousands";
+            "the only member that knows a chosen value must lose it and then lead: one run in thousands";
 
     private AcceptorMutants() {}
 
     static List<Mutant> all() {
         return List.of(
-                Mutant.of("promise-lowered", "S3", "a prepare below the promise takes its place")
+                Mutant.of("promise-lowered", "S3", "a prepare with a lower ballot replaces the promise")
                         .in(
                                 ACCEPTOR,
                                 "boolean raises = ballot.isAbove(promised) && !isRoundOutOfRange(ballot);",
                                 "boolean raises = !ballot.equals(promised) && !isRoundOutOfRange(ballot);"),
-                Mutant.of("accept-below-promise", "S3", "an accept below the promise is voted for")
+                Mutant.of("accept-below-promise", "S3", "an acceptor votes at a ballot below its promise")
                         .in(
                                 ACCEPTOR,
                                 "if (promised.isAbove(ballot) || isRoundOutOfRange(ballot)) {",
@@ -29,49 +29,45 @@ final class AcceptorMutants {
                                         InvariantViolation.require(
                                                 !promised.isAbove(proposal.ballot()), "a vote below the promise", promised, proposal);
                                 """, ""),
-                Mutant.of("accept-raises-no-promise", "S4", "a vote leaves the promise in memory where it was")
+                Mutant.of("accept-raises-no-promise", "S4", "a vote does not raise the promise in memory")
                         .in(
                                 ACCEPTOR,
                                 "if (proposal.ballot().isAbove(promised)) {",
                                 "if (proposal.ballot().isAbove(promised) && promised.isNone()) {"),
-                Mutant.of(
-                                "equal-ballot-second-attempt",
-                                "S5",
-                                "a ballot already promised to one attempt is promised to a second one")
+                Mutant.of("equal-ballot-second-attempt", "S5", "an acceptor promises one ballot to two attempts")
                         .in(
                                 ACCEPTOR,
                                 "ballot.equals(promised) && (attempt == 0 || attempt == prepare.attempt());",
                                 "ballot.equals(promised);")
                         .caughtBy(
                                 "io.paxos.protocol.AcceptorTest#anotherAttemptAtTheSameBallotIsRefused",
-                                "no second attempt at a ballot is ever made: a round is durable before its first prepare"
-                                        + " leaves. With a proposer that breaks that, see ballot-reused-after-restart"),
-                Mutant.of("forgotten-vote-counted", "S20", "a promise that leaves out a vote which was seen is counted")
+                                "a correct proposer never reuses a ballot; ballot-reused-after-restart covers one"
+                                        + " that does"),
+                Mutant.of("forgotten-vote-counted", "S20", "a proposer counts a promise that omits a known vote")
                         .in("protocol/RollbackDetector", "return !forgot;", "return true;")
                         .caughtBy(
                                 "io.paxos.protocol.RollbackDetectorTest#aPromiseWithoutAVoteThatWasSeenDoesNotCount",
-                                "no run puts a directory back from a copy unless it is asked to"),
+                                "by default, no run restores a directory from a backup"),
                 Mutant.of(
                                 "founded-by-a-majority",
                                 "S18",
-                                "a founding is activated when a majority adopted it, and another one by those who did not")
+                                "a majority suffices to activate a founding, so two can be activated")
                         .in(
                                 "protocol/FoundingAgreement",
                                 "if (confirmed.size() == mine.membership().voters().size() && !activated) {",
                                 "if (2 * confirmed.size() > mine.membership().voters().size() && !activated) {")
                         .caughtBy(
                                 "io.paxos.protocol.FoundingCounterExampleTest#aFounderThatIsWipedDoesNotFoundASecondMajority",
-                                "no run loses a directory before everybody voted: a cluster does not survive that, though"
-                                        + " it does nothing wrong"),
-                Mutant.of("late-comer-believed", "S18", "a wiped member is told that its founding is activated")
+                                "no run loses a directory before the founding is complete"),
+                Mutant.of("late-comer-believed", "S18", "a member confirms the activation to a wiped member")
                         .in(
                                 "protocol/FoundingAgreement",
                                 "if (ofThisFounding) {",
                                 "if (plan.voters().contains(from.node())) {")
                         .caughtBy(
                                 "io.paxos.protocol.FoundingAgreementTest#aWipedMemberIsRefusedByTheActivated",
-                                "without the founding it cannot believe it"),
-                Mutant.of("vote-without-membership", "S18", "what one without a vote says is heard like a member's")
+                                "the wiped member lacks the founding, so it ignores the confirmation"),
+                Mutant.of("vote-without-membership", "S18", "messages of a non-voter count like those of a voter")
                         .in(
                                 "protocol/VotingReplica",
                                 "if (memberships.mayFollow(from)) {\n            onNonVoterMessage(from, message, out);\n            return;\n        }",
@@ -79,8 +75,11 @@ final class AcceptorMutants {
                         .in("protocol/VotingReplica", "memberships.isVoter(from) && ", "")
                         .caughtBy(
                                 "io.paxos.protocol.NonVotingReplicaTest#nothingElseThatItSaysMovesAMember",
-                                "a node without a vote says nothing of the kind, and the driver would drop it"),
-                Mutant.of("activation-of-a-follower-lost", "S18", "a follower that died before it activated never does")
+                                "a non-voter sends no such messages, and the driver would drop them"),
+                Mutant.of(
+                                "activation-of-a-follower-lost",
+                                "S18",
+                                "a non-voter that crashed before its activation never activates")
                         .in(
                                 "protocol/NonVotingReplica",
                                 "if (!activated) { // a crash may have left only the adoption on disk",
@@ -90,7 +89,7 @@ final class AcceptorMutants {
                                 "if (founding == null) { founding = theirs;",
                                 "boolean remembersNothing = founding == null; if (founding == null) { founding = theirs;")
                         .thatStalls(),
-                Mutant.of("vote-kept-by-rejoining", "S18", "a node that was told to follow goes on as one with a vote")
+                Mutant.of("vote-kept-by-rejoining", "S18", "a rejoining node continues as a voter")
                         .in(
                                 "protocol/Replica",
                                 "this.follower = remembered.voteless()",
@@ -101,18 +100,18 @@ final class AcceptorMutants {
                                 ACCEPTOR,
                                 "} else if (learner.knows(proposal.slot())) {",
                                 "} else if (accept.proposal().slot() < 0) {"),
-                Mutant.of("known-value-not-reported", "P1", "a page of a promise leaves out values known chosen")
+                Mutant.of("known-value-not-reported", "P1", "a promise omits values that are known chosen")
                         .in(
                                 ACCEPTOR,
                                 "(chosen != null ? reportedChosen : reportedVotes).add(reported);",
                                 "if (chosen == null) { reportedVotes.add(reported); }"),
-                Mutant.of("lost-values-reported-free", "S9", "a promise says of lost values that nobody voted there")
-                        .in(ACCEPTOR, "clipped.add(new SlotRange(notVouchedFor,", "new SlotRange(notVouchedFor,")
+                Mutant.of("lost-values-reported-free", "S9", "a promise reports slots with lost values as empty")
+                        .in(ACCEPTOR, "clipped.add(new SlotRange(firstUnservable,", "new SlotRange(firstUnservable,")
                         .in(ACCEPTOR, "Math.min(learner.knownChosen(), covered.last())));", "covered.last());")
                         .caughtBy(
                                 "io.paxos.protocol.LostValueRepairTest#aPromiseVouchesForNothingFromTheFirstHoleOn",
                                 ONLY_ONE_KNEW),
-                Mutant.of("lost-values-vouched-for", "S10", "a promise vouches for chosen values that were lost")
+                Mutant.of("lost-values-vouched-for", "S10", "the chosen prefix of a promise includes lost values")
                         .in(
                                 "protocol/LostValues",
                                 "return firstLost == 0 ? knownChosen : firstLost - 1;",
@@ -120,19 +119,22 @@ final class AcceptorMutants {
                         .caughtBy(
                                 "io.paxos.protocol.LostValueRepairTest#aPromiseVouchesForNothingFromTheFirstHoleOn",
                                 ONLY_ONE_KNEW),
-                Mutant.of("leads-without-what-others-need", "S10", "who lost a value that others need stays in office")
+                Mutant.of(
+                                "leads-without-what-others-need",
+                                "S10",
+                                "a leader keeps leading although it lost a value that others need")
                         .in("protocol/LostValueRepair", "health.setBlocksOthers(true);", "")
                         .caughtBy(
                                 "io.paxos.protocol.LostValueRepairTest#aLeaderAskedForAValueItLostByOneThatKnowsLessHandsOver",
                                 ONLY_ONE_KNEW),
                 Mutant.of("page-says-nothing-above", "P6", "the first page of a promise claims to cover all slots")
                         .in(ACCEPTOR, "last = lastReported;", "last = Slots.MAX;"),
-                Mutant.of("notice-without-ballot", "P5", "a chosen notice is believed of a vote at another ballot")
+                Mutant.of("notice-without-ballot", "P5", "a chosen notice confirms a vote at another ballot")
                         .in(
                                 LEARNER,
                                 "if (vote != null && vote.ballot().equals(notice.ballot())) {",
                                 "if (vote != null) {"),
-                Mutant.of("fetched-value-not-journalled", "P5", "a fetched value is not written down as chosen")
+                Mutant.of("fetched-value-not-journalled", "P5", "a fetched value is not written to the journal")
                         .in(LEARNER, "out.write(new DurableRecord.Chosen(proposal));", ""),
                 Mutant.of(
                                 "mark-before-value",
@@ -148,7 +150,7 @@ final class AcceptorMutants {
                                 LEARNER,
                                 "out.write(new DurableRecord.KnownChosen(knownChosen));",
                                 "out.write(new DurableRecord.KnownChosen(knownChosen + 1));"),
-                Mutant.of("prefix-jumps-a-gap", "P3", "the prefix moves over a slot whose value is missing")
+                Mutant.of("prefix-jumps-a-gap", "P3", "the known-chosen prefix skips a slot whose value is missing")
                         .in(LEARNER, "out.chosen(next); next = chosenAbove.remove(knownChosen + 1);", """
                                 out.chosen(next);
                                 next = chosenAbove.isEmpty() ? null : chosenAbove.pollFirstEntry().getValue();

@@ -17,11 +17,11 @@ final class DriverMutants {
                 Mutant.of(
                                 "learners-digest-dropped",
                                 "C2",
-                                "a member without a vote is not told that its state is not what the voters came to")
+                                "a learner is not notified that its state differs from the voters'")
                         .in("driver/FrameFilter", "return message instanceof Message.StateHashes", "return false")
                         .caughtBy(
                                 "io.paxos.driver.FrameFilterTest#aLearnerIsHeardOfWhatItHasAndNotOfVotes",
-                                "the simulator's state machines are alike on all members"),
+                                "simulated members do not diverge"),
                 Mutant.of("reply-before-force", "S1", "answers leave before the writes they reveal are forced")
                         .in(RELEASE, "if (first == null || first.after > forced) {", "if (first == null) {"),
                 Mutant.of(
@@ -59,30 +59,30 @@ final class DriverMutants {
                                 }
                                 release.hold(others);
                                 """),
-                Mutant.of("completion-of-an-older-write", "S7", "one write's completion is taken for all that followed")
-                        .in(RELEASE, "forced = Math.max(forced, writeSequence);", "forced = submitted;"),
                 Mutant.of(
-                                "answer-after-its-own-write",
-                                "S1",
-                                "an answer waits for its own step's write, not for earlier")
+                                "completion-of-an-older-write",
+                                "S7",
+                                "the completion of one write also completes all later writes")
+                        .in(RELEASE, "forced = Math.max(forced, writeSequence);", "forced = submitted;"),
+                Mutant.of("answer-after-its-own-write", "S1", "an answer does not wait for the latest write")
                         .in(
                                 RELEASE,
                                 "held.addLast(new Held(submitted, messages));",
                                 "held.addLast(new Held(submitted == 0 ? 0 : submitted - 1, messages));"),
-                Mutant.of("older-boot-heard", "P10", "frames of an earlier boot of a member are taken in")
+                Mutant.of("older-boot-heard", "P10", "a node accepts frames from an earlier boot of a member")
                         .in(
                                 "driver/FrameFilter",
                                 "if (known != null && frame.boot() < known) {",
                                 "if (frame.boot() < 0) {")
                         .caughtBy(
                                 "io.paxos.driver.DriverTest#framesThatMustNotReachTheCoreAreDroppedAndCounted",
-                                "what an earlier boot said was durable, so a late frame of it is no worse than any late frame"),
-                Mutant.of("apply-skips", "S23", "the feed hands over a slot whose predecessor had no room")
+                                "such frames reveal only durable state, so they are as harmless as any late frame"),
+                Mutant.of("apply-skips", "S23", "the apply feed skips a slot that exceeded its capacity")
                         .in(
                                 "driver/ApplyFeed",
                                 "if (proposal.slot() == next && !reading && !suspended && hasCapacityFor(proposal)) {",
                                 "if (!reading && !suspended && hasCapacityFor(proposal)) {"),
-                Mutant.of("duplicate-applied", "C3", "a command that took effect before takes effect again")
+                Mutant.of("duplicate-applied", "C3", "a duplicate command is applied again")
                         .in(
                                 TABLE,
                                 "if (command.sequence() <= session.last) {\n            return Verdict.DUPLICATE;",
@@ -100,28 +100,25 @@ final class DriverMutants {
                                 TABLE,
                                 "if (command.boot() < session.boot) {\n            return Verdict.CLOSED;\n        }\n        session.activeMillis = agreedMillis;",
                                 "if (command.boot() < session.boot) {\n            return Verdict.APPLY;\n        }\n        session.activeMillis = agreedMillis;"),
-                Mutant.of("digests-shared", "V7", "a report that has left is added to by the next slots to be applied")
+                Mutant.of("digests-shared", "V7", "later slots modify a report that was already published")
                         .in(
                                 "apply/LogApplier",
                                 "        if (digests.isEmpty()) {\n            return List.of();\n        }\n",
                                 "        if (digests.isEmpty()) {\n            return digests;\n        }\n")
                         .caughtBy(
                                 "io.paxos.apply.LogApplierTest#aReportThatHasLeftIsNotAddedTo",
-                                "two threads must meet in a list; the simulator has one"),
-                Mutant.of(
-                                "results-of-another-boot",
-                                "C5",
-                                "results of an earlier boot's commands are given to this one's callers")
+                                "the race needs two threads, and the simulator has one"),
+                Mutant.of("results-of-another-boot", "C5", "callers receive the results of an earlier boot's commands")
                         .in(
                                 "apply/LogApplier",
                                 "if (local != null && local.boot() == command.boot()) {\n                attached.result(local, result);",
                                 "if (local != null) {\n                attached.result(local, result);"),
-                Mutant.of("unknown-called-refused", "C4", "a command that left is called refused at its deadline")
+                Mutant.of("unknown-called-refused", "C4", "a sent command is reported as refused at its deadline")
                         .in(
                                 "driver/NodeSession",
                                 "finish(pending, NodeOutcomes.timedOut(id, boot, pending.sequence));",
                                 "finish(pending, NodeOutcomes.NO_LEADER);"),
-                Mutant.of("refused-elsewhere-forgotten", "C4", "what another node refused is not sent again")
+                Mutant.of("refused-elsewhere-forgotten", "C4", "commands that another node refused are not resent")
                         .in(
                                 "driver/NodeSession",
                                 "sendAgainFrom(firstSequence);\n            pause(reason, nowMillis);",

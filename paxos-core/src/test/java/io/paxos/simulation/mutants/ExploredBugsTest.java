@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Some of the planted bugs again, now for the explorer: it must find each in a small configuration, and, as it goes breadth
- * first, on a shortest way there. The way is printed.
+ * Some of the planted bugs again, now for the explorer: it must find each in a small configuration, and, as it goes
+ * breadth first, on a shortest way there. The way is printed.
  */
 class ExploredBugsTest {
     private static final int STATES_MAX = 400_000;
@@ -28,7 +28,9 @@ class ExploredBugsTest {
                     onAccepted(acceptor.self(), new Accepted(proposal.ballot(), mine, proposal.ballot(), 0), out);
                     """);
 
-    /** A bug, where it is looked for, and what must come of it. The configuration is that of {@link ExplorationRunner}. */
+    /**
+     * A bug, where it is looked for, and what must come of it. The configuration is that of {@link ExplorationRunner}.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Case(Mutant mutant, int[] configuration, String property, int steps) {
         @Override

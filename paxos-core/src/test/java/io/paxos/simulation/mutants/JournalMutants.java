@@ -32,28 +32,21 @@ final class JournalMutants {
                                 JOURNAL,
                                 "current.force();",
                                 "try { current.force(); } catch (IOException failed) { current.force(); }"),
-                Mutant.of(
-                                "space-given-up",
-                                "S13",
-                                "space that could not be had once is not asked for in a young segment")
+                Mutant.of("space-given-up", "S13", "a failed preallocation is not retried early in a segment")
                         .in(
                                 "journal/SegmentAllocator",
                                 "boolean early = currentBytes < startsAtBytes && !space.isShort();",
                                 "boolean early = currentBytes < startsAtBytes;")
                         .caughtBy(
                                 "io.paxos.journal.JournalSpaceTest#whatCouldNotBeHadOnceIsTriedAgainThoughTheSegmentIsYoungNow",
-                                "the write that fails must be the one that obtains the next segment, and the segment full a"
-                                        + " moment later: one run of tens of thousands"),
-                Mutant.of(
-                                "damage-trimmed-away",
-                                "S8",
-                                "a segment goes while it is the only trace of a slot that is unknown")
+                                "preallocation must fail just before the segment fills: one run in tens of thousands"),
+                Mutant.of("damage-trimmed-away", "S8", "trimming deletes the only evidence of an unknown slot")
                         .in(JOURNAL, "if (!unknownSlots.isEmpty()) {", "if (unknownSlots.contains(-1)) {")
                         .caughtBy(
                                 "io.paxos.journal.JournalDamageTest#whatIsUnknownAboveTheFloorStaysUnknownWhenTheLogIsTrimmed",
-                                "a vote must be damaged that is the highest which its segment shows, the floor rise to just"
-                                        + " below it, and the node start once more; seed 234 did until the draw moved"),
-                Mutant.of("page-cache-believed", "S12", "a start does not write the unproven tail again")
+                                "the highest vote of a segment must be damaged, the floor must rise to just below it,"
+                                        + " and the node must restart"),
+                Mutant.of("page-cache-believed", "S12", "startup does not rewrite the tail that may be unforced")
                         .in(
                                 LOG,
                                 "while (!tail.isEmpty() && tail.getFirst().sequence() <= provenRecord) {",
@@ -61,8 +54,7 @@ final class JournalMutants {
                         .in(LOG, "tail.add(record);", "tail.add(record); indexProven();")
                         .caughtBy(
                                 "io.paxos.journal.JournalCrashTest#whatARestartAfterAFailedForceReportsIsOnTheDisk",
-                                "a force must fail, the node restart before anything else is appended, and the power be lost"
-                                        + " then; whatever is appended in between proves the tail"),
+                                "a failed force, a restart and a power loss must occur with no append between them"),
                 Mutant.of("torn-tail-refused", "S8", "a torn tail is not cut: the node does not start")
                         .in(SCAN, "return at < 0 ? Proof.NONE : Proof.FORCED;", "return Proof.FORCED;")
                         .thatStalls(),
@@ -75,17 +67,20 @@ final class JournalMutants {
                                 SCAN,
                                 "return at < 0 ? Proof.NONE : Proof.FORCED;",
                                 "return at < -1 ? Proof.FORCED : Proof.NONE;"),
-                Mutant.of("later-records-not-asked", "S9", "records behind the damage are not asked when it was forced")
+                Mutant.of(
+                                "later-records-not-asked",
+                                "S9",
+                                "recovery ignores later records that prove a damaged one was forced")
                         .in(
                                 SCAN,
                                 "return at < 0 ? Proof.NONE : Proof.FORCED;",
                                 "return at < -1 ? Proof.FORCED : Proof.NONE;"),
-                Mutant.of("payload-not-verified", "S14", "a value is read without a look at its checksum")
+                Mutant.of("payload-not-verified", "S14", "a read does not verify the value's checksum")
                         .in(
                                 "journal/SegmentReader",
                                 "Value payload = Value.verified(bytes, header.payloadChecksum());",
                                 "Value payload = Value.of(bytes);"),
-                Mutant.of("block-begun-anew", "S9", "a block that is written again has lost what was in it")
+                Mutant.of("block-begun-anew", "S9", "rewriting a block loses its earlier content")
                         .in(
                                 "journal/SegmentWriter",
                                 "buffer.limit(end).position(whole).compact();",
@@ -93,31 +88,25 @@ final class JournalMutants {
                 Mutant.of(
                                 "promise-of-an-earlier-record",
                                 "S3",
-                                "a start goes on with the promise as of the segment's beginning where no record of it can be read")
+                                "if no record of the last segment is readable, startup uses the promise in its header")
                         .in(
                                 "journal/SegmentScan",
                                 "if (place == Place.LAST) {",
                                 "if (place == Place.LAST && state == SegmentState.HEADER_DAMAGED) {")
                         .caughtBy(
                                 "io.paxos.journal.JournalDamageTest#aLastSegmentOfWhichNoRecordCanBeReadMakesTheNodeAWipedOne",
-                                "damage must take all records of a newest segment and leave its header, where something was"
-                                        + " promised since the start"),
-                Mutant.of(
-                                "length-not-forced",
-                                "S16",
-                                "a write past the page cache that made its file longer is not forced")
+                                "damage must destroy all records of the last segment, including a promise, but not"
+                                        + " its header"),
+                Mutant.of("length-not-forced", "S16", "a direct write that extends its file is not forced")
                         .in("storage/DirectFile", "            isLonger = true;\n", "")
                         .caughtBy(
                                 "io.paxos.journal.JournalCrashTest#whatMadeItsSegmentLongerIsThereAfterAPowerLossThoughEachWriteWasDurable",
-                                "the simulator's disk knows no writes past the page cache"),
-                Mutant.of("directory-not-forced", "S16", "a renamed file is not followed by a force of the directory")
+                                "the simulated disk has no direct writes"),
+                Mutant.of("directory-not-forced", "S16", "the directory is not forced after a rename")
                         .in("journal/JournalDirectory", "            storage.force();\n", ""),
                 Mutant.of("renamed-before-forced", "S16", "a file gets its final name before its content is durable")
                         .in("journal/JournalDirectory", "            file.force();\n", ""),
-                Mutant.of(
-                                "lowest-ballot-read",
-                                "P5",
-                                "of several records of a slot the one with the lowest ballot is read")
+                Mutant.of("lowest-ballot-read", "P5", "a read returns the slot's record with the lowest ballot")
                         .in(
                                 "journal/ChosenValueReader",
                                 "!other.header.ballot().isAbove(header.ballot())",
@@ -161,10 +150,10 @@ final class JournalMutants {
                         .caughtBy(
                                 "io.paxos.storage.WorkingDirectoryTest#missingWorkingDirectoryRefusesOnlyRelativePaths",
                                 "the simulated disk has no paths"),
-                Mutant.of("boot-not-raised", "S5", "two starts have the same number")
+                Mutant.of("boot-not-raised", "S5", "two starts have the same boot number")
                         .in(
                                 JOURNAL,
-                                "identity.withBoot(identity.boot() + 1, marks.forcedUpTo(log.provenRecord()))",
-                                "identity.withBoot(Math.max(1, identity.boot()), marks.forcedUpTo(log.provenRecord()))"));
+                                "identity.withBoot(identity.boot() + 1, summary.forcedUpTo(log.provenRecord()))",
+                                "identity.withBoot(Math.max(1, identity.boot()), summary.forcedUpTo(log.provenRecord()))"));
     }
 }

@@ -11,25 +11,23 @@ final class LearnerMutants {
     private static final String MEMBERSHIPS = "protocol/Memberships";
     private static final String PUSHES = "protocol/LearnerReplication";
     private static final String WINDOW = "protocol/SlotWindow";
-    private static final String HEARD = "pushes.onProgress(from.node(), learned.knownChosen(), out.nowMillis());";
+    private static final String ON_PROGRESS =
+            "replication.onProgress(from.node(), learned.knownChosen(), out.nowMillis());";
 
     private LearnerMutants() {}
 
     static List<Mutant> all() {
         return List.of(
-                Mutant.of(
-                                "late-page-dropped",
-                                "V4",
-                                "a page that comes when another member was asked already is not learnt")
+                Mutant.of("late-page-dropped", "V4", "a catch-up page is dropped if another member was already asked")
                         .in(
                                 "protocol/PageRequests",
                                 "Long asked = late.remove(toNonce);",
                                 "Long asked = late.remove(-toNonce);")
                         .caughtBy(
                                 "io.paxos.protocol.CatchUpTest#aPageThatComesLateIsLearntAndTheNextIsWaitedForLonger",
-                                "each page must take longer than an election timeout, of whomever it is asked"),
-                Mutant.of("learner-counted", "M5", "what a learner says it has counts as its vote in every open slot")
-                        .in(MEMBER, HEARD, HEARD + """
+                                "every page from every member must take longer than an election timeout"),
+                Mutant.of("learner-counted", "M5", "a learner's progress report counts as a vote in every open slot")
+                        .in(MEMBER, ON_PROGRESS, ON_PROGRESS + """
 
                                 if (proposer.isElected()) {
                                     SlotRange all = new SlotRange(1, io.paxos.model.Slots.MAX);
@@ -59,39 +57,36 @@ final class LearnerMutants {
                                 """),
                 Mutant.of("pushed-before-chosen", "M5", "learners are sent a value when it is proposed")
                         .in(WINDOW, "Accept accept = new Accept(proposal);", """
-                                pushes.push(List.of(proposal), learner.knownChosen(), out);
+                                replication.push(List.of(proposal), learner.knownChosen(), out);
                                 Accept accept = new Accept(proposal);
                                 """),
-                Mutant.of("learned-before-force", "M5", "a learner says that it has what is not on its disk yet")
+                Mutant.of("learned-before-force", "M5", "a learner reports values that are not yet durable")
                         .in(
                                 FOLLOWER,
                                 "out.sendAfterWrites(from.node(), new Learned(learner.knownChosen()));",
                                 "out.sendNow(from.node(), new Learned(learner.knownChosen()));"),
-                Mutant.of("learner-waited-for", "M5", "a leader opens no slot far above what a learner has")
+                Mutant.of("learner-waited-for", "M5", "a lagging learner stops the leader from opening slots")
                         .in(WINDOW, "return slot <= learner.knownChosen() + memberships.forSlot(slot).alpha();", """
                                 return slot <= learner.knownChosen() + memberships.forSlot(slot).alpha()
-                                        && pushes.progress(0).stream().allMatch(each -> slot <= each.knownChosen() + 8);
+                                        && replication.progress(0).stream().allMatch(each -> slot <= each.knownChosen() + 8);
                                 """)
                         .caughtBy(
                                 "io.paxos.protocol.LearnerReplicationTest#aLearnerThatIsSilentIsSentNothingAndNotWaitedFor",
-                                "all learners but those that are lost for good are back when a run asks for progress"),
-                Mutant.of("founding-waits-for-learners", "M5", "the founder mints when it heard the learners too")
+                                "all surviving learners are running when a run checks progress"),
+                Mutant.of("founding-waits-for-learners", "M5", "the founder also waits for the learners")
                         .in(
                                 "protocol/FoundingAgreement",
                                 "|| !greeted.keySet().containsAll(plan.voters())) {",
                                 "|| !greeted.keySet().containsAll(plan.voters())"
                                         + " || !greeted.keySet().containsAll(plan.learners())) {")
                         .thatStalls(),
-                Mutant.of(
-                                "pushes-without-bound",
-                                "R7",
-                                "a learner is sent whatever is chosen, however far behind it is")
+                Mutant.of("pushes-without-bound", "R7", "the leader sends values to a lagging learner without a limit")
                         .in(
                                 PUSHES,
-                                "boolean fits = reached.inFlight.isEmpty() ||",
-                                "boolean fits = each.slot() > 0 || reached.inFlight.isEmpty() ||")
+                                "boolean fits = state.inFlight.isEmpty() ||",
+                                "boolean fits = each.slot() > 0 || state.inFlight.isEmpty() ||")
                         .caughtBy(
                                 "io.paxos.protocol.LearnerReplicationTest#noMoreThanAPageIsUnderWayAndWhatItSaysToHaveMakesRoom",
-                                "it costs memory and nothing else"));
+                                "it only wastes memory"));
     }
 }

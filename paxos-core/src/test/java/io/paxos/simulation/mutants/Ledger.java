@@ -15,7 +15,7 @@ final class Ledger {
         all.addAll(ProposerMutants.all());
         all.addAll(JournalMutants.all());
         all.addAll(DriverMutants.all());
-        all.addAll(HandOverMutants.all());
+        all.addAll(TransferMutants.all());
         all.addAll(SnapshotMutants.all());
         all.addAll(ReadMutants.all());
         all.addAll(LearnerMutants.all());

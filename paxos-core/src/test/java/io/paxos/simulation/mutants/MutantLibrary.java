@@ -44,7 +44,9 @@ import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.slf4j.Logger;
 
-/** The whole library with one planted bug: its changed classes compiled in memory, all others loaded again around them. */
+/**
+ * The whole library with one planted bug: its changed classes compiled in memory, all others loaded again around them.
+ */
 final class MutantLibrary {
 
     private static final Path SOURCES = Path.of("src", "main", "java");
@@ -231,7 +233,9 @@ final class MutantLibrary {
         return (LongFunction<String[]>) newInstance(SeedRunner.class.getName());
     }
 
-    /** Runs one test without parameters, {@code Class#method}, in the changed library; returns how it failed, or null. */
+    /**
+     * Runs one test without parameters, {@code Class#method}, in the changed library; returns how it failed, or null.
+     */
     @Nullable
     Throwable failureOf(String test) {
         int hash = test.indexOf('#');

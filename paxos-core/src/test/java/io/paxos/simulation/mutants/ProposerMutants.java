@@ -3,7 +3,7 @@ package io.paxos.simulation.mutants;
 
 import java.util.List;
 
-/** Bugs of the proposer, its tallies, its quorums, and of the founding. */
+/** Bugs in the proposer, the quorums and the founding. */
 final class ProposerMutants {
 
     private static final String PROPOSER = "protocol/Proposer";
@@ -15,7 +15,10 @@ final class ProposerMutants {
 
     static List<Mutant> all() {
         return List.of(
-                Mutant.of("ballot-reused-after-restart", "S5", "after a restart a round is taken from memory alone")
+                Mutant.of(
+                                "ballot-reused-after-restart",
+                                "S5",
+                                "after a restart, a proposer picks a round without its durable promise")
                         .in(
                                 PROPOSER,
                                 "long round = Math.max(acceptor.promised().round(), highestSeen.round());",
@@ -27,14 +30,14 @@ final class ProposerMutants {
                                 "out.sendNow(voter.node(), new Prepare(ballot, attempt, pages.nextPage(voter)));"),
                 Mutant.of("first-reply-preferred", "P1", "the value of the first reply wins, whatever its ballot")
                         .in(TALLY, "return b.ballot().isAbove(a.ballot()) ? b : a;", "return a;"),
-                Mutant.of("votes-overwritten", "P1", "a free slot's no-op replaces what the promise quorum voted for")
+                Mutant.of("votes-overwritten", "P1", "a no-op replaces a value that the phase-1 quorum reported")
                         .in(
                                 PROPOSER,
-                                "demanded != null ? demanded.value() : Batch.noOp(stamp).encode());",
-                                "chosen != null ? chosen.value() : Batch.noOp(stamp).encode());"),
-                Mutant.of("chosen-value-replaced", "P1", "a value reported as chosen is treated as if nobody had one")
+                                "demanded != null ? demanded.value() : Batch.noOp(timestamp).encode());",
+                                "chosen != null ? chosen.value() : Batch.noOp(timestamp).encode());"),
+                Mutant.of("chosen-value-replaced", "P1", "a proposer ignores a value that a promise reports as chosen")
                         .in(TALLY, "chosen.putIfAbsent(value.slot(), value);", ""),
-                Mutant.of("hole-not-filled", "P3", "slots that nobody voted in are left empty below others")
+                Mutant.of("hole-not-filled", "P3", "a new leader does not fill gaps with no-ops")
                         .in(PROPOSER, "if (known == null) {", "if (known == null && demanded != null) {")
                         .thatStalls(),
                 Mutant.of("promise-of-another-ballot", "P2", "late promises of another ballot are counted")
@@ -44,15 +47,15 @@ final class ProposerMutants {
                                 "boolean ours = true;"),
                 Mutant.of("vote-of-another-ballot", "P2", "late votes at another ballot are counted")
                         .in(WINDOW, "if (!accepted.ballot().equals(ballot)) {", "if (accepted.ballot().isNone()) {"),
-                Mutant.of("acceptor-counted-twice", "P2", "a vote that comes twice counts as two voters")
-                        .in(WINDOW, "flight.votes = memberships.add(slot, flight.votes, from);", """
-                                VoterSet before = flight.votes;
-                                flight.votes = memberships.add(slot, before, from);
-                                if (flight.votes.equals(before)) {
-                                    flight.votes = new VoterSet(before.bits() | before.bits() + 1);
+                Mutant.of("acceptor-counted-twice", "P2", "a duplicate vote counts as two voters")
+                        .in(WINDOW, "openSlot.votes = memberships.add(slot, openSlot.votes, from);", """
+                                VoterSet before = openSlot.votes;
+                                openSlot.votes = memberships.add(slot, before, from);
+                                if (openSlot.votes.equals(before)) {
+                                    openSlot.votes = new VoterSet(before.bits() | before.bits() + 1);
                                 }
                                 """),
-                Mutant.of("pages-mixed", "P2", "where one member's report went on, the next member's is taken to go on")
+                Mutant.of("pages-mixed", "P2", "a proposer uses one member's page position for all members")
                         .in(
                                 TALLY,
                                 "return nextPage.getOrDefault(member, from);",
@@ -60,25 +63,28 @@ final class ProposerMutants {
                 Mutant.of("first-page-is-enough", "P6", "a member's first page counts as its whole report")
                         .in(TALLY, "if (page.isLast()) {", "if (page.covered().first() >= 1) {")
                         .in(PROPOSER, "if (!page.isLast()) {", "if (page.covered().first() < 1) {"),
-                Mutant.of("leads-below-own-promise", "P7", "a leader whose own acceptor promised another goes on")
+                Mutant.of(
+                                "leads-below-own-promise",
+                                "P7",
+                                "a leader continues after its own acceptor promised a higher ballot")
                         .in("protocol/VotingReplica", "proposer.preempted();", ""),
-                Mutant.of("leads-before-it-fetched", "P1", "a leader proposes where others know slots chosen")
+                Mutant.of("leads-before-it-fetched", "P1", "a leader proposes before it has fetched the chosen prefix")
                         .in(
                                 PROPOSER,
                                 "if (state != State.FETCHING || learner.knownChosen() < requireTally().prefix()) {",
                                 "if (state != State.FETCHING) {"),
-                Mutant.of("alpha-ignored", "M2", "a leader runs further ahead of the known slots than alpha")
+                Mutant.of("alpha-ignored", "M2", "a leader opens slots more than alpha above the known-chosen prefix")
                         .in(
                                 WINDOW,
                                 "return slot <= learner.knownChosen() + memberships.forSlot(slot).alpha();",
                                 "return true;")
                         .caughtBy(
                                 "io.paxos.protocol.SlotWindowTest#noSlotIsOpenedAlphaAboveTheKnownPrefix",
-                                "as long as the members never change, running ahead does no harm"),
+                                "this is harmless while the membership is fixed"),
                 Mutant.of(
                                 "acknowledged-under-another-promise",
                                 "P11",
-                                "heartbeats acknowledged by a member that promised another ballot keep a leader in office")
+                                "a leader counts heartbeat replies from members that promised another ballot")
                         .in(PROPOSER, "if (ack.promised().isAbove(ballot)) {", "if (ack.promised().isNone()) {")
                         .in(
                                 PROPOSER,
@@ -90,8 +96,8 @@ final class ProposerMutants {
                                 "if (ack.ballot().equals(ballot) && sent != null) {")
                         .caughtBy(
                                 "io.paxos.protocol.HeartbeatsTest#acknowledgementsAtAnotherPromiseKeepNobodyInOffice",
-                                "the next accept is refused at the higher promise, and that brings the leader back"),
-                Mutant.of("half-is-a-quorum", "P24", "of an even number of voters half are a quorum, in both phases")
+                                "the next accept is rejected, which reveals the higher promise"),
+                Mutant.of("half-is-a-quorum", "P24", "exactly half of the voters form a quorum in both phases")
                         .in(QUORUMS, """
                                 public boolean isPhase1Quorum(VoterSet set, int voters) {
                                     return set.size() * 2 > voters;
@@ -106,7 +112,7 @@ final class ProposerMutants {
                                 public boolean isPhase2Quorum(VoterSet set, int voters) {
                                     return set.size() * 2 >= voters;
                                 """),
-                Mutant.of("quorums-miss-each-other", "P24", "flexible quorums of the two phases need not meet")
+                Mutant.of("quorums-miss-each-other", "P24", "flexible quorums of the two phases need not intersect")
                         .in(QUORUMS, "return set.size() >= phase1;", "return set.size() >= Math.max(1, phase1 - 1);"),
                 Mutant.of("activated-too-early", "S18", "a founding is activated before every member adopted it")
                         .in(

@@ -3,15 +3,14 @@ package io.paxos.simulation.mutants;
 
 import java.util.List;
 
-/** Bugs of reads and of leases. Those that a run shows are found there; the others by the named step test. */
+/** Bugs in reads and leases. */
 final class ReadMutants {
 
     private static final String ROUNDS = "protocol/ReadRounds";
     private static final String GRANTS = "protocol/LeaseGrants";
     private static final String READ_STEPS = "io.paxos.protocol.ReadRoundsTest#";
     private static final String LEASE_STEPS = "io.paxos.protocol.LeasesTest#";
-    private static final String NARROW =
-            "old by some milliseconds only, and only if another leader writes in just these";
+    private static final String NARROW = "a stale read needs a write by another leader within a few milliseconds";
 
     private ReadMutants() {}
 
@@ -23,14 +22,14 @@ final class ReadMutants {
                                 "Ballot now = proposer.isRecovered() ? proposer.ballot() : Ballot.NONE;",
                                 "Ballot now = proposer.isElected() ? proposer.ballot() : Ballot.NONE;")
                         .caughtBy(READ_STEPS + "beforeItHasRecoveredNobodyIsAskedAndThenAtOnce", NARROW),
-                Mutant.of("read-without-a-quorum", "P20", "a read point is confirmed as soon as it is taken")
+                Mutant.of("read-without-a-quorum", "P20", "a read point is confirmed without a quorum")
                         .in(
                                 ROUNDS,
                                 "if (!round.confirmed && isQuorum(slot, round.answered)) {",
                                 "if (!round.confirmed) {")
                         .caughtBy(
                                 READ_STEPS + "aLeaderAsksAllVotersAndKnowsWhenOneMoreSaysYes",
-                                "the step test says it in a sentence; runs find it too"),
+                                "simulation finds it too, but the test is more direct"),
                 Mutant.of("read-by-a-phase-1-quorum", "P20", "a phase-1 quorum confirms read points")
                         .in(
                                 ROUNDS,
@@ -38,7 +37,7 @@ final class ReadMutants {
                                 "return memberships.isPhase1Quorum(slot, set);")
                         .caughtBy(
                                 READ_STEPS + "itTakesAPhaseTwoQuorumWhateverAPhaseOneQuorumIs",
-                                "only in flexible quorums with a small first phase do they differ"),
+                                "it matters only with flexible quorums whose phase 1 is small"),
                 Mutant.of("read-confirmed-before-it-was-asked", "P20", "answers of an earlier round confirm the next")
                         .in(
                                 ROUNDS,
@@ -46,14 +45,17 @@ final class ReadMutants {
                                 "|| !answer.ballot().equals(ballot) || answer.round() > round.number) {")
                         .caughtBy(
                                 READ_STEPS + "answersOfAnEarlierRoundOfAnotherBallotAndOfStrangersDoNotCount", NARROW),
-                Mutant.of("read-confirmed-by-who-promised-others", "P20", "a member says yes whatever it promised")
+                Mutant.of(
+                                "read-confirmed-by-who-promised-others",
+                                "P20",
+                                "a member confirms a read despite a higher promise")
                         .in(
                                 ROUNDS,
                                 "if (!round.ballot().owner().equals(from) || acceptor.promised().isAbove(round.ballot())) {",
                                 "if (!round.ballot().owner().equals(from)) {")
                         .caughtBy(
                                 READ_STEPS + "aMemberSaysYesAtOnceUnlessItPromisedSomebodyAbove",
-                                "the step test says it in a sentence; runs find it too"),
+                                "simulation finds it too, but the test is more direct"),
                 Mutant.of("read-joins-the-round-under-way", "P20", "a read shares a round that began before it")
                         .in(
                                 ROUNDS,
@@ -62,8 +64,8 @@ final class ReadMutants {
                                         + " current.requests.addAll(waiting.values()); waiting.clear(); }")
                         .caughtBy(
                                 READ_STEPS + "whoAsksWhileARoundIsUnderWayWaitsForTheNextAndTheNewestOfEachIsAnswered",
-                                "the step test says it in a sentence; runs find it too"),
-                Mutant.of("read-before-the-point-is-applied", "P21", "a read is handed over whatever is applied")
+                                "simulation finds it too, but the test is more direct"),
+                Mutant.of("read-before-the-point-is-applied", "P21", "a read runs before its read point is applied")
                         .in(
                                 "driver/ReadScheduler",
                                 "if (parked.isEmpty() || parked.firstKey() > fedSlot || dispatched.size() >= DISPATCHED_MAX) {",
@@ -72,7 +74,10 @@ final class ReadMutants {
                                 "driver/ReadScheduler",
                                 "while (!parked.isEmpty() && parked.firstKey() <= fedSlot) {",
                                 "while (!parked.isEmpty()) {"),
-                Mutant.of("answer-to-another-request", "P10", "any read point answers whatever is asked")
+                Mutant.of(
+                                "answer-to-another-request",
+                                "P10",
+                                "the read point of an earlier request confirms a later one")
                         .in(
                                 "driver/ReadScheduler",
                                 "} else if (nonce >= firstNonce && nonce <= lastNonce) {",
@@ -80,7 +85,10 @@ final class ReadMutants {
                         .caughtBy(
                                 "io.paxos.driver.ReadSchedulerTest#aLateAnswerToAnEarlierRequestConfirmsNothing",
                                 NARROW),
-                Mutant.of("lease-from-when-it-was-granted", "P19", "a lease counts from when the grant came")
+                Mutant.of(
+                                "lease-from-when-it-was-granted",
+                                "P19",
+                                "a lease starts at the arrival of the grant instead of the request")
                         .in(ROUNDS, "leased = round;\n        }", """
                                 Round later = new Round(round.number, round.point, out.nowMillis(), round.requests);
                                         later.granted.addAll(round.granted);
@@ -88,7 +96,7 @@ final class ReadMutants {
                                     }
                                 """)
                         .caughtBy(LEASE_STEPS + "aLeaderReadsByItsLeaseCountedFromWhenItAsked", NARROW),
-                Mutant.of("lease-not-shrunk", "P19", "a leader counts on a lease for as long as it is granted")
+                Mutant.of("lease-not-shrunk", "P19", "a leader does not shorten its lease for clock drift")
                         .in(
                                 "protocol/LeaseTerms",
                                 "return new LeaseTerms(leaseMillis, shrunk - ROUNDING_MILLIS);",
@@ -98,31 +106,31 @@ final class ReadMutants {
                         .in(ROUNDS, "leased = null;\n        if (current != null) {", "if (current != null) {")
                         .caughtBy(
                                 LEASE_STEPS + "afterAPauseItIsGoneAndWhatIsUnderWayBringsItNotBack",
-                                "the clock of the turns is asked once more when the read is done"),
-                Mutant.of(
-                                "lease-kept-over-a-hand-over",
-                                "P19",
-                                "a leader that hands over reads by its lease all the same")
+                                "the driver checks its clock again when the read completes"),
+                Mutant.of("lease-kept-over-a-hand-over", "P19", "a leader uses its lease during a leadership transfer")
                         .in(ROUNDS, "surrendered = proposer.ballot();\n        leased = null;", "")
                         .in(
                                 ROUNDS,
                                 "announceSurrender(surrendered, out);",
                                 "announceSurrender(proposer.ballot(), out);")
                         .caughtBy(LEASE_STEPS + "beforeItOffersLeadershipItSurrendersForGood", NARROW),
-                Mutant.of("grant-forgotten-at-once", "P19", "a grant binds nobody")
+                Mutant.of("grant-forgotten-at-once", "P19", "a member ignores the lease that it granted")
                         .in(GRANTS, "fresh = true;", "granted = Ballot.NONE;")
                         .caughtBy(
                                 LEASE_STEPS + "whoGrantedPromisesNobodyElseForAWholeLease",
-                                "members wait for a timeout before they stand, and that is as long"),
-                Mutant.of("grant-forgotten-by-a-restart", "P19", "whoever starts promises at once")
+                                "the election timeout delays candidates just as long"),
+                Mutant.of(
+                                "grant-forgotten-by-a-restart",
+                                "P19",
+                                "a restarted member promises before its earlier grants have expired")
                         .in(
                                 GRANTS,
                                 "return !terms.areOff() && (!started ||",
                                 "return terms.leaseMillis() < 0 && (!started ||")
                         .caughtBy(
                                 LEASE_STEPS + "whoStartedPromisesNobodyForAWholeLease",
-                                "members wait for a timeout before they stand, and that is as long"),
-                Mutant.of("grant-dated-before-a-pause", "P19", "a grant counts from a time that may lie far behind")
+                                "the election timeout delays candidates just as long"),
+                Mutant.of("grant-dated-before-a-pause", "P19", "a grant starts at a clock reading from before a pause")
                         .in(
                                 GRANTS,
                                 "granted = ballot;\n        fresh = true;",

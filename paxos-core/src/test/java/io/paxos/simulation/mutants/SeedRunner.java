@@ -8,8 +8,8 @@ import io.paxos.simulation.property.Judges;
 import java.util.function.LongFunction;
 
 /**
- * Runs a seed of the simulator in whatever library it was loaded with. Speaks in types of the JDK only, because the caller
- * has another library.
+ * Runs a seed of the simulator in whatever library it was loaded with. Speaks in types of the JDK only, because the
+ * caller has another library.
  */
 public final class SeedRunner implements LongFunction<String[]> {
 

@@ -3,7 +3,7 @@ package io.paxos.simulation.mutants;
 
 import java.util.List;
 
-/** Bugs of sessions: of their table, of its place in snapshots, of what their owners are told, and of comparing state. */
+/** Bugs in the session table, its snapshots, and the comparison of state between members. */
 final class SessionMutants {
 
     private static final String TABLE = "session/SessionTable";
@@ -21,32 +21,39 @@ final class SessionMutants {
                         .in(TABLE, "if (agreedMillis > opening.notAfterAgreedMillis()) {", "if (clients < 0) {")
                         .caughtBy(
                                 TABLE_TEST + "anExpiredSessionIsNotOpenedAgainByALateCopyOfItsOpening",
-                                "the copies of its commands would have to follow that of its opening in one run"),
+                                "late copies of the opening and of its commands must arrive in that order"),
                 Mutant.of("closed-opened-again", "C3", "a late copy of its opening opens a closed session again")
                         .in(TABLE, "if (agreedMillis > session.opening.notAfterAgreedMillis()) {", "if (clients > 0) {")
                         .caughtBy(
                                 TABLE_TEST + "aClosedSessionIsNotOpenedAgainByALateCopyOfItsOpening",
                                 "simulated clients do not close their sessions"),
-                Mutant.of("opening-from-the-future", "C3", "an opening may promise more than agreed time allows")
+                Mutant.of(
+                                "opening-from-the-future",
+                                "C3",
+                                "a session opening with a deadline too far ahead is accepted")
                         .in(
                                 "session/SessionOpening",
                                 "&& notAfterAgreedMillis - timeoutMillis <= agreedMillis;",
                                 "&& agreedMillis >= 0;")
-                        .caughtBy(TABLE_TEST + "anOpeningFromTheFutureIsRefused", "simulated clients do not do that"),
-                Mutant.of("name-taken-over", "C3", "a client goes on in the session of another that drew the same name")
+                        .caughtBy(
+                                TABLE_TEST + "anOpeningFromTheFutureIsRefused",
+                                "simulated clients send no such openings"),
+                Mutant.of("name-taken-over", "C3", "a client continues the session of another client with the same id")
                         .in(TABLE, "if (!session.opening.equals(opening)) {", "if (clients < 0) {")
-                        .caughtBy(TABLE_TEST + "anotherClientWithTheSameNameIsRefused", "64 random bits do not meet"),
+                        .caughtBy(
+                                TABLE_TEST + "anotherClientWithTheSameNameIsRefused",
+                                "random 64-bit values do not collide in a run"),
                 Mutant.of("activity-not-in-the-snapshot", "R6", "a restored node expires sessions at another time")
                         .in(CODEC, "session.activeMillis = in.readLong();", "session.activeMillis = in.readLong() / 2;")
                         .caughtBy(
                                 "io.paxos.session.SessionTableModelTest#itDecidesAsTheDumbOneAndSurvivesSnapshots",
-                                "a session would have to be kept alive on one side of the difference"),
-                Mutant.of("acknowledged-too-far", "C3", "a result is let go of that its owner has not got")
+                                "a session must be renewed between the two expiry times"),
+                Mutant.of("acknowledged-too-far", "C3", "a result is deleted before its client has received it")
                         .in(TABLE, "while (firstKept < below &&", "while (firstKept <= below &&")
                         .caughtBy(
                                 TABLE_TEST + "resultsAreKeptUntilTheirOwnerHasThem",
-                                "the retry learns that it took effect, which is true"),
-                Mutant.of("thrown-is-skipped", "C1", "what the state machine throws at is skipped")
+                                "the retry still reports correctly that the command took effect"),
+                Mutant.of("thrown-is-skipped", "C1", "a command is skipped if the state machine throws")
                         .in(APPLY, "throw new ApplyFailedException(position, thrown);", "return NO_RESULT;")
                         .caughtBy(
                                 "io.paxos.apply.LogApplierTest#whatTheStateMachineThrowsLeavesTheAppliedSlotAndEndsApplying",
@@ -108,12 +115,15 @@ final class SessionMutants {
                                 "io.paxos.protocol.FoundingAgreementTest#"
                                         + "aNodeWithAnotherPlanIsRefusedWithTheMembership",
                                 "simulated nodes have the same plan"),
-                Mutant.of("outvoted-goes-on", "C2", "a member that a majority contradicts goes on")
+                Mutant.of("outvoted-goes-on", "C2", "a member continues although a majority has other hashes")
                         .in(AGREEMENT, "if (voters >= majority &&", "if (voters < 0 &&")
                         .caughtBy(
                                 AGREEMENT_TEST + "aMemberThatAMajorityContradictsStopsAndNamesTheRemedy",
                                 "the supplied state machines do not differ"),
-                Mutant.of("minority-stops-others", "C2", "a member stops because one other says something else")
+                Mutant.of(
+                                "minority-stops-others",
+                                "C2",
+                                "a member stops because a single other member has other hashes")
                         .in(AGREEMENT, "int majority = membership.voters().size() / 2 + 1;", "int majority = 1;")
                         .caughtBy(
                                 AGREEMENT_TEST + "aDifferenceWithoutAMajorityIsOnlyReported",

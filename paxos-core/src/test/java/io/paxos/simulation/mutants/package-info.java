@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The ledger of planted bugs: each hazard that the code can have, as a change of its source, and the property that finds
- * it. A simulator that lets one live has a hole.
+ * The ledger of planted bugs: each hazard that the code can have, as a change of its source, and the property that
+ * finds it. A simulator that lets one live has a hole.
  *
  * <pre>
  *   Ledger: Mutants ──▶ MutantLibrary: compiles the changed classes, loads the whole library anew around them

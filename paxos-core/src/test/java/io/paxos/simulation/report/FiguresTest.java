@@ -14,7 +14,7 @@ class FiguresTest {
 
     private static final NodeId NODE = new NodeId(1);
 
-    private final FigureCounters tally = new FigureCounters();
+    private final FigureCounters counters = new FigureCounters();
     private long operation;
 
     @Test
@@ -24,8 +24,8 @@ class FiguresTest {
         asks(0, 20_000, Answer.DONE);
         asks(0, 90_000, Answer.UNKNOWN);
 
-        assertEquals(20.0, tally.whole().consensusLatencyMillisP50());
-        assertEquals(30.0, tally.whole().consensusLatencyMillisP99());
+        assertEquals(20.0, counters.whole().consensusLatencyMillisP50());
+        assertEquals(30.0, counters.whole().consensusLatencyMillisP99());
     }
 
     @Test
@@ -34,7 +34,7 @@ class FiguresTest {
         asks(0, 200_000, Answer.DONE);
         asks(0, 500_000, Answer.REFUSED);
 
-        assertEquals(4.0, tally.whole().throughputPerSecond());
+        assertEquals(4.0, counters.whole().throughputPerSecond());
     }
 
     @Test
@@ -42,7 +42,7 @@ class FiguresTest {
         // Windows 0 to 4; nobody is answered in 1, 2 and 3, and the client fills them all.
         asks(50_000, 450_000, Answer.DONE);
 
-        assertEquals(40.0, tally.whole().availabilityPercent());
+        assertEquals(40.0, counters.whole().availabilityPercent());
     }
 
     @Test
@@ -50,7 +50,7 @@ class FiguresTest {
         asks(50_000, 450_000, Answer.DONE);
         asks(250_000, 260_000, Answer.DONE);
 
-        assertEquals(60.0, tally.whole().availabilityPercent());
+        assertEquals(60.0, counters.whole().availabilityPercent());
     }
 
     @Test
@@ -58,7 +58,7 @@ class FiguresTest {
         asks(10_000, 20_000, Answer.DONE);
         asks(910_000, 920_000, Answer.REFUSED);
 
-        assertEquals(50.0, tally.whole().availabilityPercent());
+        assertEquals(50.0, counters.whole().availabilityPercent());
     }
 
     @Test
@@ -66,26 +66,26 @@ class FiguresTest {
         Message accept = new Message.Accept(ForgedRun.PROPOSAL);
         Message rejected = new Message.Rejected(ForgedRun.BALLOT, 0, 1, ForgedRun.BALLOT, ForgedRun.BALLOT, 0);
         for (int i = 0; i < 4; i++) {
-            tally.observe(new TraceEvent.MessageDelivered(1_000, i, NODE, NODE, accept));
+            counters.observe(new TraceEvent.MessageDelivered(1_000, i, NODE, NODE, accept));
         }
-        tally.observe(new TraceEvent.MessageSent(2_000, 9, NODE, NODE, rejected, 50));
+        counters.observe(new TraceEvent.MessageSent(2_000, 9, NODE, NODE, rejected, 50));
 
-        assertEquals(0.25, tally.whole().proposalRejectionRate());
+        assertEquals(0.25, counters.whole().proposalRejectionRate());
     }
 
     @Test
     void whatNothingIsKnownOfIsADash() {
-        tally.observe(new TraceEvent.FaultsEnded(1_000_000));
+        counters.observe(new TraceEvent.FaultsEnded(1_000_000));
 
         assertEquals(
                 List.of("-", "-", "-", "0.0", "-"),
-                tally.whole().rows().stream().map(Figures.Row::value).toList());
+                counters.whole().rows().stream().map(Figures.Row::value).toList());
     }
 
     @Test
     void aCurveHasNoMorePointsThanAskedForAndCoversTheRun() {
         asks(0, 1_950_000, Answer.DONE);
-        List<FigureCounters.Point> curve = tally.curve(7);
+        List<FigureCounters.Point> curve = counters.curve(7);
 
         assertEquals(7, curve.size());
         assertEquals(0, curve.get(0).fromMicros());
@@ -95,7 +95,7 @@ class FiguresTest {
 
     private void asks(long fromMicros, long untilMicros, Answer answer) {
         operation++;
-        tally.observe(new TraceEvent.ClientInvoked(fromMicros, operation, 1, NODE, "read"));
-        tally.observe(new TraceEvent.ClientAnswered(untilMicros, operation, 1, NODE, answer, "x"));
+        counters.observe(new TraceEvent.ClientInvoked(fromMicros, operation, 1, NODE, "read"));
+        counters.observe(new TraceEvent.ClientAnswered(untilMicros, operation, 1, NODE, answer, "x"));
     }
 }

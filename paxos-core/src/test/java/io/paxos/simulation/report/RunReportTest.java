@@ -76,8 +76,8 @@ class RunReportTest {
     @Test
     void eachKindOfMessageHasALook() {
         Set<Class<?>> looks = new HashSet<>();
-        for (MessageStyle look : MessageStyle.values()) {
-            looks.add(look.type());
+        for (MessageStyle style : MessageStyle.values()) {
+            looks.add(style.type());
         }
         assertEquals(new HashSet<Class<?>>(Arrays.asList(Message.class.getPermittedSubclasses())), looks);
     }

@@ -7,19 +7,19 @@ import java.util.List;
 /**
  * Maps values to positions between 0 and 1, with ticks at round numbers.
  *
- * @param least the value at position 0
- * @param most the value at position 1
+ * @param min the value at position 0
+ * @param max the value at position 1
  * @param isLog whether the scale is logarithmic
  */
-record Axis(double least, double most, boolean isLog) {
+record Axis(double min, double max, boolean isLog) {
 
     private static final double[] STEPS = {1, 2, 5};
-    private static final int LINEAR_MARKS = 5;
+    private static final int LINEAR_TICKS = 5;
     private static final double DENSE_BELOW = 150;
 
     Axis {
-        if (!(least < most) || (isLog && least <= 0)) {
-            throw new IllegalArgumentException("axis from " + least + " to " + most);
+        if (!(min < max) || (isLog && min <= 0)) {
+            throw new IllegalArgumentException("axis from " + min + " to " + max);
         }
     }
 
@@ -32,40 +32,40 @@ record Axis(double least, double most, boolean isLog) {
             high = Math.max(high, value);
         }
         if (!isLog) {
-            double most = high > 0 ? high : 1;
-            double step = roundedUp(most / LINEAR_MARKS);
-            return new Axis(0, Math.ceil(most / step) * step, false);
+            double max = high > 0 ? high : 1;
+            double step = roundedUp(max / LINEAR_TICKS);
+            return new Axis(0, Math.ceil(max / step) * step, false);
         }
-        double least = low > 0 && low < Double.POSITIVE_INFINITY ? roundedDown(low) : 1;
-        double most = high > least ? roundedUp(high) : 10 * least;
-        return new Axis(least, most, true);
+        double min = low > 0 && low < Double.POSITIVE_INFINITY ? roundedDown(low) : 1;
+        double max = high > min ? roundedUp(high) : 10 * min;
+        return new Axis(min, max, true);
     }
 
-    double part(double value) {
-        return isLog ? Math.log(value / least) / Math.log(most / least) : (value - least) / (most - least);
+    double positionOf(double value) {
+        return isLog ? Math.log(value / min) / Math.log(max / min) : (value - min) / (max - min);
     }
 
     /** Returns the values of the ticks. */
-    List<Double> marks() {
-        List<Double> marks = new ArrayList<>();
+    List<Double> ticks() {
+        List<Double> ticks = new ArrayList<>();
         if (!isLog) {
-            double step = roundedUp(most / LINEAR_MARKS);
-            for (int i = 0; i * step <= most * (1 + 1e-9); i++) {
-                marks.add(i * step);
+            double step = roundedUp(max / LINEAR_TICKS);
+            for (int i = 0; i * step <= max * (1 + 1e-9); i++) {
+                ticks.add(i * step);
             }
-            return marks;
+            return ticks;
         }
-        boolean dense = most / least < DENSE_BELOW;
-        for (int power = (int) Math.floor(Math.log10(least) - 1e-9); power <= Math.log10(most) + 1e-9; power++) {
+        boolean dense = max / min < DENSE_BELOW;
+        for (int power = (int) Math.floor(Math.log10(min) - 1e-9); power <= Math.log10(max) + 1e-9; power++) {
             for (double step : STEPS) {
-                double mark = step * Math.pow(10, power);
-                boolean isInside = mark >= least * (1 - 1e-9) && mark <= most * (1 + 1e-9);
+                double tick = step * Math.pow(10, power);
+                boolean isInside = tick >= min * (1 - 1e-9) && tick <= max * (1 + 1e-9);
                 if (isInside && (step == 1 || dense)) {
-                    marks.add(mark);
+                    ticks.add(tick);
                 }
             }
         }
-        return marks;
+        return ticks;
     }
 
     /** Returns a short label, such as 500, 20k or 3M. */

@@ -241,7 +241,7 @@ final class BenchFlags {
             return LoadPlace.CLIENT;
         }
         for (LoadPlace place : List.of(LoadPlace.LEADER, LoadPlace.FOLLOWER)) {
-            if (place.word().equals(inProcess)) {
+            if (place.label().equals(inProcess)) {
                 if (place == LoadPlace.FOLLOWER && nodes == 1) {
                     throw new BadFlagException("--in-process: 'follower', but --nodes 1 has none");
                 }
@@ -278,26 +278,26 @@ final class BenchFlags {
                 .format(LocalDateTime.now(ZoneId.systemDefault()));
     }
 
-    private static int checked(String flag, @Nullable Integer value, int most, int otherwise) throws BadFlagException {
+    private static int checked(String flag, @Nullable Integer value, int max, int otherwise) throws BadFlagException {
         if (value == null) {
             return otherwise;
         }
-        require(flag, value, 1, most);
+        require(flag, value, 1, max);
         return value;
     }
 
-    private static void requireEach(String flag, List<? extends Number> values, long most) throws BadFlagException {
+    private static void requireEach(String flag, List<? extends Number> values, long max) throws BadFlagException {
         if (values.size() > LIST_MAX) {
             throw new BadFlagException(flag + ": " + values.size() + " values are more than " + LIST_MAX);
         }
         for (Number value : values) {
-            require(flag, value.longValue(), 1, most);
+            require(flag, value.longValue(), 1, max);
         }
     }
 
-    private static void require(String flag, long value, long least, long most) throws BadFlagException {
-        if (value < least || value > most) {
-            throw new BadFlagException(flag + ": " + value + " is outside the allowed range " + least + ".." + most);
+    private static void require(String flag, long value, long min, long max) throws BadFlagException {
+        if (value < min || value > max) {
+            throw new BadFlagException(flag + ": " + value + " is outside the allowed range " + min + ".." + max);
         }
     }
 }

@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
  * {@code bench node}: one measured node, controlled by {@link NodeProcess}. It completes futures inline, and raises the
  * limits that would refuse the requested load.
  *
- * <p>It answers each input line with one line, and exits at the end of its input. The prefix {@link #OWN} distinguishes
- * its lines from the JVM's log.
+ * <p>It answers each input line with one line, and exits at the end of its input. The prefix {@link #LINE_PREFIX}
+ * distinguishes its lines from the JVM's log.
  * <pre>
  *   status       →  LEADING READY COUNT DIGEST
  *   heap         →  BYTES     in use after a full garbage collection
@@ -41,13 +41,13 @@ import picocli.CommandLine.Option;
 @Command(name = "node", hidden = true, description = "One node of a bench; started by bench itself.")
 final class BenchNode implements Callable<Integer> {
 
-    static final String OWN = "bench: ";
+    static final String LINE_PREFIX = "bench: ";
     static final String STATUS = "status";
     static final String HEAP = "heap";
     static final String COMPILED = "compiled";
     static final String LOAD = "load";
     static final String BEGUN = "load-begun";
-    static final String SO_FAR = "load-so-far";
+    static final String PROGRESS = "load-so-far";
     static final String ENDED = "load-ended";
 
     static final String CLUSTER = "bench";
@@ -197,8 +197,8 @@ final class BenchNode implements Callable<Integer> {
                 }
 
                 @Override
-                public void soFar(long operations, long nanos) {
-                    printLine(SO_FAR + " " + operations + " " + nanos);
+                public void onProgress(long operations, long nanos) {
+                    printLine(PROGRESS + " " + operations + " " + nanos);
                 }
 
                 @Override
@@ -217,7 +217,7 @@ final class BenchNode implements Callable<Integer> {
     /** Writes a whole line. The main thread and the load thread both call it. */
     private void printLine(String line) {
         synchronized (out) {
-            out.println(OWN + line);
+            out.println(LINE_PREFIX + line);
             out.flush();
         }
     }

@@ -106,13 +106,13 @@ final class Chart {
     }
 
     private void frame(Markup out, Axis x, Axis y) {
-        for (double mark : y.marks()) {
+        for (double mark : y.ticks()) {
             double at = height(y, mark);
             out.leaf("path", "class", "grid", "d", "M" + n(LEFT) + " " + n(at) + " H" + n(RIGHT));
             out.element("text", Axis.label(mark), "class", "left", "x", n(LEFT - 7), "y", n(at + 4));
         }
         double previous = Double.NEGATIVE_INFINITY;
-        for (double mark : x.marks()) {
+        for (double mark : x.ticks()) {
             double at = width(x, mark);
             out.leaf("path", "class", "grid", "d", "M" + n(at) + " " + n(TOP) + " V" + n(BOTTOM));
             if (at - previous >= LABEL_WIDTH) {
@@ -140,11 +140,11 @@ final class Chart {
     }
 
     private static double width(Axis x, double value) {
-        return LEFT + (RIGHT - LEFT) * x.part(value);
+        return LEFT + (RIGHT - LEFT) * x.positionOf(value);
     }
 
     private static double height(Axis y, double value) {
-        return BOTTOM - (BOTTOM - TOP) * y.part(value);
+        return BOTTOM - (BOTTOM - TOP) * y.positionOf(value);
     }
 
     private static void mark(Markup out, int index, double x, double y) {

@@ -31,7 +31,7 @@ final class Figures {
             new Figure("written x", "device_write_x", m -> m.costs().deviceFactor(), 2, true),
             new Figure("", "process_write_x", m -> m.costs().processFactor(), 2, false),
             new Figure("RSS", "leader_rss_mib", m -> m.costs().leaderResidentBytes() / Figure.MIB, 0, true),
-            new Figure("x limit", "p50_over_limit", Measurement::timesLimit, 2, true),
+            new Figure("x limit", "p50_over_limit", Measurement::latencyToLimitRatio, 2, true),
             new Figure("per force", "ops_per_raw_force", Measurement::perRawForce, 2, true),
             new Figure("", "limit_us", Measurement::limitMicros, 1, false),
             new Figure("", "other_cpu_pct", m -> m.costs().otherPercent(), 0, false),

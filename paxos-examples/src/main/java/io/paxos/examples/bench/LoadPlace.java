@@ -20,7 +20,7 @@ enum LoadPlace {
         return description;
     }
 
-    String word() {
+    String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 }

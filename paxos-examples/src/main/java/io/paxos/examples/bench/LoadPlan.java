@@ -68,11 +68,11 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
     /** Returns a warm-up load with the lowest concurrency of this plan. An open loop counts as 1. */
     LoadSpec quietWarmUp(Operation operation, long millis) {
         LoadSpec busy = warmUp(operation, millis);
-        int least = WARM_OUTSTANDING;
+        int min = WARM_OUTSTANDING;
         for (LoadSpec load : loads) {
-            least = Math.min(least, load.isOpen() ? 1 : load.outstanding());
+            min = Math.min(min, load.isOpen() ? 1 : load.outstanding());
         }
-        return LoadSpec.closed(operation, busy.sizeBytes(), least, 0, millis);
+        return LoadSpec.closed(operation, busy.sizeBytes(), min, 0, millis);
     }
 
     boolean hasReads() {
@@ -81,21 +81,21 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
 
     /** Returns the most operations that any load keeps in flight. */
     int inFlightMax() {
-        int most = WARM_OUTSTANDING;
+        int max = WARM_OUTSTANDING;
         for (LoadSpec load : loads) {
-            most = Math.max(most, load.isOpen() ? OpenLoop.inFlightMax(load.sizeBytes()) : load.outstanding());
+            max = Math.max(max, load.isOpen() ? OpenLoop.inFlightMax(load.sizeBytes()) : load.outstanding());
         }
-        return most;
+        return max;
     }
 
     /** Returns the most bytes that any load keeps in flight, including the library's overhead. */
     int inFlightBytesMax() {
-        long most = 0;
+        long max = 0;
         for (LoadSpec load : loads) {
             long count = load.isOpen() ? OpenLoop.inFlightMax(load.sizeBytes()) : load.outstanding();
-            most = Math.max(most, count * (load.sizeBytes() + COMMAND_OVERHEAD_BYTES));
+            max = Math.max(max, count * (load.sizeBytes() + COMMAND_OVERHEAD_BYTES));
         }
-        return Math.toIntExact(most);
+        return Math.toIntExact(max);
     }
 
     /** Returns the maximum duration, without the time for prefills. */

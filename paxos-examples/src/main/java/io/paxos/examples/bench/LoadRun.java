@@ -23,7 +23,7 @@ final class LoadRun {
             counters.measure(begin, span);
             for (long left = span; left > 0; left = begin + span - System.nanoTime()) {
                 TimeUnit.NANOSECONDS.sleep(Math.min(left, TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS)));
-                watcher.soFar(counters.counted(), System.nanoTime() - begin);
+                watcher.onProgress(counters.counted(), System.nanoTime() - begin);
             }
             watcher.ended();
             loop.stop();

@@ -41,7 +41,7 @@ final class LoadSource implements AutoCloseable {
             }
 
             @Override
-            public void soFar(long operations, long nanos) {
+            public void onProgress(long operations, long nanos) {
                 progress.now(title, operations, nanos);
             }
 

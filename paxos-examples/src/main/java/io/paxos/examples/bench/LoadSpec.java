@@ -49,13 +49,13 @@ record LoadSpec(
 
     /** Returns the name of the load for progress lines. */
     String title() {
-        return operation.word() + " " + sizeBytes + " B "
+        return operation.label() + " " + sizeBytes + " B "
                 + (isOpen() ? "at " + pressure() : outstanding + " outstanding");
     }
 
     /** Encodes the load without spaces, for a node's control channel. */
     String encode() {
-        return operation.word() + ":" + sizeBytes + ":" + outstanding + ":" + ratePerSecond + ":" + settleMillis + ":"
+        return operation.label() + ":" + sizeBytes + ":" + outstanding + ":" + ratePerSecond + ":" + settleMillis + ":"
                 + spanMillis;
     }
 

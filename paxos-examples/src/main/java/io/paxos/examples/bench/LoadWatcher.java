@@ -8,7 +8,7 @@ interface LoadWatcher {
     void begun();
 
     /** Reports progress a few times per second. */
-    void soFar(long operations, long nanos);
+    void onProgress(long operations, long nanos);
 
     /** Marks the end of the measurement. Operations may still be in flight. */
     void ended();

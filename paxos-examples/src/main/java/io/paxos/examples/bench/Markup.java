@@ -30,7 +30,7 @@ final class Markup {
     }
 
     /** Converts the checked exception, which writing to memory cannot cause. */
-    private Markup does(Step step) {
+    private Markup runUnchecked(Step step) {
         try {
             step.run();
             return this;
@@ -42,7 +42,7 @@ final class Markup {
     /** Opens an element. {@code attributes} alternates names and values. */
     Markup open(String tag, String... attributes) {
         open.push(tag);
-        return does(() -> {
+        return runUnchecked(() -> {
             out.writeStartElement(tag);
             write(attributes);
         });
@@ -50,7 +50,7 @@ final class Markup {
 
     /** Writes an element without content. */
     Markup leaf(String tag, String... attributes) {
-        return does(() -> {
+        return runUnchecked(() -> {
             out.writeEmptyElement(tag);
             write(attributes);
         });
@@ -68,7 +68,7 @@ final class Markup {
     }
 
     Markup text(String content) {
-        return does(() -> out.writeCharacters(content));
+        return runUnchecked(() -> out.writeCharacters(content));
     }
 
     Markup newLine() {
@@ -78,7 +78,7 @@ final class Markup {
     /** Closes the element that was opened last. */
     Markup close() {
         open.pop();
-        return does(out::writeEndElement);
+        return runUnchecked(out::writeEndElement);
     }
 
     /** Formats a coordinate, independently of the locale. */
@@ -91,7 +91,7 @@ final class Markup {
         if (!open.isEmpty()) {
             throw new IllegalStateException("still open: " + open);
         }
-        does(out::writeEndDocument);
+        runUnchecked(out::writeEndDocument);
         return text + "\n";
     }
 }

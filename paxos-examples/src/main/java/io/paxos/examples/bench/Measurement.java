@@ -12,7 +12,7 @@ package io.paxos.examples.bench;
  * @param prefill the requested log length, in commands; 0 without a prefill
  * @param inLog the number of commands applied before the load
  * @param result throughput and latencies
- * @param costs the resource usage; it counts the final leader as the leader
+ * @param costs the resource usage; the leader's share is that of the node that led at the end
  * @param leaderChanged whether another node led at the end
  * @param limitMicros the lower bound of the latency; NaN if there is none
  * @param rawForcesPerSecond the disk's forces per file, with one file per node
@@ -32,7 +32,7 @@ record Measurement(
         double rawForcesPerSecond) {
 
     /** Returns the median latency as a multiple of its lower bound. NaN unless one operation is in flight. */
-    double timesLimit() {
+    double latencyToLimitRatio() {
         return spec.outstanding() == 1 ? result.percentileMicros(50) / limitMicros : Double.NaN;
     }
 
@@ -43,7 +43,7 @@ record Measurement(
 
     /** Returns "write" or "read", followed by "+tls" if the members used TLS. */
     String operationLabel() {
-        return spec.operation().word() + (memberTls ? "+tls" : "");
+        return spec.operation().label() + (memberTls ? "+tls" : "");
     }
 
     String title() {

@@ -85,10 +85,10 @@ final class NodeProcess {
     private void read(Process from, LinkedBlockingQueue<String> into) {
         try (BufferedReader lines = from.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                if (line.startsWith(BenchNode.OWN)) {
-                    onLine(line.substring(BenchNode.OWN.length()), into);
+                if (line.startsWith(BenchNode.LINE_PREFIX)) {
+                    onLine(line.substring(BenchNode.LINE_PREFIX.length()), into);
                 } else {
-                    keep(line);
+                    appendToLog(line);
                 }
             }
         } catch (IOException | UncheckedIOException e) {
@@ -98,7 +98,7 @@ final class NodeProcess {
     }
 
     /** Appends the JVM's own output to the log, or prints it if the log cannot be written. */
-    private void keep(String line) {
+    private void appendToLog(String line) {
         try {
             Files.writeString(log, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
@@ -115,9 +115,9 @@ final class NodeProcess {
                     current.begun();
                 }
             }
-            case BenchNode.SO_FAR -> {
+            case BenchNode.PROGRESS -> {
                 if (current != null) {
-                    current.soFar(Long.parseLong(words[1]), Long.parseLong(words[2]));
+                    current.onProgress(Long.parseLong(words[1]), Long.parseLong(words[2]));
                 }
             }
             case BenchNode.ENDED -> {

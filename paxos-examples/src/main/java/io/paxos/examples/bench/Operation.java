@@ -8,13 +8,13 @@ enum Operation {
     /** A linearizable query for the number of commands, answered with eight bytes. */
     READ;
 
-    String word() {
+    String label() {
         return this == WRITE ? "write" : "read";
     }
 
     static Operation parse(String word) {
         for (Operation each : values()) {
-            if (each.word().equals(word)) {
+            if (each.label().equals(word)) {
                 return each;
             }
         }

@@ -37,7 +37,7 @@ final class Prefill {
                 public void begun() {}
 
                 @Override
-                public void soFar(long operations, long nanos) {
+                public void onProgress(long operations, long nanos) {
                     progress.now("prefill: " + (before + operations) + " of " + commands, operations, nanos);
                 }
 

@@ -50,13 +50,13 @@ final class RawForces {
      *
      * @param directory receives temporary files
      * @param files the number of files to force concurrently, with one thread each
-     * @param span the time per method, in nanoseconds
+     * @param durationNanos the time per method, in nanoseconds
      * @return the latencies of the fastest method over all files, in nanoseconds
      */
-    static Histogram measure(Path directory, int files, long span) throws IOException {
-        Histogram best = together(directory, files, span, WriteMode.APPEND_AND_FORCE);
-        for (WriteMode way : List.of(WriteMode.WRITE_OVER_AND_FORCE, WriteMode.WRITE_OVER_DIRECTLY)) {
-            Histogram next = ifPossible(directory, files, span, way);
+    static Histogram measure(Path directory, int files, long durationNanos) throws IOException {
+        Histogram best = measureConcurrently(directory, files, durationNanos, WriteMode.APPEND_AND_FORCE);
+        for (WriteMode mode : List.of(WriteMode.WRITE_OVER_AND_FORCE, WriteMode.WRITE_OVER_DIRECTLY)) {
+            Histogram next = measureIfSupported(directory, files, durationNanos, mode);
             if (next != null && RawLimits.micros(next, 50) < RawLimits.micros(best, 50)) {
                 best = next;
             }
@@ -64,25 +64,26 @@ final class RawForces {
         return best;
     }
 
-    private static @Nullable Histogram ifPossible(Path directory, int files, long span, WriteMode way)
+    private static @Nullable Histogram measureIfSupported(Path directory, int files, long durationNanos, WriteMode mode)
             throws IOException {
-        if (way == WriteMode.WRITE_OVER_DIRECTLY
+        if (mode == WriteMode.WRITE_OVER_DIRECTLY
                 && ModuleLayer.boot().findModule("jdk.unsupported").isEmpty()) {
             return null;
         }
         try {
-            return together(directory, files, span, way);
+            return measureConcurrently(directory, files, durationNanos, mode);
         } catch (InterruptedIOException interrupted) {
             throw interrupted;
         } catch (IOException refused) {
-            if (way == WriteMode.WRITE_OVER_DIRECTLY) {
+            if (mode == WriteMode.WRITE_OVER_DIRECTLY) {
                 return null;
             }
             throw refused;
         }
     }
 
-    private static Histogram together(Path directory, int files, long span, WriteMode way) throws IOException {
+    private static Histogram measureConcurrently(Path directory, int files, long durationNanos, WriteMode mode)
+            throws IOException {
         List<Thread> threads = new ArrayList<>();
         List<Histogram> parts = new ArrayList<>();
         List<Exception> failures = new ArrayList<>();
@@ -93,7 +94,7 @@ final class RawForces {
             threads.add(new Thread(
                     () -> {
                         try {
-                            force(file, span, way, part);
+                            force(file, durationNanos, mode, part);
                         } catch (IOException | UnsupportedOperationException e) {
                             synchronized (failures) {
                                 failures.add(e);
@@ -122,38 +123,39 @@ final class RawForces {
         return all;
     }
 
-    private static void force(Path file, long span, WriteMode way, Histogram histogram) throws IOException {
+    private static void force(Path file, long durationNanos, WriteMode mode, Histogram histogram) throws IOException {
         try {
             Files.write(
-                    file, new byte[way == WriteMode.APPEND_AND_FORCE ? 0 : FILE_BYTES], StandardOpenOption.CREATE_NEW);
+                    file, new byte[mode == WriteMode.APPEND_AND_FORCE ? 0 : FILE_BYTES], StandardOpenOption.CREATE_NEW);
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }
-            try (FileChannel channel = FileChannel.open(file, way.options())) {
-                force(channel, span, way, histogram);
+            try (FileChannel channel = FileChannel.open(file, mode.options())) {
+                force(channel, durationNanos, mode, histogram);
             }
         } finally {
             Files.deleteIfExists(file);
         }
     }
 
-    private static void force(FileChannel channel, long span, WriteMode way, Histogram histogram) throws IOException {
+    private static void force(FileChannel channel, long durationNanos, WriteMode mode, Histogram histogram)
+            throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(2 * BLOCK_BYTES)
                 .alignedSlice(BLOCK_BYTES)
-                .limit(way.bytes())
+                .limit(mode.bytes())
                 .slice();
         long position = 0;
         long begin = System.nanoTime();
-        for (long before = begin; before - begin < span; ) {
+        for (long before = begin; before - begin < durationNanos; ) {
             buffer.clear();
             while (buffer.hasRemaining()) {
                 channel.write(buffer, position + buffer.position());
             }
-            if (way != WriteMode.WRITE_OVER_DIRECTLY) {
+            if (mode != WriteMode.WRITE_OVER_DIRECTLY) {
                 channel.force(false);
             }
-            position += way.bytes();
-            if (way != WriteMode.APPEND_AND_FORCE && position + way.bytes() > FILE_BYTES) {
+            position += mode.bytes();
+            if (mode != WriteMode.APPEND_AND_FORCE && position + mode.bytes() > FILE_BYTES) {
                 position = 0;
             }
             long now = System.nanoTime();

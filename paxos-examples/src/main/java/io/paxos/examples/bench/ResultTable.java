@@ -81,7 +81,7 @@ final class ResultTable {
         List<String> lines = new ArrayList<>();
         for (List<Measurement> group : groups) {
             Measurement first = group.get(0);
-            double times = Medians.of(group, Measurement::timesLimit);
+            double times = Medians.of(group, Measurement::latencyToLimitRatio);
             if (!Double.isNaN(times)) {
                 String formula = PathLimit.of(first.spec().operation(), first.place(), nodes)
                         .formula(nodes);

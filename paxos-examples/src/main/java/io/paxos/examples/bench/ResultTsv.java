@@ -22,8 +22,8 @@ final class ResultTsv {
         LoadSpec spec = each.spec();
         List<String> row = new ArrayList<>(List.of(
                 "" + each.round(),
-                each.place().word(),
-                spec.operation().word(),
+                each.place().label(),
+                spec.operation().label(),
                 "" + spec.sizeBytes(),
                 spec.isOpen() ? Figure.NONE : "" + spec.outstanding(),
                 spec.isOpen() ? "" + spec.ratePerSecond() : Figure.NONE,

@@ -34,8 +34,8 @@ final class TsvFile implements AutoCloseable {
         write("# " + oneLine(text));
     }
 
-    void row(List<String> words) throws IOException {
-        write(String.join("\t", words.stream().map(TsvFile::oneLine).toList()));
+    void row(List<String> cells) throws IOException {
+        write(String.join("\t", cells.stream().map(TsvFile::oneLine).toList()));
         rows++;
     }
 

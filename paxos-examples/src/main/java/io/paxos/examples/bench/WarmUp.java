@@ -52,7 +52,7 @@ final class WarmUp {
             long compiledBefore = source.compiledMillis();
             LoadResult result = source.run(
                     isQuiet ? plan.quietWarmUp(operation, window) : LoadPlan.warmUp(operation, window),
-                    watcher("warm-up, " + operation.word() + "s", used));
+                    watcher("warm-up, " + operation.label() + "s", used));
             boolean isCompiling = source.compiledMillis() - compiledBefore > COMPILING * processors * window;
             if (!isQuiet) {
                 flat = result.perSecond() <= best * FLAT && !isCompiling ? flat + 1 : 0;
@@ -69,7 +69,7 @@ final class WarmUp {
             public void begun() {}
 
             @Override
-            public void soFar(long operations, long nanos) {
+            public void onProgress(long operations, long nanos) {
                 progress.now(title + ", " + (millisBefore + nanos / 1_000_000) / 1_000 + " s", operations, nanos);
             }
 

@@ -118,7 +118,7 @@ final class Report {
                     end.offset(),
                     end.label(),
                     end.detail(),
-                    end.bytesBehind(),
+                    end.trailingBytes(),
                     end.isTorn() ? "are cut" : "follow");
         }
     }

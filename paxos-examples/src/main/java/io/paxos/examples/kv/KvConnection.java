@@ -93,10 +93,10 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         waiting.add(reply);
         if (request instanceof RespRequest.Call call) {
             List<byte[]> words = call.arguments();
-            carryOut(transaction.intercept(words.get(0), table.interpret(words)), reply);
+            execute(transaction.intercept(words.get(0), table.interpret(words)), reply);
         } else if (request instanceof RespRequest.Refused refused) {
             byte[] name = refused.command().getBytes(StandardCharsets.ISO_8859_1);
-            carryOut(transaction.intercept(name, new Action.Reject(refused.error())), reply);
+            execute(transaction.intercept(name, new Action.Reject(refused.error())), reply);
         } else if (request instanceof RespRequest.Broken broken) {
             reply.answer(RespReply.error(broken.error()));
             ending = true;
@@ -110,7 +110,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         }
     }
 
-    private void carryOut(Action action, Waiting reply) {
+    private void execute(Action action, Waiting reply) {
         if (action instanceof Action.Answer answer) {
             reply.answer(answer.reply());
             ending = answer.close();
@@ -185,8 +185,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             return log.submit(watch.command()).thenApply(result -> Transaction.onWatched(watch, result));
         } else if (action instanceof Action.Commit commit) {
             return log.submit(commit.command().get());
-        } else if (action instanceof Action.HandOver handOver) {
-            return log.transferLeadership(handOver.target());
+        } else if (action instanceof Action.HandOver transfer) {
+            return log.transferLeadership(transfer.target());
         }
         throw new IllegalStateException("not an action for the node: " + action);
     }

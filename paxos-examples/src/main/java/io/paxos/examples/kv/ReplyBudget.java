@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * The memory budget for the unsent replies of one connection. Without it, a pipeline of large reads fills the heap.
  *
  * <p>The size of a reply is known only on the apply thread, which must not wait. So the first read that finds the
- * budget spent closes it, and all later reads are deferred. The connection reopens the budget when replies have left,
- * and repeats those reads in order. No request overtakes a deferred read.
+ * budget spent closes it, and all later reads are deferred. The connection reopens the budget when replies have been
+ * sent, and repeats those reads in order. No request overtakes a deferred read.
  *
  * <p>The budget is thread-safe.
  */
@@ -30,14 +30,14 @@ final class ReplyBudget {
         return !closed;
     }
 
-    /** Takes bytes from the budget. A negative number returns bytes. */
+    /** Charges bytes to the budget. A negative number releases bytes. */
     void take(long more) {
         bytes.addAndGet(more);
     }
 
-    /** Returns the bytes of a sent reply to the budget. */
-    void release(long left) {
-        bytes.addAndGet(-left);
+    /** Releases the bytes of a sent reply. */
+    void release(long sent) {
+        bytes.addAndGet(-sent);
     }
 
     long bytes() {

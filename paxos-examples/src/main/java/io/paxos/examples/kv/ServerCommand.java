@@ -201,19 +201,19 @@ final class ServerCommand implements Callable<Integer> {
         ClusterOption all = withLearners();
         ClusterOption.Address self = all.addresses().get(id);
         if (self == null) {
-            throw wrong(
+            throw invalidOption(
                     "--id",
                     id + " is not among the cluster's " + cluster.voters()
                             + (all.learners().isEmpty() ? "" : " nor its learners " + all.learners()));
         }
         if (rejoin && all.learners().contains(id)) {
-            throw wrong("--rejoin", id + " is a learner and has no vote to lose; omit this option");
+            throw invalidOption("--rejoin", id + " is a learner and has no vote to lose; omit this option");
         }
         if (self.port() == port && self.host().equals(host)) {
-            throw wrong("--port", port + " is already the member port of " + id);
+            throw invalidOption("--port", port + " is already the member port of " + id);
         }
         if (clientPort == port || (self.port() == clientPort && self.host().equals(host))) {
-            throw wrong("--client-port", clientPort + " is already the Redis port or the member port");
+            throw invalidOption("--client-port", clientPort + " is already the Redis port or the member port");
         }
         KvServer.Settings settings = new KvServer.Settings(
                 name,
@@ -261,11 +261,11 @@ final class ServerCommand implements Callable<Integer> {
 
     private void require(String option, long value, long min, long max) {
         if (value < min || value > max) {
-            throw wrong(option, value + " is outside the allowed range " + min + ".." + max);
+            throw invalidOption(option, value + " is outside the allowed range " + min + ".." + max);
         }
     }
 
-    private ParameterException wrong(String option, String problem) {
+    private ParameterException invalidOption(String option, String problem) {
         return new ParameterException(spec.commandLine(), option + ": " + problem);
     }
 

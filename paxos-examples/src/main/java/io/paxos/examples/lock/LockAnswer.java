@@ -47,7 +47,7 @@ record LockAnswer(Kind kind, String owner, FencingToken token, long leftMillis) 
         }
     }
 
-    static LockAnswer nobody(Kind kind) {
+    static LockAnswer withoutHolder(Kind kind) {
         return new LockAnswer(kind, "", FencingToken.NONE, 0);
     }
 

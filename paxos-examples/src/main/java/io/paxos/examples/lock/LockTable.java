@@ -49,7 +49,7 @@ public final class LockTable implements StateMachine {
                     command,
                     new FencingToken(entry.position().slot(), entry.position().index()));
         } catch (IllegalArgumentException noCommand) {
-            answer = LockAnswer.nobody(LockAnswer.Kind.NO_COMMAND);
+            answer = LockAnswer.withoutHolder(LockAnswer.Kind.NO_COMMAND);
         }
         return answer.encode();
     }
@@ -60,7 +60,7 @@ public final class LockTable implements StateMachine {
         try {
             answer = look(LockCommand.decode(query).name());
         } catch (IllegalArgumentException noCommand) {
-            answer = LockAnswer.nobody(LockAnswer.Kind.NO_COMMAND);
+            answer = LockAnswer.withoutHolder(LockAnswer.Kind.NO_COMMAND);
         }
         return answer.encode();
     }
@@ -82,7 +82,7 @@ public final class LockTable implements StateMachine {
         if (locks.size() >= LOCKS_MAX && !locks.containsKey(command.name())) {
             locks.values().removeIf(each -> each.endMillis < nowMillis);
             if (locks.size() >= LOCKS_MAX) {
-                return LockAnswer.nobody(LockAnswer.Kind.FULL);
+                return LockAnswer.withoutHolder(LockAnswer.Kind.FULL);
             }
         }
         return grant(command, new Held(command.owner(), fresh, nowMillis + command.leaseMillis()));
@@ -91,7 +91,7 @@ public final class LockTable implements StateMachine {
     private LockAnswer renew(LockCommand command) {
         Held held = inForce(command.name());
         if (held == null || !held.token.equals(command.token())) {
-            return LockAnswer.nobody(LockAnswer.Kind.NOT_HELD);
+            return LockAnswer.withoutHolder(LockAnswer.Kind.NOT_HELD);
         }
         return grant(command, new Held(held.owner, held.token, nowMillis + command.leaseMillis()));
     }
@@ -104,15 +104,15 @@ public final class LockTable implements StateMachine {
     private LockAnswer release(LockCommand command) {
         Held held = inForce(command.name());
         if (held == null || !held.token.equals(command.token())) {
-            return LockAnswer.nobody(LockAnswer.Kind.NOT_HELD);
+            return LockAnswer.withoutHolder(LockAnswer.Kind.NOT_HELD);
         }
         locks.remove(command.name());
-        return LockAnswer.nobody(LockAnswer.Kind.GRANTED);
+        return LockAnswer.withoutHolder(LockAnswer.Kind.GRANTED);
     }
 
     private LockAnswer look(String name) {
         Held held = inForce(name);
-        return held == null ? LockAnswer.nobody(LockAnswer.Kind.NOT_HELD) : answer(LockAnswer.Kind.HELD, held);
+        return held == null ? LockAnswer.withoutHolder(LockAnswer.Kind.NOT_HELD) : answer(LockAnswer.Kind.HELD, held);
     }
 
     private LockAnswer answer(LockAnswer.Kind kind, Held held) {

@@ -116,9 +116,9 @@ final class RunOptions {
         SimulationOptions options = SimulationOptions.DEFAULT;
         try {
             String[] range = (nodes == null ? "1-7" : nodes).split("-", 2);
-            int least = number("--nodes", range[0], 1, SimulationOptions.NODES_MOST);
-            int most = range.length == 1 ? least : number("--nodes", range[1], least, SimulationOptions.NODES_MOST);
-            options = options.withNodes(least, most).withFaults(faultPlan(most));
+            int min = number("--nodes", range[0], 1, SimulationOptions.NODES_MOST);
+            int max = range.length == 1 ? min : number("--nodes", range[1], min, SimulationOptions.NODES_MOST);
+            options = options.withNodes(min, max).withFaults(faultPlan(max));
             long millis = duration == null ? options.safetyMillis() : millis("--duration", duration);
             if (millis > DURATION_MILLIS_MAX) {
                 throw new BadFlagException("--duration: " + duration + " is outside the allowed range 0ms..24h");
@@ -157,7 +157,7 @@ final class RunOptions {
         return operations == null ? otherwise : operations;
     }
 
-    private FaultPlan faultPlan(int nodesMost) throws BadFlagException {
+    private FaultPlan faultPlan(int nodesMax) throws BadFlagException {
         String asked = faults;
         if (asked == null) {
             asked = drop == null && partitions.isEmpty() ? "drawn" : "none";
@@ -178,7 +178,7 @@ final class RunOptions {
         }
         List<Split> splits = new ArrayList<>();
         for (String each : partitions) {
-            splits.add(split(each, nodesMost));
+            splits.add(split(each, nodesMax));
         }
         return plan.withSplits(splits);
     }
@@ -201,7 +201,7 @@ final class RunOptions {
         return plan;
     }
 
-    private static Split split(String text, int nodesMost) throws BadFlagException {
+    private static Split split(String text, int nodesMax) throws BadFlagException {
         Matcher matcher = SPLIT.matcher(text);
         if (!matcher.matches()) {
             throw new BadFlagException("--partition: '" + text + "' is not of the form 1s-2s:n1,n2/n3,n4,n5");
@@ -211,8 +211,8 @@ final class RunOptions {
             List<NodeId> members = new ArrayList<>();
             for (String member : part.split(",", -1)) {
                 NodeId node = parsed(member);
-                if (node.number() > nodesMost) {
-                    throw new BadFlagException("--partition: " + node + " is not among n1..n" + nodesMost);
+                if (node.number() > nodesMax) {
+                    throw new BadFlagException("--partition: " + node + " is not among n1..n" + nodesMax);
                 }
                 members.add(node);
             }
@@ -235,13 +235,13 @@ final class RunOptions {
         }
     }
 
-    private static int number(String flag, String text, int least, int most) throws BadFlagException {
+    private static int number(String flag, String text, int min, int max) throws BadFlagException {
         if (!text.matches("\\d{1,9}")) {
             throw new BadFlagException(flag + ": '" + text + "' is not a number");
         }
         int number = Integer.parseInt(text);
-        if (number < least || number > most) {
-            throw new BadFlagException(flag + ": " + number + " is outside the allowed range " + least + ".." + most);
+        if (number < min || number > max) {
+            throw new BadFlagException(flag + ": " + number + " is outside the allowed range " + min + ".." + max);
         }
         return number;
     }

@@ -139,10 +139,10 @@ public final class SimulateCommand implements Callable<Integer> {
         };
     }
 
-    private void require(String flag, long value, long least, long most) {
-        if (value < least || value > most) {
+    private void require(String flag, long value, long min, long max) {
+        if (value < min || value > max) {
             throw new ParameterException(
-                    spec.commandLine(), flag + ": " + value + " is outside the allowed range " + least + ".." + most);
+                    spec.commandLine(), flag + ": " + value + " is outside the allowed range " + min + ".." + max);
         }
     }
 }

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 /** What counts as measured, and how a histogram travels. */
 class LoadRunTest {
 
-    /** Long beside the moments for which a host takes the processors away: whoever makes the load has to get some of it. */
+    /**
+     * Long beside the moments for which a host takes the processors away: whoever makes the load has to get some of it.
+     */
     private static final long SPAN_MILLIS = 1_000;
 
     private static final LoadWatcher NOBODY = new LoadWatcher() {
@@ -26,7 +28,7 @@ class LoadRunTest {
         public void begun() {}
 
         @Override
-        public void soFar(long operations, long nanos) {}
+        public void onProgress(long operations, long nanos) {}
 
         @Override
         public void ended() {}

@@ -185,11 +185,11 @@ class ResultsTest {
     @Test
     void axesHaveRoundEndsAndReadableMarks() {
         assertEquals(new Axis(200, 20_000, true), Axis.of(List.of(365.0, 16_694.0), true));
-        assertEquals(List.of(200.0, 500.0, 1_000.0), new Axis(200, 1_000, true).marks());
-        assertEquals(List.of(1.0, 10.0, 100.0, 1_000.0), new Axis(1, 1_000, true).marks());
+        assertEquals(List.of(200.0, 500.0, 1_000.0), new Axis(200, 1_000, true).ticks());
+        assertEquals(List.of(1.0, 10.0, 100.0, 1_000.0), new Axis(1, 1_000, true).ticks());
         assertEquals(new Axis(0, 500, false), Axis.of(List.of(430.0, 411.0), false));
-        assertEquals(6, new Axis(0, 500, false).marks().size());
-        assertEquals(0.5, new Axis(1, 100, true).part(10), 1e-9);
+        assertEquals(6, new Axis(0, 500, false).ticks().size());
+        assertEquals(0.5, new Axis(1, 100, true).positionOf(10), 1e-9);
         assertEquals("10k", Axis.label(10_000));
         assertEquals("2.5M", Axis.label(2_500_000));
         assertEquals("500", Axis.label(500));

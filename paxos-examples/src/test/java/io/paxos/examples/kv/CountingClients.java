@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Clients that count while something happens to the nodes, and keep honest books: nothing acknowledged may be lost, nothing
- * may take effect twice. One that gets no answer tries its luck at the next node.
+ * Clients that count while something happens to the nodes, and keep honest books: nothing acknowledged may be lost,
+ * nothing may take effect twice. One that gets no answer tries its luck at the next node.
  */
 final class CountingClients implements AutoCloseable {
 

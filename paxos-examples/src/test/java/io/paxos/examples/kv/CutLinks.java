@@ -18,9 +18,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The links between nodes of this machine, each through a port of its own here, so that they can be cut. While a node is cut
- * off, nothing passes from or to it, and no connection ends: as with a cable that was pulled, nobody is told, and what was under
- * way arrives late.
+ * The links between nodes of this machine, each through a port of its own here, so that they can be cut. While a node
+ * is cut off, nothing passes from or to it, and no connection ends: as with a cable that was pulled, nobody is told,
+ * and what was under way arrives late.
  */
 final class CutLinks implements AutoCloseable {
 

@@ -14,7 +14,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Three server processes on this machine, and a learner if asked for, as an operator would run them; killed at the end. */
+/**
+ * Three server processes on this machine, and a learner if asked for, as an operator would run them; killed at the end.
+ */
 final class KvCluster implements AutoCloseable {
 
     static final int NODES = 3;
@@ -52,7 +54,9 @@ final class KvCluster implements AutoCloseable {
         this.virtualMachine = List.copyOf(virtualMachine);
     }
 
-    /** The nodes reach each other through links that can be cut; to be called before they are started, closed with this. */
+    /**
+     * The nodes reach each other through links that can be cut; to be called before they are started, closed with this.
+     */
     CutLinks throughLinks() {
         CutLinks through = new CutLinks(peerPorts);
         links = through;

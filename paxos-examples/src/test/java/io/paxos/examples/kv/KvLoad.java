@@ -21,8 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * Writes values of 1 KiB to a KV server over a few connections, each with many writes under way as an asynchronous client
- * has them: as fast as it can, or at a rate. It takes little of the machine that it shares with the servers.
+ * Writes values of 1 KiB to a KV server over a few connections, each with many writes under way as an asynchronous
+ * client has them: as fast as it can, or at a rate. It takes little of the machine that it shares with the servers.
  */
 final class KvLoad {
 

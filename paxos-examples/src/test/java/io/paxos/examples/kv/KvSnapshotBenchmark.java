@@ -14,14 +14,15 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * What snapshots cost a cluster at work, by hand: arguments are a directory, which must not exist, the size of the state in
- * MiB, and then, as one likes, which phases ({@code follower,leader,all,lightfetch,fetch,restart}) and options for the servers' JVMs.
- * Three server processes with a heap of 1.5 GiB each, values of 1 KiB, clients in this process on the same machine.
+ * What snapshots cost a cluster at work, by hand: arguments are a directory, which must not exist, the size of the
+ * state in MiB, and then, as one likes, which phases ({@code follower,leader,all,lightfetch,fetch,restart}) and options
+ * for the servers' JVMs. Three server processes with a heap of 1.5 GiB each, values of 1 KiB, clients in this process
+ * on the same machine.
  *
  * <p>For each phase it prints the latency of writes at half of the peak throughput, counted from when each was due, and
- * whether the leader's heartbeats came in time: without a snapshot; while one node takes one, a follower, then the leader;
- * while all do at once; while an emptied follower is sent the state. And how long a restart takes from a snapshot and as much
- * log as a fifth of the state.
+ * whether the leader's heartbeats came in time: without a snapshot; while one node takes one, a follower, then the
+ * leader; while all do at once; while an emptied follower is sent the state. And how long a restart takes from a
+ * snapshot and as much log as a fifth of the state.
  */
 final class KvSnapshotBenchmark {
 

@@ -7,7 +7,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A small ext4 file system of its own, in a file that is mounted; unmounted at the end. Takes root, and a kernel that lets it. */
+/**
+ * A small ext4 file system of its own, in a file that is mounted; unmounted at the end. Takes root, and a kernel that
+ * lets it.
+ */
 final class LoopDisk implements AutoCloseable {
 
     private static final int PIECE_BYTES = 1 << 20;

@@ -11,14 +11,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Makes system calls of one thread of a running process fail or wait, through {@code strace}: the process, its files and its
- * file system are the real ones.
+ * Makes system calls of one thread of a running process fail or wait, through {@code strace}: the process, its files
+ * and its file system are the real ones.
  */
 final class Strace implements AutoCloseable {
 
     private static final long END_SECONDS = 30;
 
-    /** The kernel keeps that many characters of a thread's name; the JVM shortens longer ones, in one way or another. */
+    /**
+     * The kernel keeps that many characters of a thread's name; the JVM shortens longer ones, in one way or another.
+     */
     private static final int NAME_CHARS = 15;
 
     private final Process process;

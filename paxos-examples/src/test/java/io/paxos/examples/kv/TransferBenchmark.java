@@ -11,10 +11,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a change of the leader costs clients under load, by hand: arguments are a directory and how many transfers of each kind.
- * Three server processes, and clients in this process that write as fast as they are answered, through the two nodes that do
- * not lead. The pause of a transfer is the longest time, from when it was asked for until 0.6 s after it, in which no write of
- * anybody was answered; beside it the same without a transfer, which is what the machine itself pauses.
+ * What a change of the leader costs clients under load, by hand: arguments are a directory and how many transfers of
+ * each kind. Three server processes, and clients in this process that write as fast as they are answered, through the
+ * two nodes that do not lead. The pause of a transfer is the longest time, from when it was asked for until 0.6 s after
+ * it, in which no write of anybody was answered; beside it the same without a transfer, which is what the machine
+ * itself pauses.
  */
 final class TransferBenchmark {
 
@@ -86,7 +87,9 @@ final class TransferBenchmark {
         }
     }
 
-    /** Clients use the nodes that do not lead, so that a connection which ends with its node is not taken for the pause. */
+    /**
+     * Clients use the nodes that do not lead, so that a connection which ends with its node is not taken for the pause.
+     */
     private int leader() {
         int leader = cluster.awaitLeader();
         avoided = leader;

@@ -79,8 +79,8 @@ class LockServiceTest {
     }
 
     /**
-     * Why the token matters. A has the lock, and is paused for longer than its lease (a garbage collection, a suspended machine:
-     * it notices nothing). B gets the lock, rightly, and does its work. A wakes up in the middle of its own.
+     * Why the token matters. A has the lock, and is paused for longer than its lease (a garbage collection, a suspended
+     * machine: it notices nothing). B gets the lock, rightly, and does its work. A wakes up in the middle of its own.
      */
     @Test
     void writeOfAHolderThatWasPausedIsRefusedByWhoChecksTheToken() throws Exception {

@@ -77,7 +77,7 @@ class LockTableTest {
     @Test
     void queryTellsWhoHasIt() {
         byte[] look = LockCommand.look("door").encode();
-        assertEquals(LockAnswer.nobody(Kind.NOT_HELD), LockAnswer.decode(table.query(look)));
+        assertEquals(LockAnswer.withoutHolder(Kind.NOT_HELD), LockAnswer.decode(table.query(look)));
         LockAnswer granted = at(10_000, acquire("a"));
         assertEquals(new LockAnswer(Kind.HELD, "a", granted.token(), 1_000), LockAnswer.decode(table.query(look)));
         assertEquals(

@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * How to attack a state machine of your own. Start here: a state machine, a workload that says what clients ask and what a
- * right answer is, and one line that checks them. The second state machine looks as good as the first, and passes the tests
- * that people write; its replicas differ.
+ * How to attack a state machine of your own. Start here: a state machine, a workload that says what clients ask and
+ * what a right answer is, and one line that checks them. The second state machine looks as good as the first, and
+ * passes the tests that people write; its replicas differ.
  */
 class GuestListTest {
 
@@ -139,7 +139,10 @@ class GuestListTest {
         }
     }
 
-    /** The same with a map. Its keys have no {@code hashCode} of their own, so its order is another one in every process. */
+    /**
+     * The same with a map. Its keys have no {@code hashCode} of their own, so its order is another one in every
+     * process.
+     */
     private static final class HashedGuestList implements StateMachine {
 
         /** Nobody wrote equals and hashCode. */

@@ -189,14 +189,14 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     private void answer(ChannelHandlerContext ctx, HandshakeInfo hello) {
         stopWaitingForHello(ctx);
-        // Authenticate first, so that the register remembers only proven claims.
+        // Authenticate first, so that the registry remembers only proven claims.
         NodeId claimed = hello.self().node();
         String failure = local.authenticate(ctx.channel(), claimed);
         if (failure != null) {
             refuse(ctx, NOT_AUTHENTICATED, "refused " + remote + ": it claims to be " + claimed + ", but " + failure);
             return;
         }
-        ControlFrame.Refusal refusal = local.register().admit(hello, this);
+        ControlFrame.Refusal refusal = local.registry().admit(hello, this);
         if (refusal != null) {
             refuse(ctx, refusal, "refused the hello from " + remote + ": " + refusal.text());
             return;
@@ -333,7 +333,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     private void reportUnidentified(String why) {
         local.metrics().strangersClosed.increment();
-        local.warn(RateLimitedLog.Kind.STRANGER, "closed a connection from " + remote + ": " + why);
+        local.warn(RateLimitedLog.Kind.UNIDENTIFIED, "closed a connection from " + remote + ": " + why);
     }
 
     private void closeMisbehaving(ChannelHandlerContext ctx, String what) {
@@ -369,7 +369,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         }
         HandshakeInfo departed = peer;
         if (departed != null) {
-            local.register().leave(departed.self().node(), this);
+            local.registry().leave(departed.self().node(), this);
         }
         super.channelInactive(ctx);
     }

@@ -106,7 +106,7 @@ public final class NettyTransport implements Transport {
         NodeId node = self.self().node();
         Map<NodeId, Address> addresses = new TreeMap<>(settings.peers());
         addresses.remove(node);
-        TransportContext local = newLocalNode(self, receiver, new TreeSet<>(addresses.keySet()));
+        TransportContext local = newContext(self, receiver, new TreeSet<>(addresses.keySet()));
         EventLoopGroup given = settings.eventLoopGroup();
         EventLoopGroup group = given != null
                 ? given
@@ -140,7 +140,7 @@ public final class NettyTransport implements Transport {
         links.values().forEach(OutboundLink::wake);
     }
 
-    private TransportContext newLocalNode(Introduction self, Receiver receiver, Set<NodeId> peers) {
+    private TransportContext newContext(Introduction self, Receiver receiver, Set<NodeId> peers) {
         TransportLimits limits = settings.limits();
         HandshakeInfo greeting =
                 HandshakeInfo.of(self, new SecureRandom().nextLong(), NodeId.NONE, limits.frameBytesMax());
@@ -331,7 +331,7 @@ public final class NettyTransport implements Transport {
         OutboundLink link = linkTo(peer);
         return now == null || link == null
                 ? ConnectionSecurity.NOT_CONNECTED
-                : link.security().and(now.local().register().security(peer));
+                : link.security().and(now.local().registry().security(peer));
     }
 
     /** Returns when the certificate for new connections expires. Empty without TLS and before the start. */

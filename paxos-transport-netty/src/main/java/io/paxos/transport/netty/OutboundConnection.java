@@ -140,7 +140,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
 
     private void onWelcome(ChannelHandlerContext ctx, HandshakeInfo answer) {
         tlsPending = false;
-        ControlFrame.Refusal refusal = local.register()
+        ControlFrame.Refusal refusal = local.registry()
                 .verify(answer, wanted, String.valueOf(ctx.channel().remoteAddress()));
         if (refusal != null) {
             closeRefused(ctx, refusal.text());

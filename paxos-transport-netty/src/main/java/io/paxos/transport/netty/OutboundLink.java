@@ -51,7 +51,7 @@ final class OutboundLink implements PeerConnector.Listener {
         }
     }
 
-    record Outgoing(Frame frame, int bytes, FramePriority urgency) {}
+    record Outgoing(Frame frame, int bytes, FramePriority priority) {}
 
     private final TransportContext local;
     private final NodeId peer;
@@ -86,13 +86,13 @@ final class OutboundLink implements PeerConnector.Listener {
     void offer(Frame frame) {
         Open connection = open;
         int bytes = connection == null ? 0 : encodedLength(frame);
-        FramePriority urgency = FramePriority.of(frame.message(), bytes);
-        if (connection == null || !connection.carries(frame) || !fits(bytes, urgency, connection)) {
+        FramePriority priority = FramePriority.of(frame.message(), bytes);
+        if (connection == null || !connection.carries(frame) || !fits(bytes, priority, connection)) {
             local.metrics().framesDropped.increment();
             return;
         }
         bytesInFlight.addAndGet(bytes);
-        unflushed.add(new Outgoing(frame, bytes, urgency));
+        unflushed.add(new Outgoing(frame, bytes, priority));
     }
 
     private static int encodedLength(Frame frame) {
@@ -104,7 +104,7 @@ final class OutboundLink implements PeerConnector.Listener {
         }
     }
 
-    private boolean fits(int bytes, FramePriority urgency, Open connection) {
+    private boolean fits(int bytes, FramePriority priority, Open connection) {
         if (bytes > connection.frameBytesMax()) {
             local.warn(
                     RateLimitedLog.Kind.FRAME_TOO_LARGE,
@@ -114,7 +114,7 @@ final class OutboundLink implements PeerConnector.Listener {
             return false;
         }
         // The reserve lets heartbeats and acknowledgements pass when values have used up the budget.
-        int reserve = urgency == FramePriority.URGENT ? 0 : TransportLimits.URGENT_RESERVE_BYTES;
+        int reserve = priority == FramePriority.URGENT ? 0 : TransportLimits.URGENT_RESERVE_BYTES;
         return bytesInFlight.get() + bytes <= local.limits().peerBudgetBytesMax() - reserve;
     }
 
@@ -189,7 +189,7 @@ final class OutboundLink implements PeerConnector.Listener {
             while (to < passed.size() && (to == from || bytes + passed.get(to).bytes() <= BUFFER_BYTES)) {
                 Outgoing frame = passed.get(to);
                 bytes += frame.bytes();
-                valueBytes += frame.urgency() == FramePriority.VALUES ? frame.bytes() : 0;
+                valueBytes += frame.priority() == FramePriority.VALUES ? frame.bytes() : 0;
                 to++;
             }
             List<Outgoing> part = to - from == passed.size() ? passed : passed.subList(from, to);
@@ -218,7 +218,7 @@ final class OutboundLink implements PeerConnector.Listener {
     }
 
     private boolean passes(Outgoing frame) {
-        return switch (frame.urgency()) {
+        return switch (frame.priority()) {
             case URGENT -> true;
             case VALUES -> values.passOrQueue(frame);
             case BULK -> {
@@ -228,28 +228,28 @@ final class OutboundLink implements PeerConnector.Listener {
         };
     }
 
-    private void writeNext(Channel channel, SendQueue lane) {
-        if (!lane.isEmpty()) {
-            for (Outgoing frame : lane.next()) {
-                write(channel, List.of(frame), frame.bytes(), lane, frame.bytes());
+    private void writeNext(Channel channel, SendQueue sendQueue) {
+        if (!sendQueue.isEmpty()) {
+            for (Outgoing frame : sendQueue.next()) {
+                write(channel, List.of(frame), frame.bytes(), sendQueue, frame.bytes());
             }
         }
     }
 
     /** Releases the bytes of a completed or failed write, and schedules the next frames. */
-    private void onWriteDone(Channel channel, SendQueue lane, int bytes) {
-        lane.taken(bytes);
-        if (!lane.isEmpty() && channel.isActive()) {
+    private void onWriteDone(Channel channel, SendQueue sendQueue, int bytes) {
+        sendQueue.onWriteFinished(bytes);
+        if (!sendQueue.isEmpty() && channel.isActive()) {
             // A separate task avoids recursion when writes complete immediately.
             EventLoops.executeUnlessShutDown(loop, () -> {
-                writeNext(channel, lane);
+                writeNext(channel, sendQueue);
                 channel.flush();
             });
         }
     }
 
     /** @param laneBytes the part of {@code bytes} that counts against the queue's limit */
-    private void write(Channel channel, List<Outgoing> frames, int bytes, SendQueue lane, int laneBytes) {
+    private void write(Channel channel, List<Outgoing> frames, int bytes, SendQueue sendQueue, int laneBytes) {
         ByteBuf buffer;
         try {
             buffer = encode(frames, bytes);
@@ -262,7 +262,7 @@ final class OutboundLink implements PeerConnector.Listener {
                     peer,
                     failed);
             drop(frames);
-            onWriteDone(channel, lane, laneBytes);
+            onWriteDone(channel, sendQueue, laneBytes);
             return;
         }
         int count = frames.size();
@@ -274,7 +274,7 @@ final class OutboundLink implements PeerConnector.Listener {
             } else {
                 drop(count, bytes);
             }
-            onWriteDone(channel, lane, laneBytes);
+            onWriteDone(channel, sendQueue, laneBytes);
         });
     }
 

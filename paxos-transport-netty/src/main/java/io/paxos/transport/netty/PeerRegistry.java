@@ -182,7 +182,7 @@ final class PeerRegistry {
         if (theirs.boot() < known.boot()) {
             return new Refusal(
                     Reason.OLD_BOOT,
-                    theirs.self() + " is at " + from + " with boot " + theirs.boot() + ", but was heard from "
+                    theirs.self() + " is at " + from + " with boot " + theirs.boot() + ", but was seen at "
                             + known.remote() + " with boot " + known.boot());
         }
         return known.isAnotherProcess(theirs)

@@ -21,8 +21,8 @@ final class SendQueue {
     }
 
     /**
-     * Returns true if the caller may write the frame immediately. The caller must call {@link #taken} afterwards.
-     * Otherwise queues the frame.
+     * Returns true if the caller may write the frame immediately. The caller must call {@link #onWriteFinished}
+     * afterwards. Otherwise queues the frame.
      */
     boolean passOrQueue(OutboundLink.Outgoing frame) {
         if (waiting.isEmpty() && hasCapacityFor(frame)) {
@@ -45,7 +45,9 @@ final class SendQueue {
         return waiting.isEmpty();
     }
 
-    /** Removes and returns the frames that fit into the channel. The caller must call {@link #taken} for each. */
+    /**
+     * Removes and returns the frames that fit into the channel. The caller must call {@link #onWriteFinished} for each.
+     */
     List<OutboundLink.Outgoing> next() {
         List<OutboundLink.Outgoing> next = new ArrayList<>();
         for (OutboundLink.Outgoing first = waiting.peek();
@@ -59,7 +61,7 @@ final class SendQueue {
     }
 
     /** Records that a write of this many bytes has completed or failed. */
-    void taken(int bytes) {
+    void onWriteFinished(int bytes) {
         inSocketBytes -= bytes;
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The state that all connections of a running transport share.
  *
  * @param greeting this node's identity, without a recipient
- * @param register decides which connections to admit
+ * @param registry decides which connections to admit
  * @param unidentified inbound connections that have sent no hello yet
  * @param warnings logs warnings that other processes can trigger
  * @param tls null in mode {@link TlsMode#OFF}
@@ -22,7 +22,7 @@ record TransportContext(
         HandshakeInfo greeting,
         Transport.Receiver receiver,
         TransportLimits limits,
-        PeerRegistry register,
+        PeerRegistry registry,
         UnidentifiedConnections unidentified,
         TransportMetrics metrics,
         RateLimitedLog warnings,

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node's directory is copied to another host, and both are started (S21). Whole nodes over real sockets; the copy listens
- * on a port of its own, as the other host would at another address.
+ * A node's directory is copied to another host, and both are started (S21). Whole nodes over real sockets; the copy
+ * listens on a port of its own, as the other host would at another address.
  */
 class CopiedDirectoryTest {
 
@@ -92,7 +92,7 @@ class CopiedDirectoryTest {
         assertTrue(
                 reason.matches(
                         "this process runs on an older copy of its directory\\. n[12] refuses this one: n3/\\w+ is"
-                                + " at /127\\.0\\.0\\.1:\\d+ with boot 1, but was heard from /127\\.0\\.0\\.1:\\d+ with boot 2\\."
+                                + " at /127\\.0\\.0\\.1:\\d+ with boot 1, but was seen at /127\\.0\\.0\\.1:\\d+ with boot 2\\."
                                 + " Do not start this directory again.*"),
                 reason);
         assertFalse(older.health().isLive());

@@ -23,7 +23,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Streams that were right before something happened to them (fault case 57). Whatever happened: nothing is thrown at the event
+ * Streams that were right before something happened to them. Whatever happened: nothing is thrown at the event
  * loop, no frame is delivered that was not sent, and no buffer is larger than the bytes that came.
  */
 class DecoderFuzzTest {

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that listens where a peer should: it reads one hello from each connection, gives the answer it was told to give,
- * and keeps the connection open without reading on.
+ * Something that listens where a peer should: it reads one hello from each connection, gives the answer it was told to
+ * give, and keeps the connection open without reading on.
  */
 final class FakePeer implements AutoCloseable {
     private static final int RECEIVE_BUFFER_BYTES = 64 << 10;

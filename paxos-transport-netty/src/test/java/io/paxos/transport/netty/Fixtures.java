@@ -58,7 +58,7 @@ final class Fixtures {
     }
 
     /** Node n1 with the peers n2 and n3. */
-    static TransportContext local(Transport.Receiver receiver, RateLimitedLog complaints) {
+    static TransportContext local(Transport.Receiver receiver, RateLimitedLog warnings) {
         TransportLimits limits =
                 new TransportLimits(FRAME_BYTES_MAX, 1 << 20, 256 << 10, 2, 1, 1_000, 3_000, 1_000, 10, 100);
         HandshakeInfo self = HandshakeInfo.of(introduction(1, 5), 1, NodeId.NONE, FRAME_BYTES_MAX);
@@ -69,7 +69,7 @@ final class Fixtures {
                 new PeerRegistry(self, new TreeSet<>(Set.of(N2, N3))),
                 new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
                 new TransportMetrics(),
-                complaints,
+                warnings,
                 UnpooledByteBufAllocator.DEFAULT,
                 Sockets.NIO,
                 null);

@@ -32,7 +32,9 @@ import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Forged hellos in the name of n2 harm a cluster without TLS, and have no effect with it. All nodes are on loopback. */
+/**
+ * Forged hellos in the name of n2 harm a cluster without TLS, and have no effect with it. All nodes are on loopback.
+ */
 class ForgedHelloTest {
     private static final long HIGH_BOOT = 1_000_000;
     private static final MemberId OTHER_INCARNATION = new MemberId(N2, new Incarnation(77));

@@ -28,8 +28,8 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Any bytes at all from a stranger: as a hello, and as everything that a connection carries. In {@code mvn verify} Jazzer runs the
- * seeds; how to let it look for more is in {@code docs/testing.md}.
+ * Any bytes at all from a stranger: as a hello, and as everything that a connection carries. In {@code mvn verify}
+ * Jazzer runs the seeds; how to let it look for more is in {@code docs/testing.md}.
  */
 class HelloFuzzTest {
 

@@ -233,9 +233,9 @@ class NettySocketsTest {
     }
 
     /**
-     * B fetches a snapshot from the leader A over a link that has come to a standstill: everything that A can get rid of is
-     * under way. A's next heartbeat overtakes the rest, and is behind no more than a link of 100 Mbit/s carries in one
-     * heartbeat interval, 50 ms.
+     * B fetches a snapshot from the leader A over a link that has come to a standstill: everything that A can get rid
+     * of is under way. A's next heartbeat overtakes the rest, and is behind no more than a link of 100 Mbit/s carries
+     * in one heartbeat interval, 50 ms.
      */
     @Test
     void aHeartbeatOvertakesThePiecesOfASnapshotOnASlowLink() throws Exception {
@@ -243,8 +243,9 @@ class NettySocketsTest {
     }
 
     /**
-     * A has a window full of values for B. B's vote would be late, and that is all; without A's heartbeats B would stand against
-     * it. It is behind half of the least election timeout, 150 ms, at most. The word that they were chosen stays behind them: B would ask for each of them once more.
+     * A has a window full of values for B. B's vote would be late, and that is all; without A's heartbeats B would
+     * stand against it. It is behind half of the least election timeout, 150 ms, at most. The word that they were
+     * chosen stays behind them: B would ask for each of them once more.
      */
     @Test
     void aHeartbeatOvertakesTheValuesOfAFullWindowOnASlowLink() throws Exception {

@@ -65,9 +65,9 @@ class OutboundLinkTest {
         CountDownLatch asked = new CountDownLatch(3);
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try {
-            RateLimitedLog complaints =
+            RateLimitedLog warnings =
                     new RateLimitedLog(LoggerFactory.getLogger(OutboundLinkTest.class), System::nanoTime);
-            TransportContext local = Fixtures.local(frame -> {}, complaints);
+            TransportContext local = Fixtures.local(frame -> {}, warnings);
             OutboundLink link = new OutboundLink(local, N2, new Address("127.0.0.1", 1), loops.next(), work -> {
                 asked.countDown();
                 throw new OutOfMemoryError("planted: no thread can be made");

@@ -30,7 +30,7 @@ class PeerRegistryTest {
     private static final long RUN = 77;
     private static final long OTHER_RUN = 78;
 
-    private final PeerRegistry register = new PeerRegistry(
+    private final PeerRegistry registry = new PeerRegistry(
             HandshakeInfo.of(introduction(1, 1), 1, NodeId.NONE, FRAME_BYTES_MAX), new TreeSet<>(Set.of(N2, N3)));
 
     private static final class Connection implements PeerRegistry.AdmittedConnection {
@@ -85,27 +85,27 @@ class PeerRegistryTest {
                 Reason.WIRE_VERSION,
                 "n2/2222 reads frames of versions 3..9, n1/1111 of 1..2",
                 new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 3, 9, 1));
-        assertNull(register.admit(fits, new Connection()), "none of these left a trace");
+        assertNull(registry.admit(fits, new Connection()), "none of these left a trace");
     }
 
     @Test
     void aVersionRangeThatOverlapsIsWelcome() {
-        assertNull(register.admit(new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 0, 4, 1), new Connection()));
+        assertNull(registry.admit(new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 0, 4, 1), new Connection()));
     }
 
     @Test
     void theHigherBootWinsAndTheLowerIsRefusedForGood() {
         Connection first = new Connection();
         Connection second = new Connection();
-        assertNull(register.admit(from(member(2), 4, RUN), first));
-        assertNull(register.admit(from(member(2), 5, OTHER_RUN), second));
+        assertNull(registry.admit(from(member(2), 4, RUN), first));
+        assertNull(registry.admit(from(member(2), 5, OTHER_RUN), second));
         assertTrue(first.displaced);
 
-        String why = "n2/2222 is at /10.0.0.2:4711 with boot 4, but was heard from /10.0.0.2:4711 with boot 5";
+        String why = "n2/2222 is at /10.0.0.2:4711 with boot 4, but was seen at /10.0.0.2:4711 with boot 5";
         assertRefused(Reason.OLD_BOOT, why, from(member(2), 4, RUN));
         second.alive = false;
         assertRefused(Reason.OLD_BOOT, why, from(member(2), 4, RUN));
-        register.leave(N2, second);
+        registry.leave(N2, second);
         assertRefused(Reason.OLD_BOOT, why, from(member(2), 4, RUN));
         assertFalse(second.displaced);
     }
@@ -114,11 +114,11 @@ class PeerRegistryTest {
     void aProcessThatDialsAgainReplacesItsOlderConnection() {
         Connection first = new Connection();
         Connection second = new Connection();
-        assertNull(register.admit(from(member(2), 4, RUN), first));
-        assertNull(register.admit(from(member(2), 4, RUN), second));
+        assertNull(registry.admit(from(member(2), 4, RUN), first));
+        assertNull(registry.admit(from(member(2), 4, RUN), second));
         assertTrue(first.displaced);
 
-        register.leave(N2, first);
+        registry.leave(N2, first);
         assertRefused(
                 Reason.SAME_BOOT_TWICE,
                 "n2/2222 is at /10.0.0.2:4711 with boot 4, with which another process is connected from /10.0.0.2:4711",
@@ -128,30 +128,30 @@ class PeerRegistryTest {
     @Test
     void sameBootOfAnotherProcessIsRefusedWhetherTheFirstIsConnectedOrNot() {
         Connection first = new Connection();
-        assertNull(register.admit(from(member(2), 4, RUN), first));
+        assertNull(registry.admit(from(member(2), 4, RUN), first));
         assertRefused(Reason.SAME_BOOT_TWICE, null, from(member(2), 4, OTHER_RUN));
         first.alive = false;
         assertRefused(Reason.SAME_BOOT_TWICE, null, from(member(2), 4, OTHER_RUN));
-        register.leave(N2, first);
+        registry.leave(N2, first);
         assertRefused(
                 Reason.SAME_BOOT_TWICE,
                 "n2/2222 is at /10.0.0.2:4711 with boot 4, with which another process was connected from"
                         + " /10.0.0.2:4711",
                 from(member(2), 4, OTHER_RUN));
-        assertNull(register.admit(from(member(2), 4, RUN), new Connection()));
+        assertNull(registry.admit(from(member(2), 4, RUN), new Connection()));
     }
 
     @Test
     void anotherIncarnationIsLetInOnceTheOlderConnectionIsDeadOrGone() {
         MemberId wiped = new MemberId(N2, new Incarnation(0x9999_0000_0000_0001L));
         Connection first = new Connection();
-        assertNull(register.admit(from(member(2), 4, RUN), first));
+        assertNull(registry.admit(from(member(2), 4, RUN), first));
         assertRefused(
                 Reason.OTHER_INCARNATION,
                 "n2/9999 comes from /10.0.0.2:4711 while n2/2222 is connected from /10.0.0.2:4711: two processes run as n2",
                 from(wiped, 1, OTHER_RUN));
         first.alive = false;
-        assertNull(register.admit(from(wiped, 1, OTHER_RUN), new Connection()));
+        assertNull(registry.admit(from(wiped, 1, OTHER_RUN), new Connection()));
         assertTrue(first.displaced);
     }
 
@@ -159,47 +159,47 @@ class PeerRegistryTest {
     void peersDoNotGetInEachOthersWay() {
         Connection second = new Connection();
         Connection third = new Connection();
-        assertNull(register.admit(from(member(2), 4, RUN), second));
-        assertNull(register.admit(from(member(3), 1, RUN), third));
+        assertNull(registry.admit(from(member(2), 4, RUN), second));
+        assertNull(registry.admit(from(member(3), 1, RUN), third));
         assertFalse(second.displaced);
-        register.leave(N3, second);
+        registry.leave(N3, second);
         assertRefused(Reason.SAME_BOOT_TWICE, null, from(member(3), 1, OTHER_RUN));
     }
 
     @Test
     void theEndThatAnswersADialMustBeWhomWeWanted() {
-        assertNull(register.verify(from(member(2), 4, RUN), N2, "/10.0.0.9:7001"));
+        assertNull(registry.verify(from(member(2), 4, RUN), N2, "/10.0.0.9:7001"));
         assertRecognised(
                 Reason.WRONG_NODE,
                 "wanted n2, but n3/3333 answered",
-                register.verify(from(member(3), 4, RUN), N2, "/10.0.0.9:7001"));
+                registry.verify(from(member(3), 4, RUN), N2, "/10.0.0.9:7001"));
         HandshakeInfo stranger = HandshakeInfo.of(new Introduction(new ClusterId("other"), member(3), 1), RUN, N1, 1);
         assertRecognised(
                 Reason.OTHER_CLUSTER,
                 "cluster other of n3/3333 is not cluster fixtures of n1/1111",
-                register.verify(stranger, N2, "/10.0.0.9:7001"));
+                registry.verify(stranger, N2, "/10.0.0.9:7001"));
 
-        assertNull(register.admit(from(member(2), 4, RUN), new Connection()));
+        assertNull(registry.admit(from(member(2), 4, RUN), new Connection()));
         assertRecognised(
                 Reason.OLD_BOOT,
-                "n2/2222 is at /10.0.0.9:7001 with boot 3, but was heard from /10.0.0.2:4711 with boot 4",
-                register.verify(from(member(2), 3, RUN), N2, "/10.0.0.9:7001"));
-        assertNull(register.verify(from(member(2), 5, OTHER_RUN), N2, "/10.0.0.9:7001"));
+                "n2/2222 is at /10.0.0.9:7001 with boot 3, but was seen at /10.0.0.2:4711 with boot 4",
+                registry.verify(from(member(2), 3, RUN), N2, "/10.0.0.9:7001"));
+        assertNull(registry.verify(from(member(2), 5, OTHER_RUN), N2, "/10.0.0.9:7001"));
     }
 
     /** n2's directory was copied; the copy listens where n2 is dialled, the first one dialled here. */
     @Test
     void welcomeOfACopyIsRefused() {
         Connection first = new Connection();
-        assertNull(register.admit(from(member(2), 4, RUN), first));
-        assertNull(register.verify(from(member(2), 4, RUN), N2, "/10.0.0.9:7001"));
+        assertNull(registry.admit(from(member(2), 4, RUN), first));
+        assertNull(registry.verify(from(member(2), 4, RUN), N2, "/10.0.0.9:7001"));
         assertRecognised(
                 Reason.SAME_BOOT_TWICE,
                 "n2/2222 is at /10.0.0.9:7001 with boot 4, with which another process is connected from /10.0.0.2:4711",
-                register.verify(from(member(2), 4, OTHER_RUN), N2, "/10.0.0.9:7001"));
+                registry.verify(from(member(2), 4, OTHER_RUN), N2, "/10.0.0.9:7001"));
         first.alive = false;
         assertRecognised(
-                Reason.SAME_BOOT_TWICE, null, register.verify(from(member(2), 4, OTHER_RUN), N2, "/10.0.0.9:7001"));
+                Reason.SAME_BOOT_TWICE, null, registry.verify(from(member(2), 4, OTHER_RUN), N2, "/10.0.0.9:7001"));
     }
 
     private static HandshakeInfo from(MemberId member, long boot, long run) {
@@ -207,7 +207,7 @@ class PeerRegistryTest {
     }
 
     private void assertRefused(Reason reason, String text, HandshakeInfo greeting) {
-        assertRecognised(reason, text, register.admit(greeting, new Connection()));
+        assertRecognised(reason, text, registry.admit(greeting, new Connection()));
     }
 
     private static void assertRecognised(Reason reason, String text, Refusal refusal) {

@@ -24,7 +24,9 @@ public final class Ports {
     private static final int FIRST = 10_000;
     private static final int COUNT = 1_400;
 
-    /** The demo also binds the next two ports, and those 100 or 200 higher. None of these offsets is a multiple of 7. */
+    /**
+     * The demo also binds the next two ports, and those 100 or 200 higher. None of these offsets is a multiple of 7.
+     */
     private static final int STEP = 7;
 
     /** A lock on byte n of this empty file reserves port n. */

@@ -32,8 +32,8 @@ final class Wire {
      * @param receiver who gets the frames, or null to keep them
      */
     Wire(Transport.Receiver receiver) {
-        RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(Wire.class), System::nanoTime);
-        local = Fixtures.local(receiver == null ? received::add : receiver, complaints);
+        RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(Wire.class), System::nanoTime);
+        local = Fixtures.local(receiver == null ? received::add : receiver, warnings);
         channel = connect();
     }
 

@@ -17,7 +17,7 @@ public final class RateLimitedLog {
 
     public enum Kind {
         /** A connection sent no valid hello. */
-        STRANGER,
+        UNIDENTIFIED,
         /** An identified peer violated the protocol. */
         MISBEHAVING_PEER,
         /** One end refused the other's hello. */

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whom an endpoint has still to do with when it closes, on two loops: one accepts, the other gets the first connection. */
+/**
+ * Whom an endpoint has still to do with when it closes, on two loops: one accepts, the other gets the first connection.
+ */
 @Timeout(30)
 class EndpointCloseTest {
     private static final int MILLIS_MAX = 10_000;

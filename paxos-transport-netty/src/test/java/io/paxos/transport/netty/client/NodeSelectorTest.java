@@ -78,7 +78,9 @@ class NodeSelectorTest {
         assertEquals(0, choice.choose(1, 2_100));
     }
 
-    /** It was left while nobody led; to stay away from it for a while longer would leave the client without an answer. */
+    /**
+     * It was left while nobody led; to stay away from it for a while longer would leave the client without an answer.
+     */
     @Test
     void whoWasLeftIsChosenAtOnceWhenItBeginsToLead() {
         choice.opened(0, A, NodeId.NONE);

@@ -200,7 +200,9 @@ class RemoteClientTest {
         assertEquals(names(0, 100), cluster.effects());
     }
 
-    /** The home passes commands on to a leader that is gone; then it leads itself, so that the client stays where it is. */
+    /**
+     * The home passes commands on to a leader that is gone; then it leads itself, so that the client stays where it is.
+     */
     @Test
     void whatWentToALeaderThatIsGoneIsSentAgainWhenTheHomeBeginsToLead() throws Exception {
         cluster.leads(3);

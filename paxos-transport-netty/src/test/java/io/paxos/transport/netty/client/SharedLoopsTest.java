@@ -122,7 +122,10 @@ class SharedLoopsTest {
         bereft.close(Duration.ofMillis(10));
     }
 
-    /** A loop that hears of its end amid its tasks ended with the sockets of others open, and an endpoint waited for them. */
+    /**
+     * A loop that hears of its end amid its tasks ended with the sockets of others open, and an endpoint waited for
+     * them.
+     */
     @Test
     void anEndpointWhoseNodeClosedWhileTheLoopWasBusyClosesAtOnceAndItsPortIsFree() throws Exception {
         int port = endpoint.localAddress().getPort();

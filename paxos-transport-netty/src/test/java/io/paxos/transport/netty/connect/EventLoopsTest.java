@@ -42,7 +42,10 @@ class EventLoopsTest {
                 .channel();
     }
 
-    /** A loop looks for the end before its tasks, closes its sockets then, and leaves behind them: one of them may bring the end. */
+    /**
+     * A loop looks for the end before its tasks, closes its sockets then, and leaves behind them: one of them may bring
+     * the end.
+     */
     @Test
     void loopsThatAreToldToEndAmidTheirTasksCloseTheirSockets() throws Exception {
         Channel server = listening();

@@ -18,12 +18,12 @@ import jdk.jfr.consumer.RecordedFrame;
 import jdk.jfr.consumer.RecordingFile;
 
 /**
- * Which lines allocate how much for a command, on its way from a remote client through the leader and a follower. A program, not
- * a test; {@code docs/performance.md} says how to run it.
+ * Which lines allocate how much for a command, on its way from a remote client through the leader and a follower. A
+ * program, not a test; {@code docs/performance.md} says how to run it.
  *
- * <p>How much each thread allocates is exact. How that is shared out among lines comes from Flight Recorder, which sees what is
- * allocated outside a thread-local buffer, and what makes a new one necessary: run it with {@code -XX:TLABSize=2k
- * -XX:MinTLABSize=2k -XX:-ResizeTLAB}, so that it sees much.
+ * <p>How much each thread allocates is exact. How that is shared out among lines comes from Flight Recorder, which sees
+ * what is allocated outside a thread-local buffer, and what makes a new one necessary: run it with
+ * {@code -XX:TLABSize=2k -XX:MinTLABSize=2k -XX:-ResizeTLAB}, so that it sees much.
  */
 final class AllocationRanking {
 

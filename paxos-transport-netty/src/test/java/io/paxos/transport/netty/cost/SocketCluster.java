@@ -25,8 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Three nodes with real directories and sockets between them, and one remote client, all in this JVM. Each node serves clients, and
- * the client goes to whichever leads: the leadership may change while they start, and what goes through a follower costs more.
+ * Three nodes with real directories and sockets between them, and one remote client, all in this JVM. Each node serves
+ * clients, and the client goes to whichever leads: the leadership may change while they start, and what goes through a
+ * follower costs more.
  */
 final class SocketCluster implements Closeable {
 

@@ -9,11 +9,13 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Fails the test class during which a Netty buffer was lost, with Netty's report of where it had been. Nested classes are
- * looked at with the class around them. Registered as a service with Jupiter and with jqwik, so that no test can forget it.
+ * Fails the test class during which a Netty buffer was lost, with Netty's report of where it had been. Nested classes
+ * are looked at with the class around them. Registered as a service with Jupiter and with jqwik, so that no test can
+ * forget it.
  *
- * <p>A class is where the line is drawn because a server or client that a class shares may keep buffers until its end. A buffer
- * lost by something that outlives the class is blamed on a later one; the report's stations still tell where it came from.
+ * <p>A class is where the line is drawn because a server or client that a class shares may keep buffers until its end.
+ * A buffer lost by something that outlives the class is blamed on a later one; the report's stations still tell where
+ * it came from.
  */
 public final class LeakGate implements AfterAllCallback, AfterContainerHook {
     /** Listens from before the first test: the engines make the gate when they start. */

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Netty's reports of lost buffers, taken from where Netty puts them: its log. A report is an ERROR of
- * {@link ResourceLeakDetector} that starts with {@code LEAK:}, and it comes only when the collector has found the lost buffer
- * <em>and</em> another one is allocated afterwards; {@link #assertNothingLost} sees to both.
+ * {@link ResourceLeakDetector} that starts with {@code LEAK:}, and it comes only when the collector has found the lost
+ * buffer <em>and</em> another one is allocated afterwards; {@link #assertNothingLost} sees to both.
  */
 final class LeakLog {
     /** Each round frees what only the objects freed in the round before still held. */
@@ -89,7 +89,9 @@ final class LeakLog {
         }
     }
 
-    /** Returns once the collector has cleared an object that was lost just now, hence also those that were lost before. */
+    /**
+     * Returns once the collector has cleared an object that was lost just now, hence also those that were lost before.
+     */
     private static void collect() {
         ReferenceQueue<Object> cleared = new ReferenceQueue<>();
         WeakReference<Object> witness = new WeakReference<>(new Object(), cleared);

@@ -95,7 +95,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         Channel evicted = endpoint.unidentified().add(ctx.channel());
         if (evicted != null) {
             warn(
-                    RateLimitedLog.Kind.STRANGER,
+                    RateLimitedLog.Kind.UNIDENTIFIED,
                     "closed a connection from " + evicted.remoteAddress()
                             + ": too many connections have sent no hello, and this was the oldest");
             evicted.close();
@@ -137,7 +137,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     }
 
     private void closeUnidentified(ChannelHandlerContext ctx, String why) {
-        warn(RateLimitedLog.Kind.STRANGER, "closed a connection from " + remote + ": " + why);
+        warn(RateLimitedLog.Kind.UNIDENTIFIED, "closed a connection from " + remote + ": " + why);
         close(ctx);
     }
 

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a client is told, and what is read from it, while the node can take no more. Its pings wait behind its commands: a client
- * that is not read has to be told unasked that the node is there, or it would take it for dead, and go round from node to node
- * with everything that it has under way. One that has as much under way as it may is read on, since what a leader took with it
- * has to be sent again.
+ * What a client is told, and what is read from it, while the node can take no more. Its pings wait behind its commands:
+ * a client that is not read has to be told unasked that the node is there, or it would take it for dead, and go round
+ * from node to node with everything that it has under way. One that has as much under way as it may is read on, since
+ * what a leader took with it has to be sent again.
  */
 class BusyNodeTest {
     private static final int COMMANDS_MAX = 2;

@@ -34,9 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams and frames that were right before something happened to them, as clients and nodes may send them (fault case 57).
- * Whatever happened: nothing is thrown at the event loop, no command reaches the node that was not sent, no buffer is larger
- * than the bytes that came, and what is read as a message is written as the same bytes.
+ * Streams and frames that were right before something happened to them, as clients and nodes may send them.
+ * Whatever happened: nothing is thrown at the event loop, no command reaches the node that was not sent, no buffer is
+ * larger than the bytes that came, and what is read as a message is written as the same bytes.
  */
 class ClientStreamFuzzTest {
     private static final int STREAMS = Effort.of(5_000, 100_000);
@@ -91,8 +91,8 @@ class ClientStreamFuzzTest {
         String replay = "replay with -Dpaxos.fuzz.seed=" + seed;
         try {
             EndpointLimits limits = new EndpointLimits(4, 2, 64, 4_096, 8, 1 << 16, 1 << 20, 3_000, 1);
-            RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(Recorder.class), System::nanoTime);
-            EndpointContext served = new EndpointContext(recorder, limits, Map.of(), complaints);
+            RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(Recorder.class), System::nanoTime);
+            EndpointContext served = new EndpointContext(recorder, limits, Map.of(), warnings);
             EmbeddedChannel channel = new EmbeddedChannel();
             channel.config().setAllocator(allocator);
             channel.pipeline().addLast(new EndpointConnection(served));

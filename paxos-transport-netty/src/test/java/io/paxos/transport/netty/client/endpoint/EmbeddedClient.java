@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
-/** A client that is connected to a node without a socket or a thread: it was welcomed, and time stands still unless it is told to go on. */
+/**
+ * A client that is connected to a node without a socket or a thread: it was welcomed, and time stands still unless it
+ * is told to go on.
+ */
 final class EmbeddedClient implements AutoCloseable {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -32,9 +35,9 @@ final class EmbeddedClient implements AutoCloseable {
     }
 
     EmbeddedClient(ClientGateway node, EndpointLimits limits, int versionMax) {
-        RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(EmbeddedClient.class), System::nanoTime);
+        RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(EmbeddedClient.class), System::nanoTime);
         channel.freezeTime();
-        context = new EndpointContext(node, limits, Map.of(), complaints);
+        context = new EndpointContext(node, limits, Map.of(), warnings);
         channel.pipeline().addLast(new EndpointConnection(context));
         channel.pipeline().fireChannelActive();
         send(new ClientMessage.Hello(1, versionMax, 1 << 16, "", "test"));

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How the reads of a client come to the node, and its answers to the client. A read is told apart by the length of its query. */
+/**
+ * How the reads of a client come to the node, and its answers to the client. A read is told apart by the length of its
+ * query.
+ */
 class EndpointReadsTest {
     private static final int READS_MAX = 300;
 

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 public class ClientCodecTest {
     private static final Path GOLDEN = Path.of("src", "test", "resources", "golden", "client");
 
-    /** One file a kind; written by {@code write.py} beside them, which knows {@code docs/client-protocol.md} and no Java. */
+    /**
+     * One file a kind; written by {@code write.py} beside them, which knows {@code docs/client-protocol.md} and no
+     * Java.
+     */
     @Test
     void theGoldenFilesAreWhatIsWrittenAndRead() throws IOException {
         Map<String, ClientMessage> expected = ClientSamples.goldens();

@@ -16,34 +16,34 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-class ComplaintsTest {
+class RateLimitedLogTest {
     private static final long SECOND = 1_000_000_000L;
 
-    private final ListAppender<ILoggingEvent> log = listenTo(ComplaintsTest.class);
+    private final ListAppender<ILoggingEvent> log = listenTo(RateLimitedLogTest.class);
 
     /** Close to the end of the range, since nanoTime may be anywhere in it. */
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - SECOND);
 
-    private final RateLimitedLog complaints =
-            new RateLimitedLog(LoggerFactory.getLogger(ComplaintsTest.class), now::get);
+    private final RateLimitedLog warnings =
+            new RateLimitedLog(LoggerFactory.getLogger(RateLimitedLogTest.class), now::get);
 
     @AfterEach
     void stop() {
-        stopListening(ComplaintsTest.class, log);
+        stopListening(RateLimitedLogTest.class, log);
     }
 
     @Test
     void oneLineOfEachKindInTenSecondsAndTheNextSaysHowManyWereKeptBack() {
         for (int i = 0; i < 1_000; i++) {
-            complaints.warn(Kind.STRANGER, "stranger " + i);
-            complaints.warn(Kind.REFUSED, "refused " + i);
+            warnings.warn(Kind.UNIDENTIFIED, "stranger " + i);
+            warnings.warn(Kind.REFUSED, "refused " + i);
         }
         now.addAndGet(10 * SECOND - 1);
-        complaints.warn(Kind.STRANGER, "too early");
+        warnings.warn(Kind.UNIDENTIFIED, "too early");
         now.addAndGet(1);
-        complaints.warn(Kind.STRANGER, "later");
+        warnings.warn(Kind.UNIDENTIFIED, "later");
         now.addAndGet(11 * SECOND);
-        complaints.warn(Kind.STRANGER, "much later");
+        warnings.warn(Kind.UNIDENTIFIED, "much later");
         assertEquals(
                 List.of("stranger 0", "refused 0", "later (1000 similar warnings suppressed)", "much later"),
                 lines(log));
