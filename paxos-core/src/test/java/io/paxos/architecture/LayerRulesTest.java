@@ -59,7 +59,7 @@ class LayerRulesTest {
         EvaluationResult result =
                 evaluate(rules.dependenciesPointDownwards(), io.paxos.architecture.fixture.elsewhere.InNoLayer.class);
         assertEquals(
-                List.of(FIXTURE + ".elsewhere.InNoRoom is in the layer elsewhere, which is not in the table"),
+                List.of(FIXTURE + ".elsewhere.InNoLayer is in the layer elsewhere, which is not in the table"),
                 result.getFailureReport().getDetails());
     }
 

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a command costs three whole nodes: allocations of all their threads, forces, wake-ups. So many commands are submitted at
- * once, and the next ones when all are answered. How they fall into batches depends on who runs when, so the bounds of forces and
- * wake-ups leave room for it.
+ * What a command costs three whole nodes: allocations of all their threads, forces, wake-ups. So many commands are
+ * submitted at once, and the next ones when all are answered. How they fall into batches depends on who runs when, so
+ * the bounds of forces and wake-ups leave room for it.
  */
 class NodeCostTest {
 

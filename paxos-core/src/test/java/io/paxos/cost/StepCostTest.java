@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a command costs in each part of a leader and of a follower, when one, 16 or 256 commands of 256 bytes come at once. One thread
- * does it all, and time stands still, so what is counted is the same in every run, and what is allocated differs only by what
- * the compiler takes away.
+ * What a command costs in each part of a leader and of a follower, when one, 16 or 256 commands of 256 bytes come at
+ * once. One thread does it all, and time stands still, so what is counted is the same in every run, and what is
+ * allocated differs only by what the compiler takes away.
  */
 class StepCostTest {
 
@@ -24,8 +24,8 @@ class StepCostTest {
     private Path directory;
 
     /**
-     * What one command may cost when so many come at once. Allocations as recorded on JDK 17 on 2026-11-21, times 1.3; what is
-     * counted exactly, a little above that.
+     * What one command may cost when so many come at once. Allocations as recorded on JDK 17 on 2026-11-21, times 1.3;
+     * what is counted exactly, a little above that.
      */
     private static final class Load {
 
@@ -135,8 +135,8 @@ class StepCostTest {
     private static final String APPLY = "Batch.decode, ApplySequence, SessionTable";
 
     /**
-     * Its bounds are wider: what the compiler leaves of a frame's views depends on what ran before it; 320 bytes alone, 449 among
-     * all tests.
+     * Its bounds are wider: what the compiler leaves of a frame's views depends on what ran before it; 320 bytes alone,
+     * 449 among all tests.
      */
     private static final String CODEC = "FrameCodec";
 

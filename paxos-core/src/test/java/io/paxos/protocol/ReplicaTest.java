@@ -180,6 +180,7 @@ class ReplicaTest {
                 new TreeSet<>(List.of(
                         "Accepted",
                         "CanvassReply",
+                        "FollowAnswer",
                         "FoundingActivation",
                         "FoundingRefusal",
                         "HeartbeatAck",

@@ -104,6 +104,11 @@ final class SessionMutants {
                         .caughtBy(
                                 "io.paxos.driver.RestoredDirectoryTest#theCopyStopsBeforeItAcknowledgesACommand",
                                 "the simulator never restores a directory"),
+                Mutant.of("copy-not-marked", "S20", "a node that stopped as a copy can be started again")
+                        .in("driver/EffectExecutor", "ports.markAsCopy();", "")
+                        .caughtBy(
+                                "io.paxos.driver.RestoredDirectoryTest#theCopyStopsBeforeItAcknowledgesACommand",
+                                "the simulator never restores a directory"),
                 Mutant.of("process-ids-not-in-the-snapshot", "S20", "a snapshot hides the opening of another process")
                         .in("apply/LogApplier", "NodeProcesses.readFrom(tables)", "new NodeProcesses()")
                         .caughtBy(

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Remote clients against real processes that are killed, paused and cut off, leader and follower in turn: every increment
- * takes effect exactly once, and what was read and written meanwhile is linearizable.
+ * Remote clients against real processes that are killed, paused and cut off, leader and follower in turn: every
+ * increment takes effect exactly once, and what was read and written meanwhile is linearizable.
  */
 class ChaosIT {
 

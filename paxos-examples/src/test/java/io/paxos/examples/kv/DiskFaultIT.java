@@ -107,8 +107,8 @@ class DiskFaultIT {
     }
 
     /**
-     * The trap of Linux: a force fails once, the kernel forgets what it could not write, and the next force succeeds. So there
-     * must be no next one.
+     * The trap of Linux: a force fails once, the kernel forgets what it could not write, and the next force succeeds.
+     * So there must be no next one.
      */
     @Test
     void aForceThatFailsOnceStopsTheLeaderAndIsNotTriedAgain() {

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients count while SIGKILL takes the nodes in rotation, then all of them. Nothing acknowledged is lost, nothing takes
- * effect twice.
+ * Clients count while SIGKILL takes the nodes in rotation, then all of them. Nothing acknowledged is lost, nothing
+ * takes effect twice.
  */
 class KillIT {
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * More data than the log keeps, in real processes: a killed node begins from its snapshot, one that was away for too long and
- * one whose directory was lost get the state from the others (S22, R1, R7).
+ * More data than the log keeps, in real processes: a killed node begins from its snapshot, one that was away for too
+ * long and one whose directory was lost get the state from the others (S22, R1, R7).
  */
 class SnapshotIT {
 

@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a command of a remote client costs on all its way: the client, the leader, a follower, and the wires between members. How commands
- * fall into batches depends on who runs when, so the bounds leave more room than those of {@code StepCostTest}.
+ * What a command of a remote client costs on all its way: the client, the leader, a follower, and the wires between
+ * members. How commands fall into batches depends on who runs when, so the bounds leave more room than those of
+ * {@code StepCostTest}.
  */
 class SocketCostTest {
 
