@@ -25,7 +25,10 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
 
     private static final int DRAWS_MAX = 1_000;
 
-    /** A prime above the number of operations in a run, so that substitute operation numbers stay unique. */
+    /**
+     * The step between the substitute operation numbers that {@code nextInput} tries after many refusals. It is a prime
+     * above the number of operations in a run, so that the numbers stay unique.
+     */
     private static final long OPERATION_STRIDE = 2_000_003;
 
     private final CheckSubject<?> subject;
@@ -60,7 +63,8 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
     public I nextInput(SplittableRandom random, long operation, @Nullable O lastAnswer) {
         Throwable refusal = null;
         for (int draw = 0; draw < DRAWS_MAX; draw++) {
-            // The last answer or the operation number may lead to a refused command every time.
+            // The last answer or the operation number may lead to a refused command every time. The second half of the
+            // attempts therefore omits the answer and uses other numbers.
             I input = draw < DRAWS_MAX / 2
                     ? workload.nextInput(random, operation, lastAnswer)
                     : workload.nextInput(random, operation + draw * OPERATION_STRIDE, null);
@@ -114,7 +118,7 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
         return failure;
     }
 
-    /** Forwards every method of {@link StateMachine}. */
+    /** Forwards every call to the user's state machine. Remembers failures of apply, snapshot and digest. */
     private final class ObservedMachine implements StateMachine {
         private final StateMachine machine;
 
@@ -145,7 +149,7 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
                 }
                 throw remember(failure);
             }
-            // The detour through memory separates bugs in writeTo from faults of the simulated disk.
+            // Write to memory first, so that a fault of the simulated disk is not reported as a bug in writeTo.
             return out ->
                     out.write(guard("writeTo", () -> "on a simulated node", () -> GuardedMachine.bytesOf(captured)));
         }

@@ -47,7 +47,10 @@ final class ClusterCheck {
         }
     }
 
-    /** Returns the end of the failure message. A problem here must not hide the violation itself. */
+    /**
+     * Searches for a smaller run that fails in the same way, and writes its report. Returns text to append to the
+     * failure message. An exception becomes part of that text, so that it cannot hide the violation.
+     */
     private String reduceAndReport(Simulation<?, ?, ?> simulation, SimulationResult failure) {
         String smaller = "";
         try {

@@ -17,8 +17,9 @@ import java.util.SplittableRandom;
 public final class CounterWorkload implements Workload<Long, Counter.Input, Long> {
 
     /**
-     * A sum reveals how often each amount was added, up to 999 times. With arbitrary amounts, the checker would have to
-     * solve a subset sum over all unknown outcomes.
+     * The amounts that clients add. Each group of three digits in the sum counts the additions of one amount, up to
+     * 999. With arbitrary amounts, the linearizability checker would have to try every subset of the unanswered
+     * additions.
      */
     private static final long[] AMOUNTS = {1, 1_000, 1_000_000};
 

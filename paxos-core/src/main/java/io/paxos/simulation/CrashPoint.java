@@ -1,29 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-/** Cuts a node's power at one chosen disk write within one chosen step. Tests use it to try every such point. */
+/**
+ * Cuts a node's power at a selected disk call during snapshot work, for example at the second call of the first
+ * {@link Step#WRITE}. Tests use it to try every such point.
+ */
 final class CrashPoint {
 
-    /** The disk operations of snapshots. */
+    /** The kinds of snapshot work that change the disk. One step can make several disk calls. */
     enum Step {
         /** The node writes a snapshot and deletes the oldest one. */
         WRITE,
-        /** A transfer begins. */
+        /** The node begins to receive a snapshot from a peer. */
         RECEIVE,
-        /** A piece is stored. */
+        /** The node stores one piece of the snapshot that it is receiving. */
         STORE,
         /** The node forces, renames and verifies a received snapshot. */
         FINISH,
-        /** The journal records a new floor and deletes segments. */
+        /** The journal records the new start of the log, and deletes the segments before it. */
         TRIM
     }
 
     private final Step step;
     private final int call;
     private int stepsLeft;
-    private boolean inside;
-    private boolean met;
-    private boolean reached;
+    private boolean inSelectedStep;
+    private boolean stepOccurred;
+    private boolean callReached;
 
     /**
      * @param nth the occurrence of the step, from 1
@@ -35,30 +38,30 @@ final class CrashPoint {
         this.call = call;
     }
 
-    /** Arms the disk if this is the chosen step. */
-    void begins(Step now, SimulatedDisk disk) {
-        inside = now == step && --stepsLeft == 0;
-        if (inside) {
-            met = true;
+    /** Begins a step. If it is the selected one, schedules the power cut on the disk. */
+    void begins(Step current, SimulatedDisk disk) {
+        inSelectedStep = current == step && --stepsLeft == 0;
+        if (inSelectedStep) {
+            stepOccurred = true;
             disk.losePowerAtCall(call);
         }
     }
 
     /** Ends a step, and returns whether the node must crash. */
     boolean ends(SimulatedDisk disk) {
-        boolean dies = inside;
-        reached |= inside && disk.isCurrentLost();
-        inside = false;
-        return dies;
+        boolean mustCrash = inSelectedStep;
+        callReached |= inSelectedStep && disk.isPowerCut();
+        inSelectedStep = false;
+        return mustCrash;
     }
 
-    /** Returns whether the chosen step occurred. */
+    /** Returns whether the selected step occurred. */
     boolean isMet() {
-        return met;
+        return stepOccurred;
     }
 
-    /** Returns whether the step made enough calls to reach the chosen one. */
+    /** Returns whether the step made enough disk calls to reach the selected call. */
     boolean isReached() {
-        return reached;
+        return callReached;
     }
 }

@@ -29,7 +29,8 @@ final class DeterminismCheck {
     }
 
     void compareResults() {
-        // Both instances exist before either runs. Otherwise a constructor that resets static state would hide it.
+        // Create both instances before either runs. Otherwise a constructor that resets a static field would hide that
+        // the instances share the field.
         List<GuardedMachine> machines = List.of(subject.newMachine(), subject.newMachine());
         delay();
         for (GuardedMachine machine : machines) {

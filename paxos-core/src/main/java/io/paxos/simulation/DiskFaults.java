@@ -20,7 +20,7 @@ final class DiskFaults implements FaultScheduler.Fault {
 
     private final SimulatedCluster cluster;
     private final FaultScheduler faultScheduler;
-    private final Map<Integer, SortedMap<String, byte[]>> copies = new TreeMap<>();
+    private final Map<Integer, SortedMap<String, byte[]>> backups = new TreeMap<>();
 
     DiskFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) {
         this.cluster = cluster;
@@ -31,7 +31,7 @@ final class DiskFaults implements FaultScheduler.Fault {
     public void begin() {
         RunConfig config = cluster.config();
         if (config.has(FaultClass.SLOW_DISK)) {
-            faultScheduler.repeat(800, this::slow);
+            faultScheduler.repeat(800, this::slowDownDisk);
         }
         if (config.has(FaultClass.FORCE_FAILS)) {
             faultScheduler.repeat(800, this::failForce);
@@ -43,7 +43,7 @@ final class DiskFaults implements FaultScheduler.Fault {
             faultScheduler.repeat(800, this::failRead);
         }
         if (config.has(FaultClass.DISK_FULL)) {
-            faultScheduler.repeat(1_000, this::fill);
+            faultScheduler.repeat(1_000, this::fillDisk);
         }
         if (config.has(FaultClass.BIT_FLIPS)) {
             faultScheduler.repeat(1_500, this::flipBit);
@@ -78,7 +78,7 @@ final class DiskFaults implements FaultScheduler.Fault {
         cluster.recorder().record(new TraceEvent.DiskFault(cluster.nowMicros(), node.id(), harm, detail));
     }
 
-    private void slow() {
+    private void slowDownDisk() {
         SimulatedNode node = randomNode();
         long millis = faultScheduler.logUniform(20, 3_000);
         node.slowDisk(true);
@@ -112,7 +112,7 @@ final class DiskFaults implements FaultScheduler.Fault {
         }
     }
 
-    private void fill() {
+    private void fillDisk() {
         SimulatedNode node = randomNode();
         int free = faultScheduler.random().nextInt(FREE_BYTES_MAX);
         node.disk().limitCapacity(node.disk().bytesUsed() + free);
@@ -165,9 +165,9 @@ final class DiskFaults implements FaultScheduler.Fault {
 
     private void copyOrRollBack() {
         SimulatedNode node = randomNode();
-        SortedMap<String, byte[]> copy = copies.remove(node.index());
+        SortedMap<String, byte[]> copy = backups.remove(node.index());
         if (copy == null) {
-            copies.put(node.index(), node.disk().copy());
+            backups.put(node.index(), node.disk().copy());
         } else if (cluster.canLose(node)) {
             node.crash(true);
             node.losePermanently();

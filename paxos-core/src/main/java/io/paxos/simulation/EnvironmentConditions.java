@@ -11,7 +11,10 @@ final class EnvironmentConditions {
     int replayPerMille;
     int damagedPiecesPerMille;
     boolean reorders;
+
+    /** The bandwidth of each link; 0 means unlimited. */
     long bytesPerMilli;
+
     long linkQueueBytesMax;
     long delayMicrosMin = 100;
     long delayMicrosMax = 1_000;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-/** Draws new network and disk conditions a few times per run, because changes expose bugs too. */
+/** Picks new random network and disk conditions a few times per run. Some bugs appear only when conditions change. */
 final class EnvironmentFaults implements FaultScheduler.Fault {
 
     private static final long CHANGES_EVERY_MILLIS = 1_500;

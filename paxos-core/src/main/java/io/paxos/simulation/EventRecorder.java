@@ -20,31 +20,32 @@ final class EventRecorder {
         this.scheduler = scheduler;
         this.trace = trace;
         this.judges = judges;
-        this.observer = new QuorumObserver(this::show);
+        this.observer = new QuorumObserver(this::dispatch);
     }
 
     void record(TraceEvent event) {
-        show(event);
+        dispatch(event);
         observer.observe(event);
     }
 
-    private void show(TraceEvent event) {
+    private void dispatch(TraceEvent event) {
         trace.record(event);
         judges.observe(event);
     }
 
     void sent(long id, NodeId from, NodeId to, Message message, int bytes) {
-        show(new TraceEvent.MessageSent(scheduler.nowMicros(), id, from, to, message, bytes));
+        dispatch(new TraceEvent.MessageSent(scheduler.nowMicros(), id, from, to, message, bytes));
     }
 
     void delivered(long id, NodeId from, NodeId to, Message message) {
-        show(new TraceEvent.MessageDelivered(scheduler.nowMicros(), id, from, to, message));
+        dispatch(new TraceEvent.MessageDelivered(scheduler.nowMicros(), id, from, to, message));
     }
 
     void dropped(long id, NodeId from, NodeId to, Message message, TraceEvent.Loss loss) {
-        show(new TraceEvent.MessageDropped(scheduler.nowMicros(), id, from, to, message, loss));
+        dispatch(new TraceEvent.MessageDropped(scheduler.nowMicros(), id, from, to, message, loss));
     }
 
+    /** Adds a number, such as a checksum, to the fingerprint of the trace. */
     void seal(long number) {
         trace.seal(number);
     }

@@ -19,7 +19,10 @@ public enum FaultClass {
     ONE_WAY_CUTS,
     /** The cluster splits into random groups. */
     PARTITIONS,
-    /** Connectivity is partial: a star, a constrained election or a chain. */
+    /**
+     * Only some pairs of nodes are connected. The links form a chain, a star, or a star whose centre has an outdated
+     * log.
+     */
     TOPOLOGIES,
     /** Links fail and recover in rapid succession. */
     FLAPPING,
@@ -39,7 +42,7 @@ public enum FaultClass {
     CLOCK_JUMPS,
     /** A disk is slow. */
     SLOW_DISK,
-    /** A force fails. */
+    /** A force (fsync) fails. */
     FORCE_FAILS,
     /** A write fails. */
     WRITE_FAILS,
@@ -47,9 +50,9 @@ public enum FaultClass {
     READ_FAILS,
     /** A disk is full. */
     DISK_FULL,
-    /** A forced bit flips. The node repairs the damage from its peers, or refuses to start. */
+    /** A bit flips in data that is already durable. The node repairs the damage from its peers, or refuses to start. */
     BIT_FLIPS,
-    /** A forced sector reads as zeros or as older data. The node repairs the damage, or refuses to start. */
+    /** A durable sector reads as zeros or as older data. The node repairs the damage, or refuses to start. */
     LOST_SECTORS,
     /**
      * A directory is lost, and the node rejoins without a vote. Sometimes the operator first formats it as a new voter
@@ -74,7 +77,7 @@ public enum FaultClass {
     CLOCKS_OUT_OF_BOUND(false);
 
     private final boolean survivable;
-    private final boolean ofSnapshots;
+    private final boolean needsSnapshots;
 
     FaultClass() {
         this(true);
@@ -84,14 +87,14 @@ public enum FaultClass {
         this(survivable, false);
     }
 
-    FaultClass(boolean survivable, boolean ofSnapshots) {
+    FaultClass(boolean survivable, boolean needsSnapshots) {
         this.survivable = survivable;
-        this.ofSnapshots = ofSnapshots;
+        this.needsSnapshots = needsSnapshots;
     }
 
     /** Returns whether this class needs {@link #SNAPSHOTS}. Turning it on explicitly turns snapshots on too. */
-    boolean isOfSnapshots() {
-        return ofSnapshots;
+    boolean needsSnapshots() {
+        return needsSnapshots;
     }
 
     /** Returns whether the library's guarantees hold under this class. {@link FaultPlan#drawn} omits the others. */

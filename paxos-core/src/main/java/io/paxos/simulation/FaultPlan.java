@@ -11,9 +11,11 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
 /**
- * States for each fault class whether it is on, off, or decided by the seed. Immutable.
+ * States for each {@link FaultClass} whether it is on, off, or drawn. For a drawn class, the seed of each run decides.
+ * Immutable.
  *
- * <p>No plan destroys more nodes than both quorums can spare. All other nodes restart when the faults end.
+ * <p>No plan destroys more nodes than the cluster can lose: enough remain to elect a leader and to commit. All other
+ * nodes restart when the faults end.
  */
 public final class FaultPlan {
 
@@ -23,18 +25,19 @@ public final class FaultPlan {
         ON
     }
 
-    private static final int OF_SNAPSHOTS_PERCENT = 40;
-    private static final Set<FaultClass> OF_SNAPSHOTS = EnumSet.noneOf(FaultClass.class);
+    private static final int SNAPSHOT_DAMAGE_PERCENT = 40;
+    private static final Set<FaultClass> SNAPSHOT_DAMAGE_CLASSES = EnumSet.noneOf(FaultClass.class);
 
     static {
         for (FaultClass each : FaultClass.values()) {
-            if (each.isOfSnapshots()) {
-                OF_SNAPSHOTS.add(each);
+            if (each.needsSnapshots()) {
+                SNAPSHOT_DAMAGE_CLASSES.add(each);
             }
         }
     }
 
-    private static final Set<FaultClass> EARLIER = EnumSet.complementOf(EnumSet.copyOf(OF_SNAPSHOTS));
+    private static final Set<FaultClass> GENERAL_CLASSES =
+            EnumSet.complementOf(EnumSet.copyOf(SNAPSHOT_DAMAGE_CLASSES));
 
     private final Map<FaultClass, Choice> choices;
     private final int lossPerMille;
@@ -46,7 +49,7 @@ public final class FaultPlan {
         this.splits = List.copyOf(splits);
     }
 
-    /** Returns a plan in which the seed decides on each survivable class. */
+    /** Returns a plan in which the seed decides on each {@linkplain FaultClass#isSurvivable survivable} class. */
     public static FaultPlan drawn() {
         Map<FaultClass, Choice> choices = new EnumMap<>(FaultClass.class);
         for (FaultClass each : FaultClass.values()) {
@@ -71,20 +74,20 @@ public final class FaultPlan {
 
     /** Returns a copy with this class on in every run. */
     public FaultPlan with(FaultClass on) {
-        return choosing(on, Choice.ON);
+        return withChoice(on, Choice.ON);
     }
 
     /** Returns a copy with this class off in every run. */
     public FaultPlan without(FaultClass off) {
-        return choosing(off, Choice.OFF);
+        return withChoice(off, Choice.OFF);
     }
 
     /** Returns a copy in which the seed decides on this class. */
     public FaultPlan withDrawn(FaultClass drawn) {
-        return choosing(drawn, Choice.DRAWN);
+        return withChoice(drawn, Choice.DRAWN);
     }
 
-    private FaultPlan choosing(FaultClass fault, Choice choice) {
+    private FaultPlan withChoice(FaultClass fault, Choice choice) {
         Map<FaultClass, Choice> copy = new EnumMap<>(FaultClass.class);
         copy.putAll(choices);
         copy.put(fault, choice);
@@ -109,7 +112,7 @@ public final class FaultPlan {
         return new FaultPlan(choices, lossPerMille, planned);
     }
 
-    /** Returns a copy with every possible class on. */
+    /** Returns a copy in which every drawn class is on. */
     FaultPlan withEveryPossible() {
         FaultPlan plan = this;
         for (FaultClass each : possible()) {
@@ -151,14 +154,15 @@ public final class FaultPlan {
     }
 
     /**
-     * Draws the classes of one run. It draws their probability first, so that runs with few faults occur too.
+     * Picks the fault classes of one run. The probability of a class being on is itself random, so that some runs have
+     * few faults and others have many.
      *
-     * @param apart a separate stream for the snapshot faults
+     * @param snapshotRandom a separate random generator for the classes that damage snapshots
      */
-    Set<FaultClass> draw(SplittableRandom random, SplittableRandom apart) {
+    Set<FaultClass> draw(SplittableRandom random, SplittableRandom snapshotRandom) {
         int percent = random.nextInt(5, 60);
         Set<FaultClass> drawn = EnumSet.noneOf(FaultClass.class);
-        for (FaultClass each : EARLIER) {
+        for (FaultClass each : GENERAL_CLASSES) {
             Choice choice = choices.getOrDefault(each, Choice.OFF);
             if (each == FaultClass.CLOCKS_OUT_OF_BOUND && choice == Choice.OFF) {
                 continue; // consumes no random number, which keeps recorded seeds valid
@@ -168,8 +172,9 @@ public final class FaultPlan {
                 drawn.add(each);
             }
         }
-        for (FaultClass each : OF_SNAPSHOTS) {
-            boolean drawnOn = apart.nextInt(100) < OF_SNAPSHOTS_PERCENT && drawn.contains(FaultClass.SNAPSHOTS);
+        for (FaultClass each : SNAPSHOT_DAMAGE_CLASSES) {
+            boolean drawnOn =
+                    snapshotRandom.nextInt(100) < SNAPSHOT_DAMAGE_PERCENT && drawn.contains(FaultClass.SNAPSHOTS);
             Choice choice = choices.getOrDefault(each, Choice.OFF);
             if (choice == Choice.ON || (choice == Choice.DRAWN && drawnOn)) {
                 drawn.add(FaultClass.SNAPSHOTS);

@@ -26,7 +26,7 @@ public final class KeyValueWorkload
     private static final int COMMAND_BYTES = 1 + Integer.BYTES + 2 * Long.BYTES;
 
     /** Encodes an absent value. Written values are operation numbers, which start at 1. */
-    private static final long NOTHING = 0;
+    private static final long ABSENT = 0;
 
     private final int keys;
 
@@ -66,7 +66,7 @@ public final class KeyValueWorkload
             int key = in.getInt();
             long value = in.getLong();
             long expected = in.getLong();
-            long before = map.getOrDefault(key, NOTHING);
+            long before = map.getOrDefault(key, ABSENT);
             if (kind == WRITE || (kind == SWAP && before == expected)) {
                 map.put(key, value);
             }
@@ -77,7 +77,7 @@ public final class KeyValueWorkload
         public byte[] query(byte[] query) {
             ByteBuffer in = ByteBuffer.wrap(query);
             in.get();
-            long value = map.getOrDefault(in.getInt(), NOTHING);
+            long value = map.getOrDefault(in.getInt(), ABSENT);
             return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
         }
 
@@ -112,22 +112,22 @@ public final class KeyValueWorkload
         if (dice < 9) {
             return new KeyValue.At<>(key, new CasRegister.Write<>(operation));
         }
-        long guess = Math.max(NOTHING, operation - random.nextInt(1, 3 * keys + 1));
+        long guess = Math.max(ABSENT, operation - random.nextInt(1, 3 * keys + 1));
         return new KeyValue.At<>(key, new CasRegister.CompareAndSet<>(valueOf(guess), operation));
     }
 
     private static Optional<Long> valueOf(long stored) {
-        return stored == NOTHING ? Optional.empty() : Optional.of(stored);
+        return stored == ABSENT ? Optional.empty() : Optional.of(stored);
     }
 
     @Override
     public byte[] encode(KeyValue.At<Integer, CasRegister.Input<Long>> input) {
         ByteBuffer out = ByteBuffer.allocate(COMMAND_BYTES);
         if (input.input() instanceof CasRegister.Write<Long> write) {
-            out.put(WRITE).putInt(input.key()).putLong(write.value()).putLong(NOTHING);
+            out.put(WRITE).putInt(input.key()).putLong(write.value()).putLong(ABSENT);
         } else if (input.input() instanceof CasRegister.CompareAndSet<Long> swap) {
             out.put(SWAP).putInt(input.key()).putLong(swap.update());
-            out.putLong(swap.expected().orElse(NOTHING));
+            out.putLong(swap.expected().orElse(ABSENT));
         } else {
             out.put(READ).putInt(input.key());
         }
@@ -147,7 +147,7 @@ public final class KeyValueWorkload
             return new CasRegister.Value<>(valueOf(before));
         }
         if (input.input() instanceof CasRegister.CompareAndSet<Long> swap) {
-            return new CasRegister.Swapped<>(before == swap.expected().orElse(NOTHING));
+            return new CasRegister.Swapped<>(before == swap.expected().orElse(ABSENT));
         }
         return null;
     }

@@ -14,7 +14,7 @@ final class LinkFaults implements FaultScheduler.Fault {
 
     private final SimulatedCluster cluster;
     private final FaultScheduler faultScheduler;
-    private final TreeMap<Long, List<Link>> current = new TreeMap<>();
+    private final TreeMap<Long, List<Link>> activeCuts = new TreeMap<>();
     private final int nodes;
     private long lastId;
 
@@ -49,7 +49,7 @@ final class LinkFaults implements FaultScheduler.Fault {
 
     @Override
     public void end() {
-        for (long id : List.copyOf(current.keySet())) {
+        for (long id : List.copyOf(activeCuts.keySet())) {
             restore(id);
         }
     }
@@ -58,14 +58,14 @@ final class LinkFaults implements FaultScheduler.Fault {
 
     private long cut(String shape, List<Link> links) {
         long id = ++lastId;
-        current.put(id, links);
+        activeCuts.put(id, links);
         links.forEach(cluster.network()::cut);
         cluster.recorder().record(new TraceEvent.PartitionBegan(cluster.nowMicros(), id, shape, links));
         return id;
     }
 
     private void restore(long id) {
-        List<Link> links = current.remove(id);
+        List<Link> links = activeCuts.remove(id);
         if (links != null) {
             links.forEach(cluster.network()::restore);
             cluster.recorder().record(new TraceEvent.PartitionEnded(cluster.nowMicros(), id));
@@ -97,13 +97,13 @@ final class LinkFaults implements FaultScheduler.Fault {
     private void oneWay() {
         int from = faultScheduler.random().nextInt(nodes);
         int to = faultScheduler.random().nextInt(nodes);
-        boolean allOfIt = faultScheduler.oneIn(3);
+        boolean allLinks = faultScheduler.oneIn(3);
         // Cut all outgoing links of a node, all its incoming links, or one direction of one link.
-        String shape = !allOfIt ? "one way" : from < to ? "mute" : "deaf";
+        String shape = !allLinks ? "one way" : from < to ? "mute" : "deaf";
         cutFor(
                 faultScheduler.logUniform(20, 3_000),
                 shape,
-                linksWhere((a, b) -> !allOfIt ? a == from && b == to : from < to ? a == from : b == from));
+                linksWhere((a, b) -> !allLinks ? a == from && b == to : from < to ? a == from : b == from));
     }
 
     private void partition() {
@@ -131,9 +131,12 @@ final class LinkFaults implements FaultScheduler.Fault {
         switch (faultScheduler.random().nextInt(3)) {
             case 0 -> cutFor(millis, "star around n" + (centre + 1), star(centre));
             case 1 -> {
-                long before = faultScheduler.logUniform(100, 1_000);
-                cutFor(before, "n" + (centre + 1) + " alone", linksWhere((a, b) -> a == centre || b == centre));
-                cluster.scheduler().after(1_000 * before, () -> {
+                long isolationMillis = faultScheduler.logUniform(100, 1_000);
+                cutFor(
+                        isolationMillis,
+                        "n" + (centre + 1) + " alone",
+                        linksWhere((a, b) -> a == centre || b == centre));
+                cluster.scheduler().after(1_000 * isolationMillis, () -> {
                     if (!faultScheduler.hasEnded()) {
                         cutFor(millis, "constrained around n" + (centre + 1), star(centre));
                     }
@@ -158,12 +161,12 @@ final class LinkFaults implements FaultScheduler.Fault {
 
     /** Isolates nodes one by one, and reconnects them in another order (FoundationDB's swizzle-clogging). */
     private void swizzle() {
-        List<SimulatedNode> some = faultScheduler
+        List<SimulatedNode> victims = faultScheduler
                 .shuffled(cluster.nodes())
                 .subList(0, faultScheduler.random().nextInt(1, nodes + 1));
         List<Long> ids = new ArrayList<>();
         long atMicros = 0;
-        for (SimulatedNode node : some) {
+        for (SimulatedNode node : victims) {
             atMicros += faultScheduler.microsUpTo(300);
             cluster.scheduler().after(atMicros, () -> {
                 if (!faultScheduler.hasEnded()) {
@@ -173,7 +176,7 @@ final class LinkFaults implements FaultScheduler.Fault {
             });
         }
         atMicros += faultScheduler.microsUpTo(1_000);
-        for (int i = 0; i < some.size(); i++) {
+        for (int i = 0; i < victims.size(); i++) {
             atMicros += faultScheduler.microsUpTo(300);
             cluster.scheduler().after(atMicros, () -> {
                 if (!faultScheduler.hasEnded() && !ids.isEmpty()) {

@@ -76,7 +76,8 @@ final class MachineOutputs implements Serializable {
     /**
      * Describes the first difference in the outputs of the given methods.
      *
-     * @return a sentence that lacks its subject, such as "two instances"; null if the outputs are equal
+     * @return the end of a sentence, which the caller appends to words such as "two instances"; null if the outputs are
+     *     equal
      */
     @Nullable
     String difference(MachineOutputs other, Source... sources) {

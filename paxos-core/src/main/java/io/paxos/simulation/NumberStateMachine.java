@@ -12,12 +12,12 @@ import java.util.function.LongBinaryOperator;
 /** A state machine that holds one number. Each command combines it with another number and returns the result. */
 final class NumberStateMachine implements StateMachine {
 
-    private final LongBinaryOperator next;
+    private final LongBinaryOperator combine;
     private long number;
 
-    /** @param next computes the new state from the state and the command */
-    NumberStateMachine(LongBinaryOperator next) {
-        this.next = next;
+    /** @param combine computes the new state from the state and the command */
+    NumberStateMachine(LongBinaryOperator combine) {
+        this.combine = combine;
     }
 
     @Override
@@ -29,15 +29,15 @@ final class NumberStateMachine implements StateMachine {
 
     @Override
     public byte[] apply(Entry entry) {
-        number = next.applyAsLong(number, ByteBuffer.wrap(entry.command()).getLong());
+        number = combine.applyAsLong(number, ByteBuffer.wrap(entry.command()).getLong());
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
     /** Returns the result that the command would have, without applying it. */
     @Override
     public byte[] query(byte[] query) {
-        long seen = next.applyAsLong(number, ByteBuffer.wrap(query).getLong());
-        return ByteBuffer.allocate(Long.BYTES).putLong(seen).array();
+        long result = combine.applyAsLong(number, ByteBuffer.wrap(query).getLong());
+        return ByteBuffer.allocate(Long.BYTES).putLong(result).array();
     }
 
     @Override

@@ -7,7 +7,10 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Describes an object by its fields. This distinguishes state machines that behave alike in one JVM by coincidence. */
+/**
+ * Describes an object by the values of its fields. If several lambdas create state machines that behave alike,
+ * {@link OtherJvmCheck} picks the one whose fields are closest to those of the user's machine.
+ */
 final class ObjectShape {
 
     private static final int DEPTH_MAX = 3;

@@ -26,7 +26,10 @@ final class OtherJvmCheck {
     private static final int JVMS_MIN = 3;
     private static final int JVMS_MAX = 16;
 
-    /** If the new JVMs agree with each other but not with this one, this many must do so to rule out chance. */
+    /**
+     * The minimum number of JVMs to start if the first one disagrees with the caller's JVM. With fewer, the new JVMs
+     * could agree with each other by chance.
+     */
     private static final int JVMS_ON_MISMATCH_MIN = 8;
 
     private static final String SKIPPED = "hash order was not compared between JVMs: ";
@@ -38,7 +41,7 @@ final class OtherJvmCheck {
     private final List<ScriptedCommand> commands;
     private final Class<?> machineClass;
     private final ObjectShape shape;
-    private final MachineOutputs here;
+    private final MachineOutputs localOutputs;
 
     OtherJvmCheck(CheckSubject<?> subject, List<ScriptedCommand> commands) {
         this.subject = subject;
@@ -46,7 +49,7 @@ final class OtherJvmCheck {
         StateMachine machine = subject.machines().get();
         this.machineClass = machine.getClass();
         this.shape = new ObjectShape(machine);
-        this.here = OtherJvmMain.outputsOf(machine, commands);
+        this.localOutputs = OtherJvmMain.outputsOf(machine, commands);
     }
 
     void run() {
@@ -108,7 +111,8 @@ final class OtherJvmCheck {
             Object machine = recipe.create(subject.machines().getClass().getClassLoader());
             long similarity = shape.similarity(new ObjectShape(machine));
             boolean behavesAlike = machine.getClass() == machineClass
-                    && here.differenceInBehavior(OtherJvmMain.outputsOf((StateMachine) machine, commands)) == null;
+                    && localOutputs.differenceInBehavior(OtherJvmMain.outputsOf((StateMachine) machine, commands))
+                            == null;
             return behavesAlike ? OptionalLong.of(similarity) : OptionalLong.empty();
         } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError unsuitable) {
             return OptionalLong.empty();
@@ -118,7 +122,7 @@ final class OtherJvmCheck {
     private @Nullable String compare(OtherJvms jvms) throws IOException, InterruptedException {
         List<ReplayResult> results = new ArrayList<>(jvms.runNext());
         MachineOutputs first = results.get(0).outputs();
-        String mismatch = here.differenceInBehavior(first);
+        String mismatch = localOutputs.differenceInBehavior(first);
         int jvmsMin = mismatch == null ? JVMS_MIN : JVMS_ON_MISMATCH_MIN;
         for (int count = 1; ; count++) {
             String difference = firstDifference(results, first::differenceInBehavior);
@@ -145,7 +149,10 @@ final class OtherJvmCheck {
         return null;
     }
 
-    /** Returns whether each probe has appeared in both of its orders. */
+    /**
+     * Returns whether each two-element collection of {@link OtherJvmMain#probeOrders} has appeared in both iteration
+     * orders.
+     */
     private static boolean coversAllOrders(List<ReplayResult> results, boolean countsThisJvm) {
         List<String> own = OtherJvmMain.probeOrders();
         Set<String> seen = new HashSet<>(countsThisJvm ? own : List.of());

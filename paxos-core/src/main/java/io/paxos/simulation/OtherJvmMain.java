@@ -32,7 +32,10 @@ final class OtherJvmMain {
     static final String ERROR_FILE = "error";
     static final int INSTANCES = 4;
 
-    /** The input of the program. It sets those system properties that it does not have itself. */
+    /**
+     * The input of the program. The properties are the parent JVM's system properties; the new JVM copies those that it
+     * lacks.
+     */
     record ReplayJob(MachineRecipe recipe, List<ScriptedCommand> commands, Map<String, String> properties)
             implements Serializable {}
 
@@ -78,7 +81,10 @@ final class OtherJvmMain {
         }
     }
 
-    /** HotSpot gives the main thread the same sequence of identity hashes at every start. */
+    /**
+     * Uses up identity hashes, so that later objects get different ones in each JVM. HotSpot gives the main thread the
+     * same sequence of identity hashes at every start.
+     */
     private static void skipIdentityHashes(int count) {
         IdentityHashMap<Object, Object> hashed = new IdentityHashMap<>();
         while (hashed.size() < count) {
@@ -101,8 +107,9 @@ final class OtherJvmMain {
     }
 
     /**
-     * Samples the iteration order that this JVM chose for immutable collections. Two elements agree most easily by
-     * chance, so the probes cover every placement of two keys in the four buckets of such a map.
+     * Returns the iteration orders of some two-element immutable collections, which each JVM randomizes at its start.
+     * Such small collections are the most likely to have the same order in two JVMs. The samples cover every placement
+     * of two keys in the four buckets of such a map.
      */
     static List<String> probeOrders() {
         List<String> orders = new ArrayList<>(List.of(Set.of(0, 1).toString()));

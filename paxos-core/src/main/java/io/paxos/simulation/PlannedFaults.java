@@ -12,7 +12,7 @@ final class PlannedFaults {
 
     private final SimulatedCluster cluster;
     private final FaultPlan plan;
-    private final TreeMap<Long, List<Link>> current = new TreeMap<>();
+    private final TreeMap<Long, List<Link>> activeCuts = new TreeMap<>();
     private boolean ended;
 
     PlannedFaults(SimulatedCluster cluster, FaultPlan plan) {
@@ -27,14 +27,14 @@ final class PlannedFaults {
         // Negative ids cannot collide with those of random partitions.
         long id = 0;
         for (Split split : plan.splits()) {
-            long each = --id;
-            cluster.scheduler().at(1_000 * split.fromMillis(), () -> cut(each, split));
-            cluster.scheduler().at(1_000 * split.untilMillis(), () -> restore(each));
+            long splitId = --id;
+            cluster.scheduler().at(1_000 * split.fromMillis(), () -> cut(splitId, split));
+            cluster.scheduler().at(1_000 * split.untilMillis(), () -> restore(splitId));
         }
     }
 
     void end() {
-        List.copyOf(current.keySet()).forEach(this::restore);
+        List.copyOf(activeCuts.keySet()).forEach(this::restore);
         ended = true;
     }
 
@@ -50,13 +50,13 @@ final class PlannedFaults {
         if (ended || links.isEmpty()) {
             return;
         }
-        current.put(id, links);
+        activeCuts.put(id, links);
         links.forEach(cluster.network()::cut);
         cluster.recorder().record(new TraceEvent.PartitionBegan(cluster.nowMicros(), id, "split", links));
     }
 
     private void restore(long id) {
-        List<Link> links = current.remove(id);
+        List<Link> links = activeCuts.remove(id);
         if (links != null) {
             links.forEach(cluster.network()::restore);
             cluster.recorder().record(new TraceEvent.PartitionEnded(cluster.nowMicros(), id));

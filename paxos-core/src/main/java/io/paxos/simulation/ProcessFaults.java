@@ -7,7 +7,7 @@ import io.paxos.simulation.trace.TraceEvent;
 final class ProcessFaults implements FaultScheduler.Fault {
 
     private static final long OPERATOR_CHECK_INTERVAL_MILLIS = 40;
-    private static final int CALLS_OF_A_START_MAX = 16;
+    private static final int STARTUP_DISK_CALLS_MAX = 16;
 
     private final SimulatedCluster cluster;
     private final FaultScheduler faultScheduler;
@@ -20,7 +20,7 @@ final class ProcessFaults implements FaultScheduler.Fault {
     @Override
     public void begin() {
         RunConfig config = cluster.config();
-        faultScheduler.repeat(OPERATOR_CHECK_INTERVAL_MILLIS, this::startSome);
+        faultScheduler.repeat(OPERATOR_CHECK_INTERVAL_MILLIS, this::restartSomeNodes);
         if (config.has(FaultClass.KILLS)) {
             long mean = faultScheduler.logUniform(150, 2_000);
             faultScheduler.repeat(mean, this::kill);
@@ -36,7 +36,7 @@ final class ProcessFaults implements FaultScheduler.Fault {
             faultScheduler.repeat(400, () -> pause(randomNode()));
         }
         if (config.has(FaultClass.CLOCK_JUMPS)) {
-            faultScheduler.repeat(500, this::jump);
+            faultScheduler.repeat(500, this::jumpClock);
         }
     }
 
@@ -62,7 +62,7 @@ final class ProcessFaults implements FaultScheduler.Fault {
         }
     }
 
-    private void jump() {
+    private void jumpClock() {
         SimulatedNode node = randomNode();
         if (faultScheduler.oneIn(2)) {
             pause(node);
@@ -72,11 +72,11 @@ final class ProcessFaults implements FaultScheduler.Fault {
         cluster.recorder().record(new TraceEvent.ClockJumped(cluster.nowMicros(), node.id(), millis));
     }
 
-    private void startSome() {
+    private void restartSomeNodes() {
         for (SimulatedNode node : cluster.nodes()) {
             if (!node.isUp() && faultScheduler.oneIn(5)) {
                 if (cluster.config().has(FaultClass.POWER_LOSS) && faultScheduler.oneIn(5)) {
-                    node.dieStarting(faultScheduler.random().nextInt(1, CALLS_OF_A_START_MAX + 1));
+                    node.crashDuringStart(faultScheduler.random().nextInt(1, STARTUP_DISK_CALLS_MAX + 1));
                 } else {
                     node.start();
                 }

@@ -24,7 +24,7 @@ final class QueryCheck<I> {
         CommandScript<I> script = CommandScript.draw(subject, workload);
         GuardedMachine machine = subject.newMachine();
         for (ScriptedCommand command : script.commands()) {
-            // The command goes first, so that both methods see the same agreed time.
+            // Call apply first. It advances the state machine's time, and the query must see the same time.
             byte[] result = command.isValid() ? machine.apply(command).clone() : null;
             byte[] answer = command.isRead() ? ask(machine, command) : null;
             if (result != null && answer != null && !agree(script.inputs().get(command.number() - 1), result, answer)) {

@@ -79,7 +79,8 @@ public final class Reduction {
             isSmaller |= fewerNodes();
             isSmaller |= lessLoad();
         }
-        // The remaining classes were all drawn. Turning them on explicitly describes the same run more clearly.
+        // The plan may still leave the remaining fault classes to the seed. Turning them on explicitly describes the
+        // same run more clearly.
         keepIfItFails(options.withFaults(options.faults().withEveryPossible()), 0);
     }
 
@@ -100,7 +101,8 @@ public final class Reduction {
     }
 
     private boolean fewerNodes() {
-        // Try each size only once. With fewer faults it rarely fails, and good runs take the longest.
+        // Try each size only once. A size that passed rarely fails later with fewer faults, and passing runs take the
+        // longest.
         while (nodesTried + 1 < options.nodesMax()) {
             int nodes = ++nodesTried;
             if (keepIfItFails(options.withNodes(nodes, nodes), OTHER_SEEDS)) {

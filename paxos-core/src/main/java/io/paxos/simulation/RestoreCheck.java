@@ -22,7 +22,7 @@ final class RestoreCheck {
     private static final int READS_MAX = 20;
 
     /** The numbers of commands after which a snapshot is captured. */
-    private static final int[] CUTS = {0, 1, 7, 100};
+    private static final int[] SNAPSHOT_POINTS = {0, 1, 7, 100};
 
     /** The state of an instance before it restores the snapshot. */
     private enum PriorState {
@@ -62,48 +62,51 @@ final class RestoreCheck {
         RestoreCheck check = new RestoreCheck(subject, workload);
         // Fresh instances go first, because a failure there has the fewest possible causes.
         for (PriorState prior : PriorState.values()) {
-            for (int cut : CUTS) {
-                check.restoreAt(Math.min(cut, check.commands.size()), prior);
+            for (int snapshotPoint : SNAPSHOT_POINTS) {
+                check.restoreAt(Math.min(snapshotPoint, check.commands.size()), prior);
             }
         }
     }
 
-    private void restoreAt(int cut, PriorState prior) {
-        List<ScriptedCommand> remaining = commands.subList(cut, commands.size());
-        GuardedMachine original = machineAfter(commands.subList(0, cut));
+    private void restoreAt(int snapshotPoint, PriorState prior) {
+        List<ScriptedCommand> remaining = commands.subList(snapshotPoint, commands.size());
+        GuardedMachine original = machineAfter(commands.subList(0, snapshotPoint));
         Snapshot captured = original.capture();
         byte[] writtenAtOnce = original.snapshotBytes();
-        byte[] digestAtCut = original.digest();
-        List<byte[]> answersAtCut =
+        byte[] digestAtSnapshot = original.digest();
+        List<byte[]> answersAtSnapshot =
                 reads.stream().map(original::queryOrPlaceholder).toList();
         List<byte[]> results = remaining.stream().map(original::apply).toList();
         byte[] snapshot = original.write(captured);
         if (subject.equalSnapshots() && !Arrays.equals(writtenAtOnce, snapshot)) {
             throw failure(
-                    cut,
+                    snapshotPoint,
                     "a snapshot that is written after further commands differs from one that is written at once",
                     writtenAtOnce,
                     snapshot,
                     "look for state that the capture shares with apply, and for hash order in writeTo");
         }
 
-        GuardedMachine restored = restore(snapshot, cut, prior);
-        requireEqual(cut, prior, "digest right after the restore", digestAtCut, restored.digest());
+        GuardedMachine restored = restore(snapshot, snapshotPoint, prior);
+        requireEqual(snapshotPoint, prior, "digest right after the restore", digestAtSnapshot, restored.digest());
         if (subject.equalSnapshots()) {
-            requireEqual(cut, prior, "snapshot taken right after the restore", snapshot, restored.snapshotBytes());
+            requireEqual(
+                    snapshotPoint, prior, "snapshot taken right after the restore", snapshot, restored.snapshotBytes());
         }
         for (int i = 0; i < reads.size(); i++) {
             String output = "answer of query to " + reads.get(i).input();
-            requireEqual(cut, prior, output, answersAtCut.get(i), restored.queryOrPlaceholder(reads.get(i)));
+            requireEqual(
+                    snapshotPoint, prior, output, answersAtSnapshot.get(i), restored.queryOrPlaceholder(reads.get(i)));
         }
         for (int i = 0; i < remaining.size(); i++) {
             ScriptedCommand command = remaining.get(i);
             String output = "result of command " + command.number() + ", " + command.input() + ",";
-            requireEqual(cut, prior, output, results.get(i), restored.apply(command));
+            requireEqual(snapshotPoint, prior, output, results.get(i), restored.apply(command));
         }
-        requireEqual(cut, prior, "digest at the end", original.digest(), restored.digest());
+        requireEqual(snapshotPoint, prior, "digest at the end", original.digest(), restored.digest());
         if (subject.equalSnapshots()) {
-            requireEqual(cut, prior, "snapshot at the end", original.snapshotBytes(), restored.snapshotBytes());
+            requireEqual(
+                    snapshotPoint, prior, "snapshot at the end", original.snapshotBytes(), restored.snapshotBytes());
         }
     }
 
@@ -113,15 +116,15 @@ final class RestoreCheck {
         return machine;
     }
 
-    private GuardedMachine restore(byte[] snapshot, int cut, PriorState prior) {
+    private GuardedMachine restore(byte[] snapshot, int snapshotPoint, PriorState prior) {
         GuardedMachine machine = machineAfter(
                 switch (prior) {
                     case FRESH -> List.of();
-                    case OLDER -> commands.subList(0, cut / 2);
+                    case OLDER -> commands.subList(0, snapshotPoint / 2);
                     case NEWER -> commands;
                     case OTHER -> otherCommands;
                 });
-        String circumstances = "when " + prior.description + " restored a snapshot of " + cut + " commands";
+        String circumstances = "when " + prior.description + " restored a snapshot of " + snapshotPoint + " commands";
         int unread = machine.restore(snapshot, circumstances);
         if (unread > 0) {
             throw subject.failure(
@@ -131,10 +134,10 @@ final class RestoreCheck {
         return machine;
     }
 
-    private void requireEqual(int cut, PriorState prior, String output, byte[] expected, byte[] actual) {
+    private void requireEqual(int snapshotPoint, PriorState prior, String output, byte[] expected, byte[] actual) {
         if (!Arrays.equals(expected, actual)) {
             throw failure(
-                    cut,
+                    snapshotPoint,
                     "restored into " + prior.description + ", the " + output + " differs from that of the original",
                     expected,
                     actual,
@@ -144,10 +147,10 @@ final class RestoreCheck {
         }
     }
 
-    private AssertionError failure(int cut, String finding, byte[] expected, byte[] actual, String advice) {
+    private AssertionError failure(int snapshotPoint, String finding, byte[] expected, byte[] actual, String advice) {
         return subject.failure(
-                "not restorable: a snapshot after " + cut + " commands: " + finding + ": " + ByteSummary.of(expected)
-                        + " and " + ByteSummary.of(actual),
+                "not restorable: a snapshot after " + snapshotPoint + " commands: " + finding + ": "
+                        + ByteSummary.of(expected) + " and " + ByteSummary.of(actual),
                 advice);
     }
 }

@@ -11,13 +11,16 @@ import io.paxos.simulation.trace.TraceEvent;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** The configuration that a seed draws for one run. It is always one that an application could choose. */
+/**
+ * The configuration of one run, picked at random from its seed. Every such configuration is valid for a real
+ * application too.
+ */
 final class RunConfig {
 
     private static final long DRIFT_PARTS_PER_MILLION_MAX = 50_000;
     private static final long OUT_OF_BOUND_PARTS_PER_MILLION = 700_000;
     /** Only some runs end with a restart of all nodes, because it takes a third of the run's time. */
-    private static final int STARTS_ALL_AGAIN_ONE_IN = 4;
+    private static final int FULL_RESTART_ONE_IN = 4;
 
     private static final long STALL_MILLIS = 5_000;
     private static final int LEARNERS_MAX = 2;
@@ -45,10 +48,10 @@ final class RunConfig {
     private final int readers;
     private final LeaseTerms leases;
 
-    /** @param apart a separate stream for the snapshot faults */
-    RunConfig(SimulationOptions options, SplittableRandom random, SplittableRandom apart) {
+    /** @param snapshotRandom a separate stream for the snapshot faults */
+    RunConfig(SimulationOptions options, SplittableRandom random, SplittableRandom snapshotRandom) {
         this.options = options;
-        this.faults = options.faults().draw(random, apart);
+        this.faults = options.faults().draw(random, snapshotRandom);
         this.nodes = random.nextInt(options.nodesMin(), options.nodesMax() + 1);
         this.quorums = quorums(random, nodes, options.flexibleQuorums());
         this.alpha = pick(random, 1, 2, 8, 64, 1_024);
@@ -68,7 +71,7 @@ final class RunConfig {
         this.iterationMicros = pick(random, 10, 50, 500);
         this.clients = random.nextInt(1, 13);
         this.openLoop = random.nextInt(4) == 0;
-        this.restartsAllNodes = random.nextInt(STARTS_ALL_AGAIN_ONE_IN) == 0;
+        this.restartsAllNodes = random.nextInt(FULL_RESTART_ONE_IN) == 0;
         this.hasRemoteClients = random.nextBoolean();
         // The order of the draws is fixed, because recorded seeds depend on it.
         this.learners = random.nextBoolean() ? random.nextInt(1, LEARNERS_MAX + 1) : 0;
@@ -171,7 +174,7 @@ final class RunConfig {
         return quorums;
     }
 
-    /** Returns the number of voters that both quorums can spare. */
+    /** Returns how many voters the cluster can lose, and still elect a leader and commit. */
     int spareNodes() {
         if (quorums instanceof QuorumSystem.FlexibleSizes sizes) {
             return nodes - Math.max(sizes.phase1(), sizes.phase2());
@@ -179,6 +182,7 @@ final class RunConfig {
         return (nodes - 1) / 2;
     }
 
+    /** Returns how many slots beyond the commit index a leader may propose. */
     int alpha() {
         return alpha;
     }
@@ -224,7 +228,9 @@ final class RunConfig {
         return inboxBytesMax;
     }
 
-    /** Returns the delay between an input and the iteration that processes it. */
+    /**
+     * Returns the delay between the arrival of an input and the iteration of the node's event loop that processes it.
+     */
     long iterationMicros() {
         return iterationMicros;
     }
@@ -242,6 +248,7 @@ final class RunConfig {
         return clients;
     }
 
+    /** Returns whether clients submit operations without waiting for earlier outcomes. */
     boolean isOpenLoop() {
         return openLoop;
     }

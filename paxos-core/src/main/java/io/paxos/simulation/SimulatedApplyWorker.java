@@ -44,10 +44,14 @@ final class SimulatedApplyWorker {
     private final SnapshotId partialSnapshot;
     private final ArrayDeque<ApplyTask> waiting = new ArrayDeque<>();
     private boolean applying;
-    /** Lower than in production, because runs are short. */
+    /**
+     * The interval at which nodes compare hashes of their state. It is shorter than in production, because runs are
+     * short.
+     */
     private static final long DIGEST_EVERY_SLOTS = 16;
 
-    private long chain;
+    /** A running hash of all applied slots. Snapshots include it, so it is comparable between all nodes. */
+    private long appliedHash;
 
     /** @throws IOException if the chosen snapshot cannot be read */
     SimulatedApplyWorker(
@@ -56,18 +60,18 @@ final class SimulatedApplyWorker {
             SimulatedCluster cluster,
             SimulatedSnapshots snapshots,
             SimulatedRelease release,
-            DurableState remembered)
+            DurableState recovered)
             throws IOException {
         this.process = process;
         this.node = node;
         this.cluster = cluster;
         this.snapshots = snapshots;
         this.release = release;
-        this.boot = remembered.boot();
+        this.boot = recovered.boot();
         this.machine = cluster.newStateMachine();
-        this.logApplier =
-                new LogApplier(new Executing(machine), SessionId.ofNode(remembered.self()), boot, DIGEST_EVERY_SLOTS);
-        StartupState found = StartupState.find(snapshots.files().store(), remembered);
+        this.logApplier = new LogApplier(
+                new TracingApplication(machine), SessionId.ofNode(recovered.self()), boot, DIGEST_EVERY_SLOTS);
+        StartupState found = StartupState.find(snapshots.files().store(), recovered);
         this.partialSnapshot = found.partly();
         this.restored = found.snapshot().isNone()
                 ? RestorePoint.NOTHING
@@ -140,13 +144,14 @@ final class SimulatedApplyWorker {
 
     private void apply(List<Proposal> slots) {
         for (Proposal proposal : slots) {
-            chain = new Fingerprint()
-                    .add(chain)
+            appliedHash = new Fingerprint()
+                    .add(appliedHash)
                     .add(proposal.slot())
                     .add(proposal.value().checksum())
                     .add(proposal.value().length())
                     .value();
-            cluster.recorder().record(new TraceEvent.Applied(cluster.nowMicros(), node.id(), boot, proposal, chain));
+            cluster.recorder()
+                    .record(new TraceEvent.Applied(cluster.nowMicros(), node.id(), boot, proposal, appliedHash));
         }
         AppliedReport report = logApplier.apply(slots);
         process.enqueue(driver -> driver.applied(report));
@@ -181,16 +186,17 @@ final class SimulatedApplyWorker {
     private InstallResult restore(SnapshotId id) throws IOException {
         InstallResult report = snapshots.files().restore(id, null, logApplier);
         if (!report.older()) {
-            cluster.recorder().record(new TraceEvent.Restored(cluster.nowMicros(), node.id(), boot, id.slot(), chain));
+            cluster.recorder()
+                    .record(new TraceEvent.Restored(cluster.nowMicros(), node.id(), boot, id.slot(), appliedHash));
         }
         return report;
     }
 
     /** Wraps the workload's state machine, and records each applied command. */
-    private final class Executing implements Application {
+    private final class TracingApplication implements Application {
         private final StateMachine machine;
 
-        Executing(StateMachine machine) {
+        TracingApplication(StateMachine machine) {
             this.machine = machine;
         }
 
@@ -226,7 +232,7 @@ final class SimulatedApplyWorker {
         @Override
         public CapturedState capture() {
             Snapshot snapshot = machine.snapshot();
-            long captured = chain;
+            long captured = appliedHash;
             return out -> {
                 out.writeLong(captured);
                 snapshot.writeTo(out);
@@ -235,7 +241,7 @@ final class SimulatedApplyWorker {
 
         @Override
         public void restore(DataInput in) throws IOException {
-            chain = in.readLong();
+            appliedHash = in.readLong();
             machine.restore(in);
         }
     }

@@ -35,13 +35,13 @@ final class SimulatedClients<I, O> {
     private final History.Builder<I, O> history = History.builder(IN_FLIGHT_MAX);
     private final RunConfig config;
     private final AnswerCounts counts = new AnswerCounts();
-    private final Map<Integer, SimulatedSession> remote = new TreeMap<>();
+    private final Map<Integer, SimulatedSession> remoteSessions = new TreeMap<>();
     private final Map<Integer, @Nullable O> lastAnswers = new TreeMap<>();
-    private LongConsumer answeredSlots = slot -> {};
+    private LongConsumer slotListener = slot -> {};
     private long pauseMicrosMax;
     private long lastOperation;
     private int openOperations;
-    private int left;
+    private int operationsLeft;
     private boolean faultsEnded;
     private boolean progressed;
     private boolean stopped;
@@ -52,50 +52,50 @@ final class SimulatedClients<I, O> {
         this.config = cluster.config();
         this.workload = workload;
         this.random = scheduler.newRandom();
-        this.left = config.operations();
-        // Spreads the operations over the phase with faults, if each one is answered at once.
+        this.operationsLeft = config.operations();
+        // With this maximum, the operations spread evenly over the phase with faults, assuming immediate answers.
         this.pauseMicrosMax = Math.max(1, 2 * config.safetyMicros() * config.clients() / config.operations());
     }
 
     void start() {
         for (int client = 1; client <= config.clients(); client++) {
             int each = client;
-            scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> next(each));
+            scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> submitNext(each));
         }
     }
 
     /** Begins the phase without faults. Clients submit the remaining operations with only short pauses. */
     void endFaults() {
         faultsEnded = true;
-        remote.values().forEach(SimulatedSession::endFaults);
+        remoteSessions.values().forEach(SimulatedSession::endFaults);
         pauseMicrosMax = Math.min(pauseMicrosMax, 5_000);
-        left = Math.max(left, config.clients());
+        operationsLeft = Math.max(operationsLeft, config.clients());
     }
 
     /** Stops submitting operations. */
     void stop() {
         stopped = true;
-        remote.values().forEach(SimulatedSession::stop);
+        remoteSessions.values().forEach(SimulatedSession::stop);
     }
 
     /**
      * Submits the client's next operation. After the faults, clients avoid nodes that the cluster has excluded, such as
      * one restored from an old backup. A timeout there would prove nothing about the other nodes.
      */
-    private void next(int client) {
+    private void submitNext(int client) {
         if (stopped) {
             return;
         }
-        if (left == 0) {
-            scheduler.after(IDLE_MICROS, () -> next(client));
+        if (operationsLeft == 0) {
+            scheduler.after(IDLE_MICROS, () -> submitNext(client));
             return;
         }
         SimulatedNode node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
         if (!node.isUp() || (faultsEnded && node.isLostPermanently())) {
-            scheduler.after(random.nextLong(1, RETRY_MICROS_MAX), () -> next(client));
+            scheduler.after(random.nextLong(1, RETRY_MICROS_MAX), () -> submitNext(client));
             return;
         }
-        left--;
+        operationsLeft--;
         submit(client, node);
         if (config.isOpenLoop()) {
             scheduleNext(client);
@@ -103,14 +103,14 @@ final class SimulatedClients<I, O> {
     }
 
     private void scheduleNext(int client) {
-        scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> next(client));
+        scheduler.after(random.nextLong(1, pauseMicrosMax + 1), () -> submitNext(client));
     }
 
     private void submit(int client, SimulatedNode node) {
         long operation = ++lastOperation;
         boolean afterFaults = faultsEnded;
         I input = workload.nextInput(random, operation, lastAnswers.get(client));
-        int recorded = history.invoke(client, input, scheduler.nowMicros());
+        int historyIndex = history.invoke(client, input, scheduler.nowMicros());
         long invokedMicros = scheduler.nowMicros();
         cluster.recorder().record(new TraceEvent.ClientInvoked(invokedMicros, operation, client, node.id(), input));
         openOperations++;
@@ -122,7 +122,7 @@ final class SimulatedClients<I, O> {
         cluster.recorder().seal(OperationPayload.checksumOf(payload));
         Consumer<CommandOutcome> completion = outcome -> {
             openOperations--;
-            recordOutcome(client, node, operation, input, recorded, outcome);
+            recordOutcome(client, node, operation, input, historyIndex, outcome);
             if (outcome instanceof CommandOutcome.Applied) {
                 counts.answered(scheduler.nowMicros() - invokedMicros);
                 progressed |= afterFaults;
@@ -132,7 +132,7 @@ final class SimulatedClients<I, O> {
             }
         };
         if (config.hasRemoteClients() && client % 2 == 0) {
-            remote.computeIfAbsent(client, each -> newSession()).submit(payload, timeoutMillis, completion);
+            remoteSessions.computeIfAbsent(client, each -> newSession()).submit(payload, timeoutMillis, completion);
         } else {
             node.submit(payload, timeoutMillis, completion::accept);
         }
@@ -147,7 +147,7 @@ final class SimulatedClients<I, O> {
     }
 
     private void recordOutcome(
-            int client, SimulatedNode node, long operation, I input, int recorded, CommandOutcome outcome) {
+            int client, SimulatedNode node, long operation, I input, int historyIndex, CommandOutcome outcome) {
         Answer answer;
         Object shown;
         if (outcome instanceof CommandOutcome.Applied applied) {
@@ -155,30 +155,31 @@ final class SimulatedClients<I, O> {
             O output = workload.decode(input, applied.result());
             lastAnswers.put(client, output);
             answer = Answer.DONE;
-            answeredSlots.accept(applied.position().slot());
+            slotListener.accept(applied.position().slot());
             if (output == null) {
-                history.acknowledge(recorded, scheduler.nowMicros());
+                history.acknowledge(historyIndex, scheduler.nowMicros());
                 shown = "done";
             } else {
-                history.respond(recorded, output, scheduler.nowMicros());
+                history.respond(historyIndex, output, scheduler.nowMicros());
                 shown = output;
             }
         } else if (outcome instanceof CommandOutcome.Unknown
                 || outcome instanceof CommandOutcome.ResultGone
                 || outcome instanceof CommandOutcome.Failed) {
-            history.leaveOpen(recorded);
+            history.leaveOpen(historyIndex);
             answer = Answer.UNKNOWN;
             shown = outcome.getClass().getSimpleName();
             counts.unknown++;
-            // A snapshot may have hidden the result. Another operation must then show progress.
-            left += faultsEnded && !progressed ? 1 : 0;
+            // An outcome can be unknown even without faults, if the node skipped the command by installing a snapshot.
+            // Submit one more operation, so that the cluster can still show progress.
+            operationsLeft += faultsEnded && !progressed ? 1 : 0;
         } else {
-            history.neverTookEffect(recorded);
+            history.neverTookEffect(historyIndex);
             answer = Answer.REFUSED;
             shown = ((CommandOutcome.Refused) outcome).reason().name();
             counts.refused++;
             // A refused operation does not count towards the total.
-            left++;
+            operationsLeft++;
         }
         cluster.recorder()
                 .record(new TraceEvent.ClientAnswered(
@@ -187,7 +188,7 @@ final class SimulatedClients<I, O> {
 
     /** Returns whether all operations have been submitted, and have their outcomes. */
     boolean isDone() {
-        return (left == 0 || stopped) && openOperations == 0;
+        return (operationsLeft == 0 || stopped) && openOperations == 0;
     }
 
     /** Returns whether an operation that was submitted after the faults has succeeded. */
@@ -202,7 +203,7 @@ final class SimulatedClients<I, O> {
 
     /** Sets the listener that receives the slot of each successful operation. */
     void setSlotListener(LongConsumer slots) {
-        answeredSlots = slots;
+        slotListener = slots;
     }
 
     History<I, O> history() {

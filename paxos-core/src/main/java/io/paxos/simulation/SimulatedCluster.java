@@ -97,14 +97,17 @@ final class SimulatedCluster {
         return snapshotCounters;
     }
 
-    /** Returns whether the founding is complete and both quorums would survive the permanent loss of this node. */
+    /**
+     * Returns whether the cluster could still elect a leader and commit after losing this node permanently. Returns
+     * false until every voter has cast a vote, because bootstrapping the cluster needs all voters.
+     */
     boolean canLose(SimulatedNode node) {
         int lost = 0;
         for (SimulatedNode each : nodes) {
             if (each.isLearner()) {
                 continue; // learners belong to no quorum
             }
-            // A damaged node counts as lost, because it may lack the same data.
+            // Another damaged node counts as lost, because the two nodes may lose their copies of the same data.
             boolean unavailable = each.isLostPermanently() || each.isDamaged() || each.hasLostItsVote();
             lost += each != node && unavailable ? 1 : 0;
             if (!each.hasVoted()) {

@@ -117,7 +117,7 @@ final class SimulatedConnection {
         scheduler.at(lastRequestMicros, request);
     }
 
-    /** Delivers an answer, which receives the time of its arrival in milliseconds. */
+    /** Runs the callback at the client after a network delay, and passes it the time of arrival in milliseconds. */
     private void toClient(LongConsumer answer) {
         lastAnswerMicros = Math.max(lastAnswerMicros, scheduler.nowMicros() + random.nextLong(1, DELAY_MICROS_MAX));
         scheduler.at(lastAnswerMicros, () -> {
@@ -129,7 +129,7 @@ final class SimulatedConnection {
         });
     }
 
-    /** The node's end of one attachment. */
+    /** Represents the client's session at the node. It submits the session's commands and sends their results back. */
     private final class Attachment implements SessionReceiver {
         private final SessionId id;
         private final RejectionFence fence = new RejectionFence();
@@ -166,10 +166,10 @@ final class SimulatedConnection {
         }
 
         @Override
-        public void attached(long due, List<SessionResult> cached) {
+        public void attached(long nextSequence, List<SessionResult> cached) {
             results(cached);
             long agreedTimeMillis = process.agreedTimeMillis();
-            answer(now -> session.onAttached(id, due, agreedTimeMillis, now));
+            answer(now -> session.onAttached(id, nextSequence, agreedTimeMillis, now));
         }
 
         @Override
@@ -180,7 +180,10 @@ final class SimulatedConnection {
             }
         }
 
-        /** Leaves out the opening, because each of its copies is answered with another position. */
+        /**
+         * Records a result in the trace. Skips command 1, which opens the session, because each retry of it is answered
+         * with a different log position.
+         */
         private void trace(SessionResult result) {
             boolean applied = result.status() == SessionResult.Status.APPLIED;
             if (result.sequence() > 1 && (applied || result.status() == SessionResult.Status.RESULT_GONE)) {
@@ -196,8 +199,8 @@ final class SimulatedConnection {
         }
 
         @Override
-        public void gap(long due) {
-            answer(now -> session.onGap(id, due, now));
+        public void gap(long nextSequence) {
+            answer(now -> session.onGap(id, nextSequence, now));
         }
 
         @Override

@@ -40,9 +40,12 @@ final class SimulatedDisk implements Storage {
     private TreeMap<String, SimulatedFile> durableEntries = new TreeMap<>();
     private boolean entriesChanged;
     private boolean locked;
+
+    /** Increases when a process ends, which invalidates its open files and its lock. */
     private int generation;
+
     private int callsUntilPowerLoss;
-    private boolean currentLost;
+    private boolean powerCut;
     private int writesUntilFailure;
     private int forcesUntilFailure;
     private int readsUntilFailure;
@@ -57,15 +60,18 @@ final class SimulatedDisk implements Storage {
 
     // ---- faults ---------------------------------------------------------------------------------------------
 
-    /** Cuts the power at the given modifying call. All later ones fail too, until {@link #powerLoss}. */
+    /**
+     * Schedules a power cut at the n-th next call that changes the disk. That call and all later changes fail, until
+     * {@link #powerLoss} is called.
+     */
     void losePowerAtCall(int calls) {
         callsUntilPowerLoss = calls;
-        currentLost = false;
+        powerCut = false;
     }
 
     /** Returns whether the scheduled power cut has occurred. */
-    boolean isCurrentLost() {
-        return currentLost;
+    boolean isPowerCut() {
+        return powerCut;
     }
 
     /** Makes only the n-th next write fail. */
@@ -114,7 +120,7 @@ final class SimulatedDisk implements Storage {
         callsUntilPowerLoss = 0;
     }
 
-    /** Keeps or loses unforced data at random. */
+    /** Simulates a power loss, which keeps or loses unforced data at random. */
     void powerLoss() {
         kill();
         if (entriesChanged && random.nextBoolean()) {
@@ -150,8 +156,9 @@ final class SimulatedDisk implements Storage {
     }
 
     /**
-     * Flips a bit in the newest segment, before its last completed append. That append proves that the damage is no
-     * torn tail. Returns the location, or null if there is none.
+     * Flips a bit in the newest journal segment, before the start of its last completed append. These bytes are
+     * "proven" durable by that append, so recovery cannot mistake the damage for an interrupted write. Returns the
+     * location, or null if there are no such bytes.
      */
     @Nullable
     String flipProvenBit() {
@@ -199,19 +206,22 @@ final class SimulatedDisk implements Storage {
      * description, or null if there are no such files.
      */
     @Nullable
-    String damageSnapshots(SplittableRandom chance) {
+    String damageSnapshots(SplittableRandom faultRandom) {
         List<String> found = files.keySet().stream()
                 .filter(file -> file.endsWith(SNAPSHOT) || file.endsWith(".part"))
                 .toList();
         if (found.isEmpty()) {
             return null;
         }
-        boolean all = chance.nextInt(3) == 0;
-        StringBuilder done = new StringBuilder();
+        boolean all = faultRandom.nextInt(3) == 0;
+        StringBuilder description = new StringBuilder();
         for (String file : all ? found : found.subList(found.size() - 1, found.size())) {
-            done.append(done.length() == 0 ? "" : ", ").append(file).append(damage(file, chance));
+            description
+                    .append(description.length() == 0 ? "" : ", ")
+                    .append(file)
+                    .append(damage(file, faultRandom));
         }
-        return done.toString();
+        return description.toString();
     }
 
     /** Deletes all snapshots, and returns whether there were any. */
@@ -223,19 +233,19 @@ final class SimulatedDisk implements Storage {
         return !found.isEmpty();
     }
 
-    private String damage(String file, SplittableRandom chance) {
+    private String damage(String file, SplittableRandom faultRandom) {
         SimulatedFile content = existingFile(file);
-        int kind = chance.nextInt(3);
+        int kind = faultRandom.nextInt(3);
         if (kind == 0 || content.length() == 0) {
             files.remove(file);
             durableEntries.remove(file);
             return " is deleted";
         }
         if (kind == 1) {
-            content.truncate(chance.nextInt(content.length()));
+            content.truncate(faultRandom.nextInt(content.length()));
             return " is cut to " + content.length() + " bytes";
         }
-        long bit = chance.nextLong(8L * content.length());
+        long bit = faultRandom.nextLong(8L * content.length());
         content.flip(bit);
         return " bit " + bit;
     }
@@ -274,10 +284,10 @@ final class SimulatedDisk implements Storage {
 
     // ---- the storage ----------------------------------------------------------------------------------------
 
-    private void change() throws IOException {
+    private void failIfPowerIsCut() throws IOException {
         if (callsUntilPowerLoss > 0 && --callsUntilPowerLoss == 0) {
             callsUntilPowerLoss = 1;
-            currentLost = true;
+            powerCut = true;
             throw new IOException("the power has failed");
         }
     }
@@ -294,7 +304,7 @@ final class SimulatedDisk implements Storage {
 
     @Override
     public StorageFile create(String file) throws IOException {
-        change();
+        failIfPowerIsCut();
         if (files.containsKey(file)) {
             throw new FileAlreadyExistsException(file);
         }
@@ -304,12 +314,12 @@ final class SimulatedDisk implements Storage {
         }
         files.put(file, content);
         entriesChanged = true;
-        return new Open(content, 1, generation);
+        return new OpenFile(content, 1, generation);
     }
 
     @Override
     public StorageFile open(String file) throws IOException {
-        return new Open(existing(file), 1, generation);
+        return new OpenFile(existing(file), 1, generation);
     }
 
     @Override
@@ -319,7 +329,7 @@ final class SimulatedDisk implements Storage {
 
     @Override
     public StorageFile openInBlocks(String file) throws IOException {
-        return new Open(existing(file), BLOCK_BYTES, generation);
+        return new OpenFile(existing(file), BLOCK_BYTES, generation);
     }
 
     private SimulatedFile existing(String file) throws FileNotFoundException {
@@ -332,7 +342,7 @@ final class SimulatedDisk implements Storage {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        change();
+        failIfPowerIsCut();
         SimulatedFile content = existing(from);
         files.remove(from);
         files.put(to, content);
@@ -341,7 +351,7 @@ final class SimulatedDisk implements Storage {
 
     @Override
     public void delete(String file) throws IOException {
-        change();
+        failIfPowerIsCut();
         existing(file);
         files.remove(file);
         entriesChanged = true;
@@ -349,7 +359,7 @@ final class SimulatedDisk implements Storage {
 
     @Override
     public void force() throws IOException {
-        change();
+        failIfPowerIsCut();
         durableEntries = new TreeMap<>(files);
         entriesChanged = false;
     }
@@ -360,9 +370,9 @@ final class SimulatedDisk implements Storage {
             throw new IOException(name + " is open already");
         }
         locked = true;
-        int lockedIn = generation;
+        int lockGeneration = generation;
         return () -> {
-            if (generation == lockedIn) {
+            if (generation == lockGeneration) {
                 locked = false;
             }
         };
@@ -373,16 +383,16 @@ final class SimulatedDisk implements Storage {
         return name;
     }
 
-    private final class Open implements StorageFile {
+    private final class OpenFile implements StorageFile {
 
         private final SimulatedFile file;
         private final int blockBytes;
-        private final int openedIn;
+        private final int openGeneration;
 
-        Open(SimulatedFile file, int blockBytes, int openedIn) {
+        OpenFile(SimulatedFile file, int blockBytes, int openGeneration) {
             this.file = file;
             this.blockBytes = blockBytes;
-            this.openedIn = openedIn;
+            this.openGeneration = openGeneration;
         }
 
         @Override
@@ -391,7 +401,7 @@ final class SimulatedDisk implements Storage {
         }
 
         private void requireAlive() throws IOException {
-            if (generation != openedIn) {
+            if (generation != openGeneration) {
                 throw new IOException("the process that opened the file has ended");
             }
         }
@@ -402,11 +412,11 @@ final class SimulatedDisk implements Storage {
             if (position % blockBytes != 0 || source.remaining() % blockBytes != 0) {
                 throw new IOException("the write is not aligned to blocks");
             }
-            change();
+            failIfPowerIsCut();
             if (writesUntilFailure > 0 && --writesUntilFailure == 0) {
                 // A failed write can be partial.
-                int some = random.nextInt(source.remaining() + 1);
-                file.write(source.slice(source.position(), some), (int) position);
+                int writtenBytes = random.nextInt(source.remaining() + 1);
+                file.write(source.slice(source.position(), writtenBytes), (int) position);
                 throw failure("input/output error");
             }
             long growth = position + source.remaining() - file.length();
@@ -434,7 +444,7 @@ final class SimulatedDisk implements Storage {
         @Override
         public void force() throws IOException {
             requireAlive();
-            change();
+            failIfPowerIsCut();
             if (forcesUntilFailure > 0 && --forcesUntilFailure == 0) {
                 file.failForce(random);
                 throw failure("input/output error");

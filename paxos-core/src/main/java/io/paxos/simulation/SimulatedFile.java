@@ -16,12 +16,13 @@ final class SimulatedFile {
     private static final int SECTOR_BYTES = SimulatedDisk.SECTOR_BYTES;
 
     /**
-     * The longest prefix that a record can share with the data that it overwrites. That prefix does not become dirty.
+     * An upper bound on the leading bytes of a journal record that equal the bytes they overwrite. Unchanged bytes do
+     * not become dirty, so a record can start this far before {@code dirtyFrom}.
      */
-    private static final int ALIKE_BYTES = 16;
+    private static final int UNCHANGED_PREFIX_BYTES_MAX = 16;
 
     /** The initial capacity, which fits a segment's header and first records. */
-    private static final int FIRST_BYTES = 16 << 10;
+    private static final int INITIAL_CAPACITY_BYTES = 16 << 10;
 
     private byte[] bytes;
     private int length;
@@ -72,15 +73,16 @@ final class SimulatedFile {
 
     /** Returns the number of leading bytes that a write leaves unchanged. */
     private int sameBytes(ByteBuffer source, int position, int count) {
-        int known = forceHasFailed ? 0 : Math.max(0, Math.min(count, length - position));
-        int differs = source.slice(source.position(), known).mismatch(ByteBuffer.wrap(bytes, position, known));
-        return differs < 0 ? known : differs;
+        int comparableBytes = forceHasFailed ? 0 : Math.max(0, Math.min(count, length - position));
+        int differs = source.slice(source.position(), comparableBytes)
+                .mismatch(ByteBuffer.wrap(bytes, position, comparableBytes));
+        return differs < 0 ? comparableBytes : differs;
     }
 
     private static byte[] grown(byte[] array, int wanted) {
         return wanted <= array.length
                 ? array
-                : Arrays.copyOf(array, Math.max(wanted, Math.max(FIRST_BYTES, 2 * array.length)));
+                : Arrays.copyOf(array, Math.max(wanted, Math.max(INITIAL_CAPACITY_BYTES, 2 * array.length)));
     }
 
     int read(ByteBuffer target, long position) {
@@ -94,28 +96,28 @@ final class SimulatedFile {
 
     void force() {
         if (dirtyFrom < dirtyTo) {
-            keepOlder();
+            savePreviousSectors();
             forced = grown(forced, dirtyTo);
             System.arraycopy(bytes, dirtyFrom, forced, dirtyFrom, dirtyTo - dirtyFrom);
-            lastForcedFrom = Math.max(0, dirtyFrom - ALIKE_BYTES);
+            lastForcedFrom = Math.max(0, dirtyFrom - UNCHANGED_PREFIX_BYTES_MAX);
         }
         forcedLength = Math.max(forcedLength, length);
-        clean();
+        markClean();
     }
 
-    private void clean() {
+    private void markClean() {
         dirtyFrom = Integer.MAX_VALUE;
         dirtyTo = 0;
     }
 
     /** Makes a random subset of the dirty sectors durable, and marks all as clean. */
     void failForce(SplittableRandom random) {
-        keepSome(random);
+        persistRandomSectors(random);
         forceHasFailed = true;
-        clean();
+        markClean();
     }
 
-    private void keepSome(SplittableRandom random) {
+    private void persistRandomSectors(SplittableRandom random) {
         if (dirtyFrom >= dirtyTo) {
             return;
         }
@@ -133,11 +135,11 @@ final class SimulatedFile {
 
     void losePower(SplittableRandom random) {
         if (dirtyFrom < dirtyTo || forceHasFailed) {
-            keepSome(random);
+            persistRandomSectors(random);
             bytes = Arrays.copyOf(forced, Math.max(forced.length, forcedLength));
             length = forcedLength;
             forceHasFailed = false;
-            clean();
+            markClean();
         }
     }
 
@@ -145,7 +147,7 @@ final class SimulatedFile {
         older = new byte[0];
     }
 
-    private void keepOlder() {
+    private void savePreviousSectors() {
         byte[] kept = older;
         if (kept != null) {
             int from = dirtyFrom / SECTOR_BYTES * SECTOR_BYTES;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedJournalWriter {
 
-    private static final int CALLS_OF_AN_APPEND_MAX = 6;
+    private static final int APPEND_DISK_CALLS_MAX = 6;
 
     private record Write(long sequence, List<DurableRecord> records) {}
 
@@ -30,10 +30,10 @@ final class SimulatedJournalWriter {
     private final List<Write> writes = new ArrayList<>();
     private @Nullable List<Write> appending;
     private long appends;
-    private boolean reportedShort;
-    private boolean checksSpace;
+    private boolean reportedLowSpace;
+    private boolean spaceCheckScheduled;
 
-    /** Whether the first write lacked space at the last attempt. */
+    /** Whether the first queued write is waiting for disk space. */
     private boolean isDeferred;
 
     SimulatedJournalWriter(SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, Journal journal) {
@@ -72,7 +72,7 @@ final class SimulatedJournalWriter {
             count = journal.tryAppend(records);
         } catch (IOException | RuntimeException failed) {
             appending = null;
-            if (!node.diedInStep()) {
+            if (!node.crashedInStep()) {
                 process.fail(
                         "the journal failed: " + failed.getMessage(),
                         node.disk().hasFailed());
@@ -80,12 +80,12 @@ final class SimulatedJournalWriter {
             return;
         }
         appending = null;
-        if (node.diedInStep()) {
+        if (node.crashedInStep()) {
             return;
         }
         isDeferred = count < records.size();
         List<DurableRecord> forced = isDeferred ? List.copyOf(records.subList(0, count)) : records;
-        noteVotes(forced);
+        recordDurableProgress(forced);
         if (count > 0) {
             cluster.recorder().record(new TraceEvent.Forced(cluster.nowMicros(), node.member(), forced));
         }
@@ -115,23 +115,23 @@ final class SimulatedJournalWriter {
 
     private void reportSpace() {
         JournalSpace space = journal.space();
-        if (space.isShort() != reportedShort) {
-            reportedShort = space.isShort();
+        if (space.isShort() != reportedLowSpace) {
+            reportedLowSpace = space.isShort();
             process.enqueue(driver -> driver.journalSpace(!space.isShort(), space.detail()));
         }
-        if (space.isShort() && !checksSpace) {
-            checksSpace = true;
+        if (space.isShort() && !spaceCheckScheduled) {
+            spaceCheckScheduled = true;
             cluster.scheduler().after(1_000 * Journal.SPACE_RETRY_MILLIS, this::checkSpace);
         }
     }
 
     private void checkSpace() {
-        checksSpace = false;
+        spaceCheckScheduled = false;
         if (process.isDead()) {
             return;
         }
         try {
-            journal.checkOwnership(); // also reports a deferred trim that failed
+            journal.checkOwnership(); // also throws if a postponed trim of the log failed
             prepare();
         } catch (IOException failed) {
             process.fail(
@@ -151,16 +151,16 @@ final class SimulatedJournalWriter {
         }
     }
 
-    private void noteVotes(List<DurableRecord> records) {
+    private void recordDurableProgress(List<DurableRecord> records) {
         for (DurableRecord record : records) {
             if (record instanceof DurableRecord.KnownChosen mark) {
-                node.knowsDurably(mark.slot());
+                node.recordKnownChosen(mark.slot());
             } else if (record instanceof DurableRecord.Trimmed trim) {
-                node.knowsDurably(trim.floor());
+                node.recordKnownChosen(trim.floor());
             }
         }
         if (!node.hasVoted() && records.stream().anyMatch(DurableRecord.Accepted.class::isInstance)) {
-            node.votes();
+            node.recordVote();
         }
     }
 
@@ -175,7 +175,7 @@ final class SimulatedJournalWriter {
         return records;
     }
 
-    /** Reads a page for the driver without further delay. */
+    /** Reads a range of chosen (committed) values at once, and passes them to the driver. */
     void read(JournalRead read) {
         if (process.isDead()) {
             return;
@@ -198,7 +198,7 @@ final class SimulatedJournalWriter {
         if (interrupted == null) {
             return;
         }
-        node.disk().losePowerAtCall(1 + node.random().nextInt(CALLS_OF_AN_APPEND_MAX));
+        node.disk().losePowerAtCall(1 + node.random().nextInt(APPEND_DISK_CALLS_MAX));
         try {
             journal.append(recordsOf(interrupted));
         } catch (IOException died) {

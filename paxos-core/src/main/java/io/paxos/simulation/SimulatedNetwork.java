@@ -20,20 +20,20 @@ final class SimulatedNetwork {
     private static final int REMEMBERED_FRAMES = 64;
     private static final int FRAME_BUFFER_BYTES = 64 << 10;
 
-    /** A frame that can be replayed. */
-    private record Carried(long id, SimulatedNode from, SimulatedNode to, Frame frame, int bytes) {}
+    /** A sent frame with its route and size. */
+    private record Packet(long id, SimulatedNode from, SimulatedNode to, Frame frame, int bytes) {}
 
     private final VirtualTimeScheduler scheduler;
     private final EventRecorder recorder;
     private final SplittableRandom random;
-    private final PieceCorruption pieces;
+    private final PieceCorruption pieceCorruption;
     private final List<SimulatedNode> nodes;
     private final EnvironmentConditions conditions;
     private final boolean encodes;
     private final int[][] cuts;
     private final long[][] busyUntilMicros;
     private final long[][] lastArrivalMicros;
-    private final @Nullable Carried[] remembered = new @Nullable Carried[REMEMBERED_FRAMES];
+    private final @Nullable Packet[] replayCandidates = new @Nullable Packet[REMEMBERED_FRAMES];
     private ByteBuffer buffer = ByteBuffer.allocate(FRAME_BUFFER_BYTES);
     private long frames;
 
@@ -47,7 +47,7 @@ final class SimulatedNetwork {
         this.scheduler = scheduler;
         this.recorder = recorder;
         this.random = scheduler.newRandom();
-        this.pieces = new PieceCorruption(scheduler.independentRandom("pieces"));
+        this.pieceCorruption = new PieceCorruption(scheduler.independentRandom("pieces"));
         this.nodes = nodes;
         this.conditions = conditions;
         this.encodes = encodes;
@@ -71,37 +71,38 @@ final class SimulatedNetwork {
 
     void send(SimulatedNode from, NodeId address, Frame frame) {
         SimulatedNode to = nodes.get(address.number() - 1);
-        Frame carried =
-                conditions.damagedPiecesPerMille > 0 ? pieces.of(frame, conditions.damagedPiecesPerMille) : frame;
+        Frame carried = conditions.damagedPiecesPerMille > 0
+                ? pieceCorruption.of(frame, conditions.damagedPiecesPerMille)
+                : frame;
         int bytes;
         if (encodes) {
-            carried = throughBytes(carried);
+            carried = encodeAndDecode(carried);
             bytes = buffer.limit();
         } else {
             bytes = FrameCodec.encodedLength(carried);
         }
         long id = ++frames;
         recorder.sent(id, from.id(), address, carried.message(), bytes);
-        Carried whole = new Carried(id, from, to, carried, bytes);
+        Packet packet = new Packet(id, from, to, carried, bytes);
         if (cuts[from.index()][to.index()] > 0) {
-            drop(whole, Loss.CUT);
+            drop(packet, Loss.CUT);
             return;
         }
         if (conditions.lossPerMille > 0 && random.nextInt(1000) < conditions.lossPerMille) {
-            drop(whole, Loss.LOST);
+            drop(packet, Loss.LOST);
             return;
         }
         if (conditions.replayPerMille > 0) {
-            replaySome(whole);
+            maybeReplayOldFrame(packet);
         }
-        carry(whole);
+        transmit(packet);
         if (conditions.duplicatePerMille > 0 && random.nextInt(1000) < conditions.duplicatePerMille) {
-            carry(whole);
+            transmit(packet);
         }
     }
 
     /** Encodes and decodes a frame, as two processes would. */
-    private Frame throughBytes(Frame frame) {
+    private Frame encodeAndDecode(Frame frame) {
         int length = FrameCodec.encodedLength(frame);
         if (length > buffer.capacity()) {
             buffer = ByteBuffer.allocate(2 * length);
@@ -113,53 +114,54 @@ final class SimulatedNetwork {
         return read;
     }
 
-    private void replaySome(Carried whole) {
+    private void maybeReplayOldFrame(Packet packet) {
         int place = random.nextInt(REMEMBERED_FRAMES);
         if (random.nextInt(1000) < conditions.replayPerMille) {
-            Carried old = remembered[place];
+            Packet old = replayCandidates[place];
             if (old != null) {
                 deliverAt(scheduler.nowMicros() + 1, old);
             }
         }
-        // Replace frames rarely, because messages of earlier ballots are the dangerous ones.
-        if (remembered[place] == null || random.nextInt(8) == 0) {
-            remembered[place] = whole;
+        // Replace stored frames rarely, so that old ones remain. Messages of earlier leaders are the most likely to
+        // expose bugs.
+        if (replayCandidates[place] == null || random.nextInt(8) == 0) {
+            replayCandidates[place] = packet;
         }
     }
 
-    private void carry(Carried whole) {
-        int from = whole.from.index();
-        int to = whole.to.index();
+    private void transmit(Packet packet) {
+        int from = packet.from.index();
+        int to = packet.to.index();
         long leavesMicros = scheduler.nowMicros();
         if (conditions.bytesPerMilli > 0) {
-            long waits = Math.max(0, busyUntilMicros[from][to] - leavesMicros);
-            if (waits * conditions.bytesPerMilli / 1_000 > conditions.linkQueueBytesMax) {
-                drop(whole, Loss.LINK_FULL);
+            long queueMicros = Math.max(0, busyUntilMicros[from][to] - leavesMicros);
+            if (queueMicros * conditions.bytesPerMilli / 1_000 > conditions.linkQueueBytesMax) {
+                drop(packet, Loss.LINK_FULL);
                 return;
             }
-            leavesMicros += waits + 1_000L * whole.bytes / conditions.bytesPerMilli;
+            leavesMicros += queueMicros + 1_000L * packet.bytes / conditions.bytesPerMilli;
             busyUntilMicros[from][to] = leavesMicros;
         }
-        long arrives = leavesMicros + conditions.delayMicros(random);
+        long arrivalMicros = leavesMicros + conditions.delayMicros(random);
         if (!conditions.reorders) {
-            arrives = Math.max(arrives, lastArrivalMicros[from][to]);
-            lastArrivalMicros[from][to] = arrives;
+            arrivalMicros = Math.max(arrivalMicros, lastArrivalMicros[from][to]);
+            lastArrivalMicros[from][to] = arrivalMicros;
         }
-        deliverAt(arrives, whole);
+        deliverAt(arrivalMicros, packet);
     }
 
-    private void deliverAt(long atMicros, Carried whole) {
+    private void deliverAt(long atMicros, Packet packet) {
         scheduler.at(atMicros, () -> {
-            Loss loss = whole.to.receive(whole.frame, whole.bytes);
+            Loss loss = packet.to.receive(packet.frame, packet.bytes);
             if (loss == null) {
-                recorder.delivered(whole.id, whole.from.id(), whole.to.id(), whole.frame.message());
+                recorder.delivered(packet.id, packet.from.id(), packet.to.id(), packet.frame.message());
             } else {
-                drop(whole, loss);
+                drop(packet, loss);
             }
         });
     }
 
-    private void drop(Carried whole, Loss loss) {
-        recorder.dropped(whole.id, whole.from.id(), whole.to.id(), whole.frame.message(), loss);
+    private void drop(Packet packet, Loss loss) {
+        recorder.dropped(packet.id, packet.from.id(), packet.to.id(), packet.frame.message(), loss);
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedNode {
 
-    private static final long START_LEAST_MICROS = 500;
+    private static final long START_MICROS_MIN = 500;
     private static final long START_MICROS_MAX = 10_000;
 
     private final NodeId id;
@@ -85,7 +85,7 @@ final class SimulatedNode {
     }
 
     /** Schedules one power loss at the given point, followed by a restart. */
-    void diesAt(CrashPoint point) {
+    void crashAt(CrashPoint point) {
         crashPoint = point;
     }
 
@@ -95,8 +95,11 @@ final class SimulatedNode {
         }
     }
 
-    /** Ends a step. If the crash point was in it, restarts the node and returns true. */
-    boolean diedInStep() {
+    /**
+     * Ends a step of snapshot work. If the {@link CrashPoint} selects that step, crashes and restarts the node and
+     * returns true.
+     */
+    boolean crashedInStep() {
         boolean dies = crashPoint != null && crashPoint.ends(disk);
         if (dies) {
             crash(true);
@@ -105,7 +108,7 @@ final class SimulatedNode {
         return dies;
     }
 
-    /** Returns the stream that decides how far an interrupted task gets. */
+    /** Returns the random generator that decides how much of a snapshot task completes before a crash. */
     SplittableRandom crashRandom() {
         return crashRandom;
     }
@@ -170,9 +173,9 @@ final class SimulatedNode {
     /** Starts the process after a short delay, unless it is running or the node is lost. */
     void start() {
         starts++;
-        long wanted = starts;
-        cluster.scheduler().after(random.nextLong(START_LEAST_MICROS, START_MICROS_MAX), () -> {
-            if (process == null && !lostPermanently && starts == wanted) {
+        long thisStart = starts;
+        cluster.scheduler().after(random.nextLong(START_MICROS_MIN, START_MICROS_MAX), () -> {
+            if (process == null && !lostPermanently && starts == thisStart) {
                 startNow();
             }
         });
@@ -186,9 +189,11 @@ final class SimulatedNode {
     }
 
     /**
-     * Replaces the disk with an empty one. The new incarnation has no vote.
+     * Replaces the disk with an empty one, which gets a new {@link Incarnation} (directory identity). The node must not
+     * vote afterwards, because it has forgotten its promises.
      *
-     * @param byMistake whether a voter is formatted like a new node; its peers then refuse it until it rejoins
+     * @param byMistake whether a voter is formatted like a new node; its peers then refuse it until {@link #rejoin} is
+     *     called
      */
     void wipe(boolean byMistake) {
         voteLost = !isLearner();
@@ -218,7 +223,7 @@ final class SimulatedNode {
         try {
             SegmentedJournal.renounceVote(disk, SimulatedCluster.NAME, id);
         } catch (IOException refused) {
-            // Either the disk failed, or old greetings made this node found a second cluster.
+            // Either the disk failed, or delayed bootstrap messages made this node create a second cluster.
             wipe(false);
         }
         tryToStart();
@@ -229,21 +234,21 @@ final class SimulatedNode {
         return voteLost;
     }
 
-    /** Returns whether the node has forced a vote. */
+    /** Returns whether the node has ever written a vote durably. */
     boolean hasVoted() {
         return voted;
     }
 
-    void votes() {
+    void recordVote() {
         voted = true;
     }
 
-    /** Returns the end of the chosen prefix that would survive a crash. */
+    /** Returns the highest commit index that the node has written durably. */
     long knownChosenDurably() {
         return knownChosenDurably;
     }
 
-    void knowsDurably(long slot) {
+    void recordKnownChosen(long slot) {
         knownChosenDurably = Math.max(knownChosenDurably, slot);
     }
 
@@ -262,8 +267,8 @@ final class SimulatedNode {
         }
     }
 
-    /** Begins a start, and cuts the power at the given change of the directory. */
-    void dieStarting(int calls) {
+    /** Runs journal recovery, and cuts the power at its n-th call that changes the disk. */
+    void crashDuringStart(int calls) {
         disk.losePowerAtCall(calls);
         try {
             SegmentedJournal.open(disk, SimulatedCluster.NAME, id, cluster.journalOptions())

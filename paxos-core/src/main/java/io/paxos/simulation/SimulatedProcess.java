@@ -41,8 +41,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a node. It runs the production driver, with delays in place of the runtime's threads. Each iteration
- * processes all pending inputs. {@link SimulatedJournalWriter} and {@link SimulatedApplyWorker} proceed independently.
+ * One process of a node, from its start until it stops or crashes. It runs the production {@link Driver}, and replaces
+ * the threads of a real node with actions in virtual time. Each iteration of its event loop passes all pending inputs
+ * to the driver. {@link SimulatedJournalWriter} and {@link SimulatedApplyWorker} proceed independently of that loop.
  */
 final class SimulatedProcess implements DriverPorts {
 
@@ -51,7 +52,7 @@ final class SimulatedProcess implements DriverPorts {
     /** A pending call of the driver. */
     @FunctionalInterface
     interface Input {
-        void give(Driver driver);
+        void deliverTo(Driver driver);
     }
 
     private final SimulatedNode node;
@@ -65,11 +66,11 @@ final class SimulatedProcess implements DriverPorts {
     private final Driver driver;
 
     private List<Input> inputs = new ArrayList<>();
-    private List<Input> spare = new ArrayList<>();
+    private List<Input> spareInputs = new ArrayList<>();
     private long inboxBytes;
     private long droppedFrames;
     private long nextIterationMicros = NEVER;
-    private final LinkedHashSet<Ticket> open = new LinkedHashSet<>();
+    private final LinkedHashSet<OnceCompletion> pendingCommands = new LinkedHashSet<>();
     private final Map<SessionId, UnmarkingReceiver> receivers = new LinkedHashMap<>();
     private final LinkedHashSet<SimulatedReads.Caller> readers = new LinkedHashSet<>();
     private boolean dead;
@@ -81,14 +82,14 @@ final class SimulatedProcess implements DriverPorts {
         this.scheduler = cluster.scheduler();
         SplittableRandom random = node.random();
         RunConfig config = cluster.config();
-        DurableState remembered = journal.recovered();
+        DurableState recovered = journal.recovered();
         this.limiter = new SubmissionLimiter(config.submittedCommandsMax(), config.submittedBytesMax());
         this.journalWriter = new SimulatedJournalWriter(this, node, cluster, journal);
         this.snapshots = new SimulatedSnapshots(this, node, cluster, SnapshotStore.open(node.disk()));
-        this.release = SimulatedRelease.draw(scheduler, node.id(), remembered.boot());
-        this.applyWorker = new SimulatedApplyWorker(this, node, cluster, snapshots, release, remembered);
+        this.release = SimulatedRelease.draw(scheduler, node.id(), recovered.boot());
+        this.applyWorker = new SimulatedApplyWorker(this, node, cluster, snapshots, release, recovered);
         Replica replica = new Replica(
-                remembered,
+                recovered,
                 cluster.plan(),
                 new FoundingId(random.nextLong(1, Long.MAX_VALUE), random.nextLong()),
                 cluster.driverOptions().timing(),
@@ -96,7 +97,7 @@ final class SimulatedProcess implements DriverPorts {
                 cluster.driverOptions().leases(),
                 random.nextLong());
         this.driver = new Driver(
-                replica, remembered, applyWorker.restored(), cluster.driverOptions(), limiter, this, random.nextLong());
+                replica, recovered, applyWorker.restored(), cluster.driverOptions(), limiter, this, random.nextLong());
         driver.snapshots().resumeFrom(applyWorker.partialSnapshot());
     }
 
@@ -143,15 +144,15 @@ final class SimulatedProcess implements DriverPorts {
     private void runIteration() {
         driver.beginIteration(node.clock().millisAt(scheduler.nowMicros()));
         List<Input> taken = inputs;
-        inputs = spare;
+        inputs = spareInputs;
         for (Input input : taken) {
             if (dead) {
                 return;
             }
-            input.give(driver);
+            input.deliverTo(driver);
         }
         taken.clear();
-        spare = taken;
+        spareInputs = taken;
         driver.endIteration();
         if (dead) {
             return;
@@ -207,13 +208,15 @@ final class SimulatedProcess implements DriverPorts {
 
     // ---- callers --------------------------------------------------------------------------------------------
 
-    /** A pending command. The driver or the end of the process completes it once. */
-    private static final class Ticket implements SubmittedCommand.Completion {
+    /**
+     * Completes a submitted command exactly once: with the driver's outcome, or with a failure when the process ends.
+     */
+    private static final class OnceCompletion implements SubmittedCommand.Completion {
         private final SimulatedProcess process;
         private final SubmittedCommand.Completion caller;
         private boolean completed;
 
-        Ticket(SimulatedProcess process, SubmittedCommand.Completion caller) {
+        OnceCompletion(SimulatedProcess process, SubmittedCommand.Completion caller) {
             this.process = process;
             this.caller = caller;
         }
@@ -222,7 +225,7 @@ final class SimulatedProcess implements DriverPorts {
         public void complete(CommandOutcome outcome) {
             if (!completed) {
                 completed = true;
-                process.open.remove(this);
+                process.pendingCommands.remove(this);
                 caller.complete(process.release.unmark(outcome));
             }
         }
@@ -232,9 +235,9 @@ final class SimulatedProcess implements DriverPorts {
         if (!limiter.tryReserve(payload.length)) {
             return false;
         }
-        Ticket ticket = new Ticket(this, completion);
-        open.add(ticket);
-        enqueue(target -> target.submit(new SubmittedCommand(payload, timeoutMillis, ticket)));
+        OnceCompletion pending = new OnceCompletion(this, completion);
+        pendingCommands.add(pending);
+        enqueue(target -> target.submit(new SubmittedCommand(payload, timeoutMillis, pending)));
         return true;
     }
 
@@ -269,23 +272,23 @@ final class SimulatedProcess implements DriverPorts {
     void read(ReadTask.Kind kind, long slot, long timeoutMillis, SimulatedReads.Caller caller) {
         readers.removeIf(SimulatedReads.Caller::isCompleted);
         readers.add(caller);
-        caller.askedOf(applyWorker::query);
+        caller.bindTo(applyWorker::query);
         ReadTask read = new ReadTask(kind, slot, timeoutMillis, caller);
         enqueue(target -> target.read(read));
     }
 
-    private void notifyReaders() {
+    private void failPendingReads() {
         ReadFailure failure = new ReadFailure(ReadFailure.Kind.FAILED, "the process has ended", null);
         List.copyOf(readers).forEach(caller -> caller.failed(failure));
         readers.clear();
     }
 
     private void notifyCallers(CommandOutcome outcome) {
-        notifyReaders();
-        List.copyOf(open).forEach(ticket -> ticket.complete(outcome));
+        failPendingReads();
+        List.copyOf(pendingCommands).forEach(pending -> pending.complete(outcome));
     }
 
-    // ---- the end --------------------------------------------------------------------------------------------
+    // ---- stopping -------------------------------------------------------------------------------------------
 
     /** Kills the process. The outcome of its pending commands stays unknown. */
     void die() {
@@ -335,8 +338,8 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     /** Queues work for the apply thread. */
-    void work(ApplyTask more) {
-        applyWorker.add(more);
+    void work(ApplyTask task) {
+        applyWorker.add(task);
         applyWorker.begin();
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedReads<I, O> {
 
     private static final int FIRST_READER = 1_000;
-    private static final long THINK_MICROS_MAX = 120_000;
+    private static final long PAUSE_MICROS_MAX = 120_000;
     private static final int TRIES = 64;
     private static final List<ReadTask.Kind> KINDS = List.of(ReadTask.Kind.values());
 
@@ -32,28 +32,28 @@ final class SimulatedReads<I, O> {
     private final Workload<?, I, O> workload;
     private final SplittableRandom random;
     private final History.Builder<I, O> history;
-    private final Map<Question, Integer> answers = new HashMap<>();
-    private final long[] seen;
+    private final Map<QueryAtSlot, Integer> answers = new HashMap<>();
+    private final long[] highestSlotByReader;
 
     /** The highest slot that any client has seen in a linearizable answer. */
     private long answeredSlot;
 
-    private int open;
+    private int pendingReads;
     private long answered;
     private boolean stopped;
 
-    private record Question(long slot, int query) {}
+    private record QueryAtSlot(long slot, int query) {}
 
     /** One read in progress. It completes once. */
     static final class Caller implements ReadTask.Reader {
         private final byte[] query;
-        private final Ending ending;
+        private final ReadCallback callback;
         private @Nullable UnaryOperator<byte[]> machine;
-        private byte @Nullable [] saw;
+        private byte @Nullable [] queryResult;
         private boolean completed;
 
         /** Receives the outcome of a read. */
-        interface Ending {
+        interface ReadCallback {
             /**
              * Completes the read.
              *
@@ -63,14 +63,14 @@ final class SimulatedReads<I, O> {
             void ended(byte @Nullable [] result, long slot);
         }
 
-        Caller(byte[] query, Ending ending) {
+        Caller(byte[] query, ReadCallback callback) {
             this.query = query;
-            this.ending = ending;
+            this.callback = callback;
         }
 
         /** Binds the read to the query method of a process. */
-        void askedOf(UnaryOperator<byte[]> of) {
-            machine = of;
+        void bindTo(UnaryOperator<byte[]> queryMethod) {
+            machine = queryMethod;
         }
 
         boolean isCompleted() {
@@ -79,17 +79,17 @@ final class SimulatedReads<I, O> {
 
         @Override
         public void read() {
-            UnaryOperator<byte[]> asked = Objects.requireNonNull(machine);
+            UnaryOperator<byte[]> boundQuery = Objects.requireNonNull(machine);
             try {
-                saw = asked.apply(query.clone());
+                queryResult = boundQuery.apply(query.clone());
             } catch (RuntimeException thrown) {
-                saw = null; // as on a real node, the read fails and the node continues
+                queryResult = null; // as on a real node, the read fails and the node continues
             }
         }
 
         @Override
         public void answered(long slot, long ageMillis) {
-            complete(saw, slot);
+            complete(queryResult, slot);
         }
 
         @Override
@@ -100,7 +100,7 @@ final class SimulatedReads<I, O> {
         private void complete(byte @Nullable [] result, long slot) {
             if (!completed) {
                 completed = true;
-                ending.ended(result, slot);
+                callback.ended(result, slot);
             }
         }
     }
@@ -116,12 +116,12 @@ final class SimulatedReads<I, O> {
         this.workload = workload;
         this.history = history;
         this.random = random;
-        this.seen = new long[cluster.config().readers()];
+        this.highestSlotByReader = new long[cluster.config().readers()];
     }
 
     void start() {
-        for (int reader = 0; reader < seen.length; reader++) {
-            think(reader);
+        for (int reader = 0; reader < highestSlotByReader.length; reader++) {
+            scheduleNextRead(reader);
         }
     }
 
@@ -131,7 +131,7 @@ final class SimulatedReads<I, O> {
     }
 
     boolean isDone() {
-        return open == 0;
+        return pendingReads == 0;
     }
 
     long answered() {
@@ -143,52 +143,52 @@ final class SimulatedReads<I, O> {
         answeredSlot = Math.max(answeredSlot, slot);
     }
 
-    private void think(int reader) {
-        scheduler.after(random.nextLong(1, THINK_MICROS_MAX), () -> {
+    private void scheduleNextRead(int reader) {
+        scheduler.after(random.nextLong(1, PAUSE_MICROS_MAX), () -> {
             if (!stopped) {
-                ask(reader);
+                sendRead(reader);
             }
         });
     }
 
-    private void ask(int reader) {
+    private void sendRead(int reader) {
         SimulatedNode node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
         I input = nextRead();
         if (!node.isUp() || input == null) {
-            think(reader);
+            scheduleNextRead(reader);
             return;
         }
         ReadTask.Kind kind = KINDS.get(random.nextInt(KINDS.size()));
-        boolean fresh = kind == ReadTask.Kind.LINEARIZABLE || kind == ReadTask.Kind.LEASED;
-        long wanted = kind == ReadTask.Kind.AT_LEAST ? seen[reader] : 0;
-        long floor = fresh ? answeredSlot : wanted;
-        int recorded = fresh ? history.invoke(FIRST_READER + reader, input, scheduler.nowMicros()) : -1;
+        boolean linearizable = kind == ReadTask.Kind.LINEARIZABLE || kind == ReadTask.Kind.LEASED;
+        long wanted = kind == ReadTask.Kind.AT_LEAST ? highestSlotByReader[reader] : 0;
+        long slotMin = linearizable ? answeredSlot : wanted;
+        int historyIndex = linearizable ? history.invoke(FIRST_READER + reader, input, scheduler.nowMicros()) : -1;
         byte[] query = workload.encode(input);
-        open++;
+        pendingReads++;
         Caller caller = new Caller(query, (result, slot) -> {
-            open--;
+            pendingReads--;
             if (result == null) {
-                if (fresh) {
-                    history.neverTookEffect(recorded);
+                if (linearizable) {
+                    history.neverTookEffect(historyIndex);
                 }
             } else {
                 answered++;
-                judge(kind, node, floor, query, result, slot);
-                seen[reader] = Math.max(seen[reader], slot);
-                if (fresh) {
+                checkAnswer(kind, node, slotMin, query, result, slot);
+                highestSlotByReader[reader] = Math.max(highestSlotByReader[reader], slot);
+                if (linearizable) {
                     answeredSlot = Math.max(answeredSlot, slot);
                     O output = workload.decode(input, result);
                     if (output == null) {
-                        history.acknowledge(recorded, scheduler.nowMicros());
+                        history.acknowledge(historyIndex, scheduler.nowMicros());
                     } else {
-                        history.respond(recorded, output, scheduler.nowMicros());
+                        history.respond(historyIndex, output, scheduler.nowMicros());
                     }
                 }
             }
         });
         long timeoutMillis = random.nextLong(50, 8 * cluster.config().electionTimeoutMaxMillis());
         node.read(kind, wanted, timeoutMillis, caller);
-        think(reader); // an open loop, so that a stalled node does not block the reader
+        scheduleNextRead(reader); // without waiting for the answer, so a stalled node cannot block the reader
     }
 
     private @Nullable I nextRead() {
@@ -201,17 +201,18 @@ final class SimulatedReads<I, O> {
         return null;
     }
 
-    private void judge(ReadTask.Kind kind, SimulatedNode node, long floor, byte[] query, byte[] result, long slot) {
+    private void checkAnswer(
+            ReadTask.Kind kind, SimulatedNode node, long slotMin, byte[] query, byte[] result, long slot) {
         cluster.recorder().seal(slot);
         cluster.recorder().seal(OperationPayload.checksumOf(result));
-        if (slot < floor) {
+        if (slot < slotMin) {
             report(
                     "ReadsAreNotOld",
-                    "a " + kind + " read at " + node.id() + " saw slot " + slot + ", but slot " + floor
+                    "a " + kind + " read at " + node.id() + " saw slot " + slot + ", but slot " + slotMin
                             + " was already acknowledged or was requested");
         }
         Integer before = answers.putIfAbsent(
-                new Question(slot, OperationPayload.checksumOf(query)), OperationPayload.checksumOf(result));
+                new QueryAtSlot(slot, OperationPayload.checksumOf(query)), OperationPayload.checksumOf(result));
         if (before != null && before != OperationPayload.checksumOf(result)) {
             report(
                     "ReadsSeeOneState",

@@ -43,7 +43,7 @@ record SimulatedRelease(int number) {
         return digest.isPresent() ? OptionalLong.of(digest.getAsLong() + number) : digest;
     }
 
-    /** Returns the result as this release writes it. */
+    /** Appends the release number to a result, unless that number is 0. */
     byte[] mark(byte[] result) {
         if (number == 0) {
             return result;
@@ -53,7 +53,10 @@ record SimulatedRelease(int number) {
         return marked;
     }
 
-    /** Empty results, such as that of an opening, do not come from the state machine. */
+    /**
+     * Removes the appended release number. An empty result has none, because it comes from the library, for example
+     * when a session opens.
+     */
     private byte[] unmark(byte[] result) {
         return number == 0 || result.length == 0 ? result : Arrays.copyOf(result, result.length - 1);
     }
@@ -70,11 +73,11 @@ record SimulatedRelease(int number) {
                 .toList();
     }
 
-    /** Passes results to a client without their mark. */
+    /** Removes the appended release number from results, and passes them to a client. */
     record UnmarkingReceiver(SimulatedRelease release, SessionReceiver client) implements SessionReceiver {
         @Override
-        public void attached(long due, List<SessionResult> cached) {
-            client.attached(due, release.unmark(cached));
+        public void attached(long nextSequence, List<SessionResult> cached) {
+            client.attached(nextSequence, release.unmark(cached));
         }
 
         @Override
@@ -83,8 +86,8 @@ record SimulatedRelease(int number) {
         }
 
         @Override
-        public void gap(long due) {
-            client.gap(due);
+        public void gap(long nextSequence) {
+            client.gap(nextSequence);
         }
 
         @Override

@@ -53,7 +53,7 @@ final class SimulatedSession implements ClientSession.Port {
     private final long sessionTimeoutMillis;
     private final boolean hasRejections;
 
-    /** The source of delayed copies. */
+    /** Commands that nodes have already forwarded. Some are submitted again later, as delayed duplicates. */
     private final List<Command> forwarded = new ArrayList<>();
 
     /** For each session, the highest sequence that the trace contains. */
@@ -139,7 +139,7 @@ final class SimulatedSession implements ClientSession.Port {
     }
 
     private void maintainConnection() {
-        if (connection != null && (connection.isBroken() || isUseless(connection.node()))) {
+        if (connection != null && (connection.isBroken() || mustAvoid(connection.node()))) {
             disconnect();
         }
         if (connection != null) {
@@ -147,15 +147,18 @@ final class SimulatedSession implements ClientSession.Port {
         } else if (nowMillis() >= offlineUntilMillis) {
             SimulatedNode node = randomNode();
             SimulatedProcess process = node.process();
-            if (process != null && !isUseless(node)) {
+            if (process != null && !mustAvoid(node)) {
                 connection = new SimulatedConnection(this, session, cluster, node, process, random);
                 session.onHomeConnected(NODE_LIMITS, nowMillis());
             }
         }
     }
 
-    /** After the faults, the time that a client spends at an excluded node would count as a lack of progress. */
-    private boolean isUseless(SimulatedNode node) {
+    /**
+     * Returns whether the client must avoid the node. After the faults, waiting at a permanently lost node would be
+     * mistaken for a cluster that makes no progress.
+     */
+    private boolean mustAvoid(SimulatedNode node) {
         return faultsEnded && node.isLostPermanently();
     }
 
@@ -181,7 +184,10 @@ final class SimulatedSession implements ClientSession.Port {
                 && (OperationPayload.operationOf(command.payload()) + node.id().number()) % REJECTIONS_ONE_IN == 0;
     }
 
-    /** Records a command that may reach the log from here on. An outage begins at this moment, if at all. */
+    /**
+     * Records that a node forwarded the command, which may therefore reach the log. The client may begin its planned
+     * outage here, while the command is in flight.
+     */
     void onForwarded(Command command) {
         if (forwarded.size() < FORWARDED_MAX) {
             forwarded.add(command);

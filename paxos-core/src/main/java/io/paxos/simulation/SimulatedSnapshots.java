@@ -20,7 +20,7 @@ import java.util.ArrayDeque;
  */
 final class SimulatedSnapshots implements SnapshotPorts {
 
-    private static final int CALLS_OF_A_TASK_MAX = 8;
+    private static final int TASK_DISK_CALLS_MAX = 8;
 
     /** A file operation. */
     @FunctionalInterface
@@ -50,12 +50,12 @@ final class SimulatedSnapshots implements SnapshotPorts {
         return files;
     }
 
-    private void later(CrashPoint.Step step, Work work) {
+    private void enqueue(CrashPoint.Step step, Work work) {
         tasks.add(new Task(step, work));
-        next();
+        scheduleNext();
     }
 
-    private void next() {
+    private void scheduleNext() {
         if (!busy && !tasks.isEmpty()) {
             busy = true;
             cluster.scheduler().after(node.forceMicros(), this::runNext);
@@ -75,8 +75,8 @@ final class SimulatedSnapshots implements SnapshotPorts {
             process.fail("a snapshot task failed: " + failed, node.hasCauseToStop());
             return;
         }
-        if (!node.diedInStep()) {
-            next();
+        if (!node.crashedInStep()) {
+            scheduleNext();
         }
     }
 
@@ -86,7 +86,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
         if (interrupted == null) {
             return;
         }
-        node.disk().losePowerAtCall(1 + node.crashRandom().nextInt(CALLS_OF_A_TASK_MAX));
+        node.disk().losePowerAtCall(1 + node.crashRandom().nextInt(TASK_DISK_CALLS_MAX));
         try {
             interrupted.work().run();
         } catch (IOException died) {
@@ -111,7 +111,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
     }
 
     void write(Founding founding, SnapshotContent capture) {
-        later(CrashPoint.Step.WRITE, () -> {
+        enqueue(CrashPoint.Step.WRITE, () -> {
             try {
                 SnapshotId id = files.write(founding, capture);
                 long floor = files.store().floor();
@@ -153,7 +153,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
 
     @Override
     public void receive(SnapshotId id) {
-        storing(CrashPoint.Step.RECEIVE, id, () -> {
+        enqueueReceiveStep(CrashPoint.Step.RECEIVE, id, () -> {
             long offset = files.receive(id);
             if (firstReceive && offset > 0) {
                 cluster.snapshotCounters().resumedAfterRestart++;
@@ -166,7 +166,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
     @Override
     public void store(SnapshotId id, long offset, Value piece) {
         queuedBytes += piece.length();
-        storing(CrashPoint.Step.STORE, id, () -> {
+        enqueueReceiveStep(CrashPoint.Step.STORE, id, () -> {
             queuedBytes -= piece.length();
             if (files.store(id, offset, piece)) {
                 process.enqueue(driver -> driver.snapshots().stored(id, offset + piece.length()));
@@ -181,15 +181,15 @@ final class SimulatedSnapshots implements SnapshotPorts {
 
     @Override
     public void install(SnapshotId id) {
-        storing(CrashPoint.Step.FINISH, id, () -> {
+        enqueueReceiveStep(CrashPoint.Step.FINISH, id, () -> {
             if (files.finish(id)) {
                 process.work(new ApplyTask.Install(id));
             }
         });
     }
 
-    private void storing(CrashPoint.Step step, SnapshotId id, Work work) {
-        later(step, () -> {
+    private void enqueueReceiveStep(CrashPoint.Step step, SnapshotId id, Work work) {
+        enqueue(step, () -> {
             try {
                 work.run();
             } catch (IOException failed) {

@@ -52,7 +52,10 @@ public final class Simulation<S, I, O> {
         this.properties = properties;
     }
 
-    /** Creates a simulation with {@link SimulationOptions#DEFAULT} and the supplied properties. */
+    /**
+     * Creates a simulation with {@link SimulationOptions#DEFAULT} that checks the built-in invariants in
+     * {@link Properties}.
+     */
     public static <S, I, O> Simulation<S, I, O> of(Workload<S, I, O> workload) {
         return new Simulation<>(workload, SimulationOptions.DEFAULT, () -> propertiesFor(workload));
     }
@@ -125,7 +128,7 @@ public final class Simulation<S, I, O> {
                 livenessPhase();
             }
             if (!recorder.hasViolation() && config.restartsAllNodes()) {
-                startAllAgain();
+                restartAllNodes();
             }
             if (!recorder.hasViolation()) {
                 checkHistory();
@@ -188,7 +191,10 @@ public final class Simulation<S, I, O> {
             }
         }
 
-        /** Allows more time if a node lost its vote, because such a node learns chosen values late. */
+        /**
+         * Returns the virtual time by which the replicas must converge. It is later if a voter lost its directory and
+         * rejoined as a non-voter, because such a node learns committed values late.
+         */
         private long deadline() {
             boolean voteLost = cluster.nodes().stream().anyMatch(SimulatedNode::hasLostItsVote);
             long timeouts = voteLost ? 3 * SETTLE_TIMEOUTS : SETTLE_TIMEOUTS;
@@ -199,13 +205,13 @@ public final class Simulation<S, I, O> {
          * Cuts the power of all nodes and restarts them. They must recover every acknowledged operation without new
          * commands.
          */
-        private void startAllAgain() {
+        private void restartAllNodes() {
             clients.stop();
             long applied = highestApplied();
             cluster.nodes().forEach(node -> node.crash(true));
             cluster.nodes().forEach(SimulatedNode::start);
             long deadline = deadline();
-            while (scheduler.nowMicros() < deadline && !recorder.hasViolation() && !isEqual(applied)) {
+            while (scheduler.nowMicros() < deadline && !recorder.hasViolation() && !haveConverged(applied)) {
                 runUntil(scheduler.nowMicros() + SLICE_MICROS);
             }
             recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), live()));
@@ -249,11 +255,11 @@ public final class Simulation<S, I, O> {
 
         /** Returns whether the clients have finished and the replicas have converged. */
         private boolean isSettled() {
-            return clients.isDone() && reads.isDone() && clients.hasProgressed() && isEqual(0);
+            return clients.isDone() && reads.isDone() && clients.hasProgressed() && haveConverged(0);
         }
 
         /** Returns whether all live nodes have applied the same number of slots, and at least the given number. */
-        private boolean isEqual(long atLeast) {
+        private boolean haveConverged(long atLeast) {
             long applied = -1;
             for (NodeId id : live()) {
                 SimulatedProcess process = cluster.node(id).process();

@@ -22,8 +22,8 @@ final class SnapshotFaults implements FaultScheduler.Fault {
             faultScheduler.repeat(700, this::damage);
         }
         if (cluster.config().has(FaultClass.DAMAGED_PIECES)) {
-            changePieces();
-            faultScheduler.repeat(1_000, this::changePieces);
+            changeCorruptionRate();
+            faultScheduler.repeat(1_000, this::changeCorruptionRate);
         }
     }
 
@@ -32,39 +32,40 @@ final class SnapshotFaults implements FaultScheduler.Fault {
         faultScheduler.end();
     }
 
-    private void changePieces() {
+    private void changeCorruptionRate() {
         cluster.conditions().damagedPiecesPerMille = (int) faultScheduler.logUniform(1, 100);
     }
 
     /** Corrupts a node's snapshots. Usually the node restarts and notices; otherwise a peer that fetches one does. */
     private void damage() {
         SimulatedNode node = faultScheduler.oneOf(cluster.nodes());
-        if (!cluster.canLose(node) || !othersKnow(node, node.disk().newestSnapshotSlot())) {
+        if (!cluster.canLose(node) || !isCommittedOnPeers(node, node.disk().newestSnapshotSlot())) {
             return;
         }
-        boolean continues = faultScheduler.oneIn(4);
-        if (!continues) {
+        boolean keepsRunning = faultScheduler.oneIn(4);
+        if (!keepsRunning) {
             node.crash(faultScheduler.oneIn(2));
         }
-        String what = node.disk().damageSnapshots(faultScheduler.random());
-        if (what != null) {
+        String description = node.disk().damageSnapshots(faultScheduler.random());
+        if (description != null) {
             node.damage();
             cluster.recorder()
-                    .record(new TraceEvent.DiskFault(cluster.nowMicros(), node.id(), Harm.SNAPSHOTS_DAMAGED, what));
+                    .record(new TraceEvent.DiskFault(
+                            cluster.nowMicros(), node.id(), Harm.SNAPSHOTS_DAMAGED, description));
             cluster.snapshotCounters().damagedSnapshots++;
         }
         node.tryToStart();
     }
 
     /**
-     * Returns whether all healthy peers durably know the slot as chosen. Only then can the cluster survive the loss of
-     * this node's snapshots.
+     * Returns whether the durable commit index of every other healthy voter has reached the slot. Only then can the
+     * cluster survive the loss of this node's snapshots.
      */
-    private boolean othersKnow(SimulatedNode node, long slot) {
+    private boolean isCommittedOnPeers(SimulatedNode node, long slot) {
         for (SimulatedNode other : cluster.nodes()) {
-            boolean sound =
+            boolean healthy =
                     !other.isLearner() && !other.isLostPermanently() && !other.isDamaged() && !other.hasLostItsVote();
-            if (other != node && sound && other.knownChosenDurably() < slot) {
+            if (other != node && healthy && other.knownChosenDurably() < slot) {
                 return false;
             }
         }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateMachineCheck<M extends StateMachine> {
 
-    /** The optional settings. They change only before a check receives them. */
+    /** The optional settings. They are modified only in a fresh copy, before it is passed to a new check. */
     private static final class CheckSettings<M> {
         Function<? super M, byte[]> digest = machine -> new byte[0];
         SimulationOptions options = SimulationOptions.DEFAULT;

@@ -19,12 +19,12 @@ final class VirtualTimeScheduler {
         void run();
     }
 
-    private static final int FIRST_LENGTH = 256;
+    private static final int INITIAL_CAPACITY = 256;
 
-    private long[] dueMicros = new long[FIRST_LENGTH];
-    private long[] sequences = new long[FIRST_LENGTH];
-    private @Nullable Action[] actions = new @Nullable Action[FIRST_LENGTH];
-    private int waiting;
+    private long[] dueMicros = new long[INITIAL_CAPACITY];
+    private long[] sequences = new long[INITIAL_CAPACITY];
+    private @Nullable Action[] actions = new @Nullable Action[INITIAL_CAPACITY];
+    private int size;
 
     private final long seed;
     private final SplittableRandom seeds;
@@ -37,19 +37,19 @@ final class VirtualTimeScheduler {
     }
 
     /**
-     * Returns a random stream for one component. Components request theirs in a fixed order, so their later draws are
-     * independent.
+     * Returns a random generator for one component, so that its use does not affect other components. The generator
+     * depends on the order of the calls, which must therefore stay fixed.
      */
     SplittableRandom newRandom() {
         return seeds.split();
     }
 
     /**
-     * Returns a random stream that depends only on the seed and the name. Use it for new components, to keep recorded
-     * seeds valid.
+     * Returns a random generator that depends only on the seed and the name. Use it for new components: another call of
+     * {@link #newRandom} would change the runs of the seeds that tests have recorded.
      */
-    SplittableRandom independentRandom(String part) {
-        return new SplittableRandom(seed + 0x9E3779B97F4A7C15L * part.hashCode());
+    SplittableRandom independentRandom(String name) {
+        return new SplittableRandom(seed + 0x9E3779B97F4A7C15L * name.hashCode());
     }
 
     long nowMicros() {
@@ -58,12 +58,12 @@ final class VirtualTimeScheduler {
 
     /** Schedules an action. A time in the past means the current time. */
     void at(long atMicros, Action action) {
-        if (waiting == actions.length) {
-            dueMicros = Arrays.copyOf(dueMicros, 2 * waiting);
-            sequences = Arrays.copyOf(sequences, 2 * waiting);
-            actions = Arrays.copyOf(actions, 2 * waiting);
+        if (size == actions.length) {
+            dueMicros = Arrays.copyOf(dueMicros, 2 * size);
+            sequences = Arrays.copyOf(sequences, 2 * size);
+            actions = Arrays.copyOf(actions, 2 * size);
         }
-        siftUp(waiting++, Math.max(nowMicros, atMicros), ++lastSequence, action);
+        siftUp(size++, Math.max(nowMicros, atMicros), ++lastSequence, action);
     }
 
     void after(long delayMicros, Action action) {
@@ -72,17 +72,17 @@ final class VirtualTimeScheduler {
 
     /** Runs the next action if it is due by the given time. Otherwise advances the clock and returns false. */
     boolean runNext(long untilMicros) {
-        if (waiting == 0 || dueMicros[0] > untilMicros) {
+        if (size == 0 || dueMicros[0] > untilMicros) {
             nowMicros = Math.max(nowMicros, untilMicros);
             return false;
         }
         nowMicros = dueMicros[0];
         Action next = Objects.requireNonNull(actions[0]);
-        waiting--;
-        Action last = Objects.requireNonNull(actions[waiting]);
-        actions[waiting] = null;
-        if (waiting > 0) {
-            siftDown(dueMicros[waiting], sequences[waiting], last);
+        size--;
+        Action last = Objects.requireNonNull(actions[size]);
+        actions[size] = null;
+        if (size > 0) {
+            siftDown(dueMicros[size], sequences[size], last);
         }
         next.run();
         return true;
@@ -91,46 +91,46 @@ final class VirtualTimeScheduler {
     // ---- the heap: a parent is due before its children ------------------------------------------------------
 
     private void siftUp(int free, long due, long sequence, Action action) {
-        int place = free;
-        while (place > 0) {
-            int parent = (place - 1) >>> 1;
+        int index = free;
+        while (index > 0) {
+            int parent = (index - 1) >>> 1;
             if (isBefore(parent, due, sequence)) {
                 break;
             }
-            move(parent, place);
-            place = parent;
+            move(parent, index);
+            index = parent;
         }
-        put(place, due, sequence, action);
+        put(index, due, sequence, action);
     }
 
     private void siftDown(long due, long sequence, Action action) {
-        int place = 0;
+        int index = 0;
         int child = 1;
-        while (child < waiting) {
-            if (child + 1 < waiting && isBefore(child + 1, dueMicros[child], sequences[child])) {
+        while (child < size) {
+            if (child + 1 < size && isBefore(child + 1, dueMicros[child], sequences[child])) {
                 child++;
             }
             if (!isBefore(child, due, sequence)) {
                 break;
             }
-            move(child, place);
-            place = child;
-            child = 2 * place + 1;
+            move(child, index);
+            index = child;
+            child = 2 * index + 1;
         }
-        put(place, due, sequence, action);
+        put(index, due, sequence, action);
     }
 
-    private boolean isBefore(int place, long due, long sequence) {
-        return dueMicros[place] < due || (dueMicros[place] == due && sequences[place] < sequence);
+    private boolean isBefore(int index, long due, long sequence) {
+        return dueMicros[index] < due || (dueMicros[index] == due && sequences[index] < sequence);
     }
 
     private void move(int from, int to) {
         put(to, dueMicros[from], sequences[from], actions[from]);
     }
 
-    private void put(int place, long due, long sequence, @Nullable Action action) {
-        dueMicros[place] = due;
-        sequences[place] = sequence;
-        actions[place] = action;
+    private void put(int index, long due, long sequence, @Nullable Action action) {
+        dueMicros[index] = due;
+        sequences[index] = sequence;
+        actions[index] = action;
     }
 }

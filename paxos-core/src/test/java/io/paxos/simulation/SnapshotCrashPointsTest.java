@@ -41,7 +41,7 @@ class SnapshotCrashPointsTest {
     /** Node 3 is away until the others have let go of what it misses, and dies where it is told to. */
     private static Scene scene(CrashPoint point) {
         Scene scene = new Scene(seed, OPTIONS, new KeyValueWorkload(4));
-        scene.node(3).diesAt(point);
+        scene.node(3).crashAt(point);
         scene.runMillis(400);
         scene.node(3).crash(true);
         scene.runMillis(800);

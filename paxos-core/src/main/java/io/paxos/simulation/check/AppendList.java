@@ -71,21 +71,24 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
      * @param <E> elements
      */
     public static final class Contents<E> {
-        private final @Nullable Contents<E> front;
+        private final @Nullable Contents<E> prefix;
         private final @Nullable E last;
         private final int length;
         private final int hash;
 
-        private Contents(@Nullable Contents<E> front, @Nullable E last, int length, int hash) {
-            this.front = front;
+        private Contents(@Nullable Contents<E> prefix, @Nullable E last, int length, int hash) {
+            this.prefix = prefix;
             this.last = last;
             this.length = length;
             this.hash = hash;
         }
 
-        /** Returns whether this is the placeholder for any list of its length. The empty list has the hash 1. */
+        /**
+         * Returns whether only the length is known, as in the state that {@code needs} returns for an append. The hash
+         * 0 marks such a placeholder; the real empty list has the hash 1.
+         */
         private boolean isLengthOnly() {
-            return front == null && hash == 0;
+            return prefix == null && hash == 0;
         }
 
         private Contents<E> with(E element) {
@@ -96,12 +99,12 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
             if (elements.size() != length) {
                 return false;
             }
-            Contents<E> here = this;
+            Contents<E> cursor = this;
             for (int i = length - 1; i >= 0; i--) {
-                if (!elements.get(i).equals(here.last)) {
+                if (!elements.get(i).equals(cursor.last)) {
                     return false;
                 }
-                here = Objects.requireNonNull(here.front);
+                cursor = Objects.requireNonNull(cursor.prefix);
             }
             return true;
         }
@@ -112,14 +115,14 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
                 return false;
             }
             Contents<?> mine = this;
-            Contents<?> its = that;
+            Contents<?> theirs = that;
             // A shared prefix needs no comparison.
-            while (mine != its) {
-                if (mine == null || its == null || !Objects.equals(mine.last, its.last)) {
+            while (mine != theirs) {
+                if (mine == null || theirs == null || !Objects.equals(mine.last, theirs.last)) {
                     return false;
                 }
-                mine = mine.front;
-                its = its.front;
+                mine = mine.prefix;
+                theirs = theirs.prefix;
             }
             return true;
         }
@@ -131,11 +134,11 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
 
         @Override
         public String toString() {
-            Deque<String> words = new ArrayDeque<>();
-            for (Contents<E> here = this; here.front != null; here = here.front) {
-                words.addFirst(String.valueOf(here.last));
+            Deque<String> texts = new ArrayDeque<>();
+            for (Contents<E> cursor = this; cursor.prefix != null; cursor = cursor.prefix) {
+                texts.addFirst(String.valueOf(cursor.last));
             }
-            return words.toString();
+            return texts.toString();
         }
     }
 
@@ -188,12 +191,12 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
 
     @Override
     public boolean mayLead(Contents<E> state, Contents<E> needed) {
-        Contents<E> here = needed;
-        while (here.length > state.length && here.front != null) {
-            here = here.front;
+        Contents<E> cursor = needed;
+        while (cursor.length > state.length && cursor.prefix != null) {
+            cursor = cursor.prefix;
         }
         // The output of an append reveals only the length.
-        return here.isLengthOnly() || here.equals(state);
+        return cursor.isLengthOnly() || cursor.equals(state);
     }
 
     private static IllegalArgumentException mismatch(Object input, Object output, String rule) {

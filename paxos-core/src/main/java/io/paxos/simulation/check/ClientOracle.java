@@ -23,7 +23,7 @@ public final class ClientOracle {
     private final Map<Observation.Identity, Object> writes = new HashMap<>();
     private final Set<Observation.Identity> answered = new HashSet<>();
     private final Set<Observation.Identity> refused = new HashSet<>();
-    private final Map<Question, Object> reads = new HashMap<>();
+    private final Map<ReadId, Object> reads = new HashMap<>();
 
     /** Creates an oracle with all five rules. */
     public ClientOracle() {
@@ -51,9 +51,9 @@ public final class ClientOracle {
         Object key = keyOf(observation);
         Optional<Violation> first = Optional.empty();
         for (ClientRule rule : rules) {
-            Optional<String> wrong = rule.observe(observation, key);
+            Optional<String> violation = rule.observe(observation, key);
             if (first.isEmpty()) {
-                first = wrong.map(explanation -> new Violation(rule.name(), explanation));
+                first = violation.map(explanation -> new Violation(rule.name(), explanation));
             }
         }
         return first;
@@ -77,7 +77,7 @@ public final class ClientOracle {
             return key;
         }
         if (observation instanceof Observation.ReadInvoked invoked) {
-            Question question = new Question(invoked.client(), invoked.number());
+            ReadId question = new ReadId(invoked.client(), invoked.number());
             refuseUnless(reads.putIfAbsent(question, invoked.key()) == null, observation, "is in flight");
             return invoked.key();
         }
@@ -85,7 +85,7 @@ public final class ClientOracle {
         long number = observation instanceof Observation.ReadAnswered answer
                 ? answer.number()
                 : ((Observation.ReadAbandoned) observation).number();
-        Object key = reads.remove(new Question(observation.client(), number));
+        Object key = reads.remove(new ReadId(observation.client(), number));
         if (key == null) {
             throw impossible(observation, "is not in flight");
         }
@@ -110,5 +110,5 @@ public final class ClientOracle {
         return new IllegalArgumentException("observation " + observation + ": it " + why);
     }
 
-    private record Question(long client, long number) {}
+    private record ReadId(long client, long number) {}
 }

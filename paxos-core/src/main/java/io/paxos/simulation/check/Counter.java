@@ -61,13 +61,13 @@ public final class Counter implements Model<Long, Counter.Input, Long> {
 
     @Override
     public @Nullable Comparator<? super Long> rises(List<Input> inputs) {
-        long most = 0;
+        long total = 0;
         for (Input input : inputs) {
             long amount = input instanceof Add add ? add.amount() : 0;
-            if (amount < 0 || most > Long.MAX_VALUE - amount) {
+            if (amount < 0 || total > Long.MAX_VALUE - amount) {
                 return null;
             }
-            most += amount;
+            total += amount;
         }
         return Comparator.naturalOrder();
     }

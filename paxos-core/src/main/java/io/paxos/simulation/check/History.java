@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The operations of a set of clients, with their real-time order. Immutable.
  *
+ * <p>An <em>open</em> operation has no response, so its outcome is unknown.
+ *
  * <p>With {@link #builder()}, the order of the calls defines the order of events. With {@link #ofTimes}, timestamps
  * define it.
  *

@@ -35,7 +35,10 @@ public final class LinearizabilityChecker<S, I, O> {
     /** The default limit of steps per key: about ten seconds with a simple model. */
     public static final long STEPS_MAX_DEFAULT = 50_000_000;
 
-    /** The default limit of stored configurations: about 100 MB with small states. */
+    /**
+     * The default limit of stored configurations, which are the positions that the search has visited. They take about
+     * 100 MB with small states.
+     */
     public static final int CONFIGURATIONS_MAX_DEFAULT = 500_000;
 
     private final Model<S, I, O> model;
@@ -106,12 +109,12 @@ public final class LinearizabilityChecker<S, I, O> {
         List<Verdict.Order<I, O>> orders = new ArrayList<>(byKey.size());
         List<Verdict<I, O>> undecided = new ArrayList<>();
         for (Map.Entry<Object, List<Integer>> part : byKey.entrySet()) {
-            OperationTimeline<I, O> table = new OperationTimeline<>(history, part.getValue());
-            Verdict<I, O> verdict = search(part.getKey(), table, true);
+            OperationTimeline<I, O> timeline = new OperationTimeline<>(history, part.getValue());
+            Verdict<I, O> verdict = search(part.getKey(), timeline, true);
             if (verdict instanceof Verdict.NotLinearizable<I, O>) {
                 // A search without pruning gets closer to the offending operation, and so explains it better.
-                Verdict<I, O> plain = search(part.getKey(), table, false);
-                return plain instanceof Verdict.NotLinearizable<I, O> ? plain : verdict;
+                Verdict<I, O> unpruned = search(part.getKey(), timeline, false);
+                return unpruned instanceof Verdict.NotLinearizable<I, O> ? unpruned : verdict;
             }
             if (verdict instanceof Verdict.Linearizable<I, O> linearizable) {
                 orders.addAll(linearizable.orders());
@@ -122,8 +125,8 @@ public final class LinearizabilityChecker<S, I, O> {
         return undecided.isEmpty() ? new Verdict.Linearizable<>(orders) : undecided.get(0);
     }
 
-    private Verdict<I, O> search(Object key, OperationTimeline<I, O> table, boolean prunes) {
-        return new LinearizationSearch<>(model, key, table, prunes, stepsMax, configurationsMax, cancelled).run();
+    private Verdict<I, O> search(Object key, OperationTimeline<I, O> timeline, boolean prunes) {
+        return new LinearizationSearch<>(model, key, timeline, prunes, stepsMax, configurationsMax, cancelled).run();
     }
 
     /**

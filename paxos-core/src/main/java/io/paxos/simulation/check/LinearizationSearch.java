@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches for a linearization of one key's operations.
  *
+ * <p>To <em>place</em> an operation is to append it to the order under construction. A response is <em>explained</em>
+ * once its operation is placed. An <em>open</em> operation has no response, so the search may use it or leave it out.
+ *
  * <p>The algorithm is from Wing and Gong, <i>Testing and verifying concurrent objects</i>, 1993. It has two additions
  * from Lowe, <i>Testing for linearizability</i>, 2017. It places an operation only when a response needs it, and it
  * visits each configuration once. A configuration consists of the explained responses, the placed operations in flight,
@@ -44,7 +47,7 @@ final class LinearizationSearch<S, I, O> {
 
     private final Model<S, I, O> model;
     private final Object key;
-    private final OperationTimeline<I, O> table;
+    private final OperationTimeline<I, O> timeline;
     private final long stepsMax;
     private final int configurationsMax;
     private final BooleanSupplier cancelled;
@@ -52,36 +55,36 @@ final class LinearizationSearch<S, I, O> {
     private final boolean[] readOnly;
 
     private final SearchPruner<S, I, O> pruner;
-    private final int[] twins;
+    private final int[] earlierEquivalents;
     private final int[] openOrder;
 
     private final Map<Configuration<S>, List<long[]>> visited = new HashMap<>();
-    private int remembered;
+    private int storedCount;
     private long configurations;
     private long steps;
-    private @Nullable String stopped;
+    private @Nullable String stopReason;
 
     LinearizationSearch(
             Model<S, I, O> model,
             Object key,
-            OperationTimeline<I, O> table,
+            OperationTimeline<I, O> timeline,
             boolean prunes,
             long stepsMax,
             int configurationsMax,
             BooleanSupplier cancelled) {
         this.model = model;
         this.key = key;
-        this.table = table;
+        this.timeline = timeline;
         this.stepsMax = stepsMax;
         this.configurationsMax = configurationsMax;
         this.cancelled = cancelled;
-        this.readOnly = new boolean[table.answeredCount()];
+        this.readOnly = new boolean[timeline.answeredCount()];
         for (int j = 0; j < readOnly.length; j++) {
-            Operation<I, O> operation = table.answered(j);
+            Operation<I, O> operation = timeline.answered(j);
             readOnly[j] = model.changesNothing(operation.input(), operation.output());
         }
-        this.pruner = prunes ? SearchPruner.of(model, table) : SearchPruner.none(model, table);
-        this.twins = pruner.twins();
+        this.pruner = prunes ? SearchPruner.of(model, timeline) : SearchPruner.none(model, timeline);
+        this.earlierEquivalents = pruner.earlierEquivalents();
         this.openOrder = pruner.openOrder();
     }
 
@@ -94,14 +97,14 @@ final class LinearizationSearch<S, I, O> {
                 null,
                 NONE,
                 0,
-                BitSets.none(table.bitCount()),
-                BitSets.none(table.openCount()),
+                BitSets.none(timeline.bitCount()),
+                BitSets.none(timeline.openCount()),
                 pruner.representativeOf(model.initial()));
         Frame<S> top = settle(start);
         Frame<S> deepest = top;
         visit(top);
-        while (stopped == null) {
-            if (top.explained == table.answeredCount()) {
+        while (stopReason == null) {
+            if (top.explained == timeline.answeredCount()) {
                 return new Verdict.Linearizable<>(List.of(new Verdict.Order<>(key, orderOf(top))));
             }
             Frame<S> child = nextChild(top);
@@ -112,23 +115,23 @@ final class LinearizationSearch<S, I, O> {
                 }
             } else if (top.parent != null) {
                 top = top.parent;
-            } else if (stopped == null) {
+            } else if (stopReason == null) {
                 return notLinearizable(deepest);
             }
         }
         return new Verdict.Undecided<>(
                 key,
-                stopped + "; at most " + deepest.explained + " of " + table.answeredCount()
+                stopReason + "; at most " + deepest.explained + " of " + timeline.answeredCount()
                         + " responses were explained, after " + configurations + " configurations and " + steps
                         + " steps");
     }
 
     /** Returns the next unvisited successor of a configuration, or null. */
     private @Nullable Frame<S> nextChild(Frame<S> frame) {
-        int[] inFlight = table.inFlight(frame.explained);
-        int openBefore = table.openBefore(frame.explained);
+        int[] inFlight = timeline.inFlight(frame.explained);
+        int openBefore = timeline.openBefore(frame.explained);
         int candidates = inFlight.length + openOrder.length;
-        while (frame.tried < candidates && stopped == null) {
+        while (frame.tried < candidates && stopReason == null) {
             int candidate = frame.tried++;
             Frame<S> child = candidate < inFlight.length
                     ? placeAnswered(frame, inFlight[candidate])
@@ -141,36 +144,44 @@ final class LinearizationSearch<S, I, O> {
     }
 
     private @Nullable Frame<S> placeAnswered(Frame<S> frame, int j) {
-        int bitIndex = table.bitIndex(j);
+        int bitIndex = timeline.bitIndex(j);
         // settle() has already placed the read-only operations that fit.
         if (readOnly[j] || BitSets.has(frame.placed, bitIndex)) {
             return null;
         }
-        S next = step(frame.state, table.answered(j));
+        S next = step(frame.state, timeline.answered(j));
         if (next == null) {
             return null;
         }
-        S plain = pruner.representativeOf(next);
+        S representative = pruner.representativeOf(next);
         long[] placed = BitSets.with(frame.placed, bitIndex);
-        return pruner.isDeadEnd(frame.state, plain, frame.explained, placed)
+        return pruner.isDeadEnd(frame.state, representative, frame.explained, placed)
                 ? null
-                : settle(new Frame<>(frame, new int[] {j}, frame.explained, placed, frame.used, plain));
+                : settle(new Frame<>(frame, new int[] {j}, frame.explained, placed, frame.used, representative));
     }
 
     private @Nullable Frame<S> placeOpen(Frame<S> frame, int k, int openBefore) {
-        int twin = twins[k];
-        if (k >= openBefore || BitSets.has(frame.used, k) || (twin >= 0 && !BitSets.has(frame.used, twin))) {
+        int equivalent = earlierEquivalents[k];
+        if (k >= openBefore
+                || BitSets.has(frame.used, k)
+                || (equivalent >= 0 && !BitSets.has(frame.used, equivalent))) {
             return null;
         }
-        S next = step(frame.state, table.open(k));
+        S next = step(frame.state, timeline.open(k));
         if (next == null) {
             return null;
         }
-        S plain = pruner.representativeOf(next);
-        return plain.equals(frame.state) || pruner.isDeadEnd(frame.state, plain, frame.explained, frame.placed)
+        S representative = pruner.representativeOf(next);
+        return representative.equals(frame.state)
+                        || pruner.isDeadEnd(frame.state, representative, frame.explained, frame.placed)
                 ? null
                 : settle(new Frame<>(
-                        frame, new int[] {~k}, frame.explained, frame.placed, BitSets.with(frame.used, k), plain));
+                        frame,
+                        new int[] {~k},
+                        frame.explained,
+                        frame.placed,
+                        BitSets.with(frame.used, k),
+                        representative));
     }
 
     /** Places all read-only operations that fit, and advances past the responses of placed operations. */
@@ -179,15 +190,15 @@ final class LinearizationSearch<S, I, O> {
         int explained = frame.explained;
         int[] order = frame.order;
         int length = order.length;
-        while (explained < table.answeredCount() && stopped == null) {
-            for (int j : table.inFlight(explained)) {
-                int bitIndex = table.bitIndex(j);
-                if (readOnly[j] && !BitSets.has(placed, bitIndex) && fits(frame.state, table.answered(j))) {
+        while (explained < timeline.answeredCount() && stopReason == null) {
+            for (int j : timeline.inFlight(explained)) {
+                int bitIndex = timeline.bitIndex(j);
+                if (readOnly[j] && !BitSets.has(placed, bitIndex) && fits(frame.state, timeline.answered(j))) {
                     placed = BitSets.with(placed, bitIndex);
                     order = append(order, length++, j);
                 }
             }
-            int bitIndex = table.bitIndex(explained);
+            int bitIndex = timeline.bitIndex(explained);
             if (!BitSets.has(placed, bitIndex)) {
                 break;
             }
@@ -217,12 +228,12 @@ final class LinearizationSearch<S, I, O> {
 
     /** Returns null if the step is impossible or the search has stopped. */
     private @Nullable S step(S state, Operation<I, O> operation) {
-        if (stopped == null && steps == stepsMax) {
-            stopped = "would take more than " + stepsMax + " steps of the model, the most allowed (stepsMax)";
-        } else if (stopped == null && steps > 0 && steps % STEPS_PER_POLL == 0 && cancelled.getAsBoolean()) {
-            stopped = "cancelled";
+        if (stopReason == null && steps == stepsMax) {
+            stopReason = "would take more than " + stepsMax + " steps of the model, the most allowed (stepsMax)";
+        } else if (stopReason == null && steps > 0 && steps % STEPS_PER_POLL == 0 && cancelled.getAsBoolean()) {
+            stopReason = "cancelled";
         }
-        if (stopped != null) {
+        if (stopReason != null) {
             return null;
         }
         steps++;
@@ -241,10 +252,10 @@ final class LinearizationSearch<S, I, O> {
         int before = sets.size();
         sets.removeIf(used -> BitSets.isSubset(frame.used, used));
         sets.add(frame.used);
-        remembered += sets.size() - before;
+        storedCount += sets.size() - before;
         configurations++;
-        if (remembered > configurationsMax) {
-            stopped = "would have to remember more than " + configurationsMax
+        if (storedCount > configurationsMax) {
+            stopReason = "would have to remember more than " + configurationsMax
                     + " configurations, the most allowed (configurationsMax)";
         }
         return true;
@@ -258,7 +269,7 @@ final class LinearizationSearch<S, I, O> {
         List<Operation<I, O>> order = new ArrayList<>();
         for (Frame<S> frame : frames) {
             for (int number : frame.order) {
-                order.add(number >= 0 ? table.answered(number) : table.open(~number));
+                order.add(number >= 0 ? timeline.answered(number) : timeline.open(~number));
             }
         }
         return order;
@@ -266,21 +277,21 @@ final class LinearizationSearch<S, I, O> {
 
     private Verdict<I, O> notLinearizable(Frame<S> deepest) {
         List<Operation<I, O>> overlapping = new ArrayList<>();
-        for (int j : table.inFlight(deepest.explained)) {
-            if (j != deepest.explained && !BitSets.has(deepest.placed, table.bitIndex(j))) {
-                overlapping.add(table.answered(j));
+        for (int j : timeline.inFlight(deepest.explained)) {
+            if (j != deepest.explained && !BitSets.has(deepest.placed, timeline.bitIndex(j))) {
+                overlapping.add(timeline.answered(j));
             }
         }
-        for (int k = 0; k < table.openBefore(deepest.explained); k++) {
+        for (int k = 0; k < timeline.openBefore(deepest.explained); k++) {
             if (!BitSets.has(deepest.used, k)) {
-                overlapping.add(table.open(k));
+                overlapping.add(timeline.open(k));
             }
         }
         List<Operation<I, O>> order = orderOf(deepest);
         return new Verdict.NotLinearizable<>(
                 new Verdict.Order<>(key, order),
                 String.valueOf(stateAfter(order)),
-                table.answered(deepest.explained),
+                timeline.answered(deepest.explained),
                 overlapping,
                 configurations);
     }
@@ -296,8 +307,8 @@ final class LinearizationSearch<S, I, O> {
     }
 
     /**
-     * A configuration on the path. {@code order} lists the operations placed since the parent: answered ones by number,
-     * open ones by its complement.
+     * A configuration on the current search path. {@code order} lists the operations placed since the parent. It stores
+     * answered operation j as {@code j}, and open operation k as {@code ~k}.
      */
     private static final class Frame<S> {
         private final @Nullable Frame<S> parent;

@@ -49,8 +49,8 @@ public interface Model<S, I, O> {
     }
 
     /**
-     * Returns the only state that allows this output, such as the value that a read returned. If states rise
-     * ({@link #rises}), any state of equal rank suffices.
+     * Returns the only state that allows this output, such as the value that a read returned. If
+     * {@link #rises} returns an order, any state that compares as equal in that order suffices.
      *
      * @param output the recorded output, or null if it is unknown
      * @return null by default, and if several states allow the output

@@ -9,7 +9,7 @@ import java.util.Optional;
  * <p>Source: Terry and others, <i>Session guarantees for weakly consistent replicated data</i>, 1994, section 3.2.
  */
 public final class MonotoneReads implements ClientRule {
-    private final MinimumVersions floors = new MinimumVersions();
+    private final MinimumVersions minimumVersions = new MinimumVersions();
 
     /** Creates the rule for one oracle. */
     public MonotoneReads() {}
@@ -22,16 +22,16 @@ public final class MonotoneReads implements ClientRule {
     @Override
     public Optional<String> observe(Observation observation, Object key) {
         if (observation instanceof Observation.ReadInvoked read) {
-            floors.begin(read);
+            minimumVersions.begin(read);
         } else if (observation instanceof Observation.ReadAnswered read) {
-            long floor = floors.end(read.client(), read.number());
-            floors.learn(read.client(), key, read.version());
-            if (read.version() < floor) {
+            long versionMin = minimumVersions.end(read.client(), read.number());
+            minimumVersions.learn(read.client(), key, read.version());
+            if (read.version() < versionMin) {
                 return Optional.of("client " + read.client() + " read version " + read.version() + " of key " + key
-                        + ", but had read version " + floor + " before");
+                        + ", but had read version " + versionMin + " before");
             }
         } else if (observation instanceof Observation.ReadAbandoned read) {
-            floors.end(read.client(), read.number());
+            minimumVersions.end(read.client(), read.number());
         }
         return Optional.empty();
     }

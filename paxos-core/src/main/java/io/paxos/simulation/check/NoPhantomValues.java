@@ -37,22 +37,22 @@ public final class NoPhantomValues implements ClientRule {
             }
         } else if (observation instanceof Observation.ReadAnswered answer
                 && answer.write().isPresent()) {
-            return judge(answer, answer.write().get(), key);
+            return check(answer, answer.write().get(), key);
         }
         return Optional.empty();
     }
 
-    private Optional<String> judge(Observation.ReadAnswered answer, Observation.Identity write, Object key) {
-        String what = "client " + answer.client() + " read write " + write + " from key " + key;
+    private Optional<String> check(Observation.ReadAnswered answer, Observation.Identity write, Object key) {
+        String description = "client " + answer.client() + " read write " + write + " from key " + key;
         Object target = written.get(write);
         if (target == null) {
-            return Optional.of(what + ", but no client had sent it");
+            return Optional.of(description + ", but no client had sent it");
         }
         if (!target.equals(key)) {
-            return Optional.of(what + ", but it was sent to key " + target);
+            return Optional.of(description + ", but it was sent to key " + target);
         }
         if (refused.contains(write)) {
-            return Optional.of(what + ", but it had been refused");
+            return Optional.of(description + ", but it had been refused");
         }
         seen.add(write);
         return Optional.empty();

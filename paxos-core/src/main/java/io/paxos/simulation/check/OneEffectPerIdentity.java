@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public final class OneEffectPerIdentity implements ClientRule {
     private final Map<Observation.Identity, Long> versions = new HashMap<>();
-    private final Map<Place, Observation.Identity> writes = new HashMap<>();
+    private final Map<KeyVersion, Observation.Identity> writes = new HashMap<>();
 
     /** Creates the rule for one oracle. */
     public OneEffectPerIdentity() {}
@@ -26,28 +26,28 @@ public final class OneEffectPerIdentity implements ClientRule {
     @Override
     public Optional<String> observe(Observation observation, Object key) {
         if (observation instanceof Observation.WriteAnswered answer) {
-            return judge(answer.write(), new Place(key, answer.version()));
+            return check(answer.write(), new KeyVersion(key, answer.version()));
         }
         if (observation instanceof Observation.ReadAnswered answer
                 && answer.write().isPresent()) {
-            return judge(answer.write().get(), new Place(key, answer.version()));
+            return check(answer.write().get(), new KeyVersion(key, answer.version()));
         }
         return Optional.empty();
     }
 
-    private Optional<String> judge(Observation.Identity write, Place place) {
-        Long before = versions.putIfAbsent(write, place.version());
-        if (before != null && before != place.version()) {
-            return Optional.of("write " + write + " made version " + before + " and version " + place.version()
-                    + " of key " + place.key());
+    private Optional<String> check(Observation.Identity write, KeyVersion keyVersion) {
+        Long before = versions.putIfAbsent(write, keyVersion.version());
+        if (before != null && before != keyVersion.version()) {
+            return Optional.of("write " + write + " made version " + before + " and version " + keyVersion.version()
+                    + " of key " + keyVersion.key());
         }
-        Observation.Identity other = writes.putIfAbsent(place, write);
+        Observation.Identity other = writes.putIfAbsent(keyVersion, write);
         if (other != null && !other.equals(write)) {
-            return Optional.of("version " + place.version() + " of key " + place.key() + " was made by write " + other
-                    + " and by write " + write);
+            return Optional.of("version " + keyVersion.version() + " of key " + keyVersion.key() + " was made by write "
+                    + other + " and by write " + write);
         }
         return Optional.empty();
     }
 
-    private record Place(Object key, long version) {}
+    private record KeyVersion(Object key, long version) {}
 }

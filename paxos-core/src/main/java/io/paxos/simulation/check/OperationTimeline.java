@@ -10,6 +10,8 @@ import java.util.PriorityQueue;
  * Indexes the operations of one key for the search. Answered operations are numbered in the order of their responses,
  * and open ones in the order of their invocations.
  *
+ * <p>An open operation is one without a response. The search tracks answered operations in bit sets.
+ *
  * <p>While an answered operation is in flight, it occupies the lowest free bit. The width of a bit set is thus the
  * maximum concurrency, not the length of the history.
  */
@@ -44,25 +46,25 @@ final class OperationTimeline<I, O> {
         }
         byInvocation.sort(Comparator.comparingInt(j -> history.invocation(byResponse.get(j))));
         // Sorted by response, so that the search tries the most urgent operation first.
-        List<Integer> now = new ArrayList<>();
+        List<Integer> active = new ArrayList<>();
         PriorityQueue<Integer> freeBits = new PriorityQueue<>();
         int invoked = 0;
         int opened = 0;
         for (int j = 0; j < count; j++) {
             int response = history.response(byResponse.get(j));
             while (invoked < count && history.invocation(byResponse.get(byInvocation.get(invoked))) < response) {
-                int starts = byInvocation.get(invoked++);
+                int started = byInvocation.get(invoked++);
                 Integer free = freeBits.poll();
-                bitIndexes[starts] = free != null ? free : bitCount++;
-                inFlightFrom[starts] = j;
-                insert(now, starts);
+                bitIndexes[started] = free != null ? free : bitCount++;
+                inFlightFrom[started] = j;
+                insert(active, started);
             }
             while (opened < openNumbers.size() && history.invocation(openNumbers.get(opened)) < response) {
                 opened++;
             }
-            inFlight[j] = now.stream().mapToInt(Integer::intValue).toArray();
+            inFlight[j] = active.stream().mapToInt(Integer::intValue).toArray();
             openBefore[j] = opened;
-            now.remove(Integer.valueOf(j));
+            active.remove(Integer.valueOf(j));
             freeBits.add(bitIndexes[j]);
         }
     }

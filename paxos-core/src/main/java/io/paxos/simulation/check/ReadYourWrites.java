@@ -10,7 +10,7 @@ import java.util.Optional;
  * <p>Source: Terry and others, <i>Session guarantees for weakly consistent replicated data</i>, 1994, section 3.1.
  */
 public final class ReadYourWrites implements ClientRule {
-    private final MinimumVersions floors = new MinimumVersions();
+    private final MinimumVersions minimumVersions = new MinimumVersions();
 
     /** Creates the rule for one oracle. */
     public ReadYourWrites() {}
@@ -23,17 +23,17 @@ public final class ReadYourWrites implements ClientRule {
     @Override
     public Optional<String> observe(Observation observation, Object key) {
         if (observation instanceof Observation.WriteAnswered answer) {
-            floors.learn(answer.client(), key, answer.version());
+            minimumVersions.learn(answer.client(), key, answer.version());
         } else if (observation instanceof Observation.ReadInvoked read) {
-            floors.begin(read);
+            minimumVersions.begin(read);
         } else if (observation instanceof Observation.ReadAnswered read) {
-            long floor = floors.end(read.client(), read.number());
-            if (read.version() < floor) {
+            long versionMin = minimumVersions.end(read.client(), read.number());
+            if (read.version() < versionMin) {
                 return Optional.of("client " + read.client() + " read version " + read.version() + " of key " + key
-                        + ", but its own write had made version " + floor + " before");
+                        + ", but its own write had made version " + versionMin + " before");
             }
         } else if (observation instanceof Observation.ReadAbandoned read) {
-            floors.end(read.client(), read.number());
+            minimumVersions.end(read.client(), read.number());
         }
         return Optional.empty();
     }

@@ -14,11 +14,11 @@ import java.util.Optional;
  * and Korach, <i>Testing shared memories</i>, 1997.
  */
 public final class RealTimeOrder implements ClientRule {
-    private record Question(long client, long number) {}
+    private record ReadId(long client, long number) {}
 
     private final Map<Object, Long> reported = new HashMap<>();
-    private final Map<Question, Long> readFloors = new HashMap<>();
-    private final Map<Observation.Identity, Long> writeFloors = new HashMap<>();
+    private final Map<ReadId, Long> versionsBeforeRead = new HashMap<>();
+    private final Map<Observation.Identity, Long> versionsBeforeWrite = new HashMap<>();
 
     /** Creates the rule for one oracle. */
     public RealTimeOrder() {}
@@ -31,17 +31,17 @@ public final class RealTimeOrder implements ClientRule {
     @Override
     public Optional<String> observe(Observation observation, Object key) {
         if (observation instanceof Observation.ReadInvoked read) {
-            readFloors.put(new Question(read.client(), read.number()), reportedVersion(key));
+            versionsBeforeRead.put(new ReadId(read.client(), read.number()), reportedVersion(key));
         } else if (observation instanceof Observation.ReadAbandoned read) {
-            readFloors.remove(new Question(read.client(), read.number()));
+            versionsBeforeRead.remove(new ReadId(read.client(), read.number()));
         } else if (observation instanceof Observation.ReadAnswered read) {
-            return judge(read, key);
+            return check(read, key);
         } else if (observation instanceof Observation.WriteInvoked write) {
-            writeFloors.put(write.write(), reportedVersion(key));
+            versionsBeforeWrite.put(write.write(), reportedVersion(key));
         } else if (observation instanceof Observation.WriteRefused write) {
-            writeFloors.remove(write.write());
+            versionsBeforeWrite.remove(write.write());
         } else if (observation instanceof Observation.WriteAnswered write) {
-            return judge(write, key);
+            return check(write, key);
         }
         return Optional.empty();
     }
@@ -50,22 +50,22 @@ public final class RealTimeOrder implements ClientRule {
         return reported.getOrDefault(key, Observation.NO_VERSION);
     }
 
-    private Optional<String> judge(Observation.ReadAnswered read, Object key) {
-        Long floor = readFloors.remove(new Question(read.client(), read.number()));
+    private Optional<String> check(Observation.ReadAnswered read, Object key) {
+        Long versionBefore = versionsBeforeRead.remove(new ReadId(read.client(), read.number()));
         reported.merge(key, read.version(), Math::max);
-        return floor == null || read.version() >= floor
+        return versionBefore == null || read.version() >= versionBefore
                 ? Optional.empty()
                 : Optional.of("client " + read.client() + " read version " + read.version() + " of key " + key
-                        + ", but version " + floor + " had been reported before it asked");
+                        + ", but version " + versionBefore + " had been reported before it asked");
     }
 
-    private Optional<String> judge(Observation.WriteAnswered write, Object key) {
-        // A repeated answer has no minimum version. OneEffectPerIdentity checks it.
-        Long floor = writeFloors.remove(write.write());
+    private Optional<String> check(Observation.WriteAnswered write, Object key) {
+        // The first answer removes the entry. OneEffectPerIdentity checks the answers to retries.
+        Long versionBefore = versionsBeforeWrite.remove(write.write());
         reported.merge(key, write.version(), Math::max);
-        return floor == null || write.version() > floor
+        return versionBefore == null || write.version() > versionBefore
                 ? Optional.empty()
                 : Optional.of("write " + write.write() + " made version " + write.version() + " of key " + key
-                        + ", but version " + floor + " had been reported before it was sent");
+                        + ", but version " + versionBefore + " had been reported before it was sent");
     }
 }

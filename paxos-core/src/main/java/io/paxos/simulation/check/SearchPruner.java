@@ -22,13 +22,15 @@ import org.jspecify.annotations.Nullable;
  *       Korach, <i>Testing shared memories</i>, 1997, section 4.
  *   <li>States that no operation can distinguish count as one. Open operations that lead only to them are equivalent.
  * </ul>
+ *
+ * <p>{@link LinearizationSearch} defines the terms placed, explained and open.
  */
 final class SearchPruner<S, I, O> {
 
     private static final int[] NONE = {};
 
     private final Model<S, I, O> model;
-    private final OperationTimeline<I, O> table;
+    private final OperationTimeline<I, O> timeline;
     private final Map<S, Integer> producers = new HashMap<>();
     private final Map<S, int[]> dependents = new HashMap<>();
     private final Set<S> askedFor = new HashSet<>();
@@ -47,9 +49,9 @@ final class SearchPruner<S, I, O> {
         }
     }
 
-    private SearchPruner(Model<S, I, O> model, OperationTimeline<I, O> table, boolean prunes) {
+    private SearchPruner(Model<S, I, O> model, OperationTimeline<I, O> timeline, boolean prunes) {
         this.model = model;
-        this.table = table;
+        this.timeline = timeline;
         this.knowsProducers = prunes && countProducers();
         if (prunes) {
             indexDependents();
@@ -59,29 +61,30 @@ final class SearchPruner<S, I, O> {
     }
 
     /** Uses all hints of the model. */
-    static <S, I, O> SearchPruner<S, I, O> of(Model<S, I, O> model, OperationTimeline<I, O> table) {
-        return new SearchPruner<>(model, table, true);
+    static <S, I, O> SearchPruner<S, I, O> of(Model<S, I, O> model, OperationTimeline<I, O> timeline) {
+        return new SearchPruner<>(model, timeline, true);
     }
 
     /** Uses no hints, and only recognizes open operations with equal inputs. */
-    static <S, I, O> SearchPruner<S, I, O> none(Model<S, I, O> model, OperationTimeline<I, O> table) {
-        return new SearchPruner<>(model, table, false);
+    static <S, I, O> SearchPruner<S, I, O> none(Model<S, I, O> model, OperationTimeline<I, O> timeline) {
+        return new SearchPruner<>(model, timeline, false);
     }
 
     private List<I> inputs() {
         List<I> inputs = new ArrayList<>();
-        for (int j = 0; j < table.answeredCount(); j++) {
-            inputs.add(table.answered(j).input());
+        for (int j = 0; j < timeline.answeredCount(); j++) {
+            inputs.add(timeline.answered(j).input());
         }
-        for (int k = 0; k < table.openCount(); k++) {
-            inputs.add(table.open(k).input());
+        for (int k = 0; k < timeline.openCount(); k++) {
+            inputs.add(timeline.open(k).input());
         }
         return inputs;
     }
 
     private void indexDependents() {
-        for (int j = 0; j < table.answeredCount(); j++) {
-            S needed = model.needs(table.answered(j).input(), table.answered(j).output());
+        for (int j = 0; j < timeline.answeredCount(); j++) {
+            S needed = model.needs(
+                    timeline.answered(j).input(), timeline.answered(j).output());
             if (needed != null) {
                 dependents.merge(needed, new int[] {j}, SearchPruner::joined);
             }
@@ -97,13 +100,13 @@ final class SearchPruner<S, I, O> {
     /** Counts the operations that produce each state. Returns false if the model gives no hint for one of them. */
     private boolean countProducers() {
         producers.put(model.initial(), 1);
-        for (int j = 0; j < table.answeredCount(); j++) {
-            if (!countProducer(table.answered(j))) {
+        for (int j = 0; j < timeline.answeredCount(); j++) {
+            if (!countProducer(timeline.answered(j))) {
                 return false;
             }
         }
-        for (int k = 0; k < table.openCount(); k++) {
-            if (!countProducer(table.open(k))) {
+        for (int k = 0; k < timeline.openCount(); k++) {
+            if (!countProducer(timeline.open(k))) {
                 return false;
             }
         }
@@ -154,23 +157,24 @@ final class SearchPruner<S, I, O> {
     }
 
     /** Returns, for each open operation, the closest earlier one with the same effect, or -1. */
-    int[] twins() {
-        int[] twins = new int[table.openCount()];
+    int[] earlierEquivalents() {
+        int[] earlierEquivalents = new int[timeline.openCount()];
         Map<Object, Integer> last = new HashMap<>();
-        for (int k = 0; k < twins.length; k++) {
-            Integer before = last.put(effect(table.open(k).input()), k);
-            twins[k] = before == null ? -1 : before;
+        for (int k = 0; k < earlierEquivalents.length; k++) {
+            Integer before = last.put(effect(timeline.open(k).input()), k);
+            earlierEquivalents[k] = before == null ? -1 : before;
         }
-        return twins;
+        return earlierEquivalents;
     }
 
     /**
-     * Returns the order in which to try open operations. If states rise, the largest steps come first. One operation
-     * then fills a gap between answers, instead of several that may be needed elsewhere.
+     * Returns the order in which to try open operations. If the state only grows, like a counter, the largest increases
+     * come first. One operation can then explain the difference between two answers, which leaves the smaller ones for
+     * later answers.
      */
     int[] openOrder() {
         List<Integer> order = new ArrayList<>();
-        for (int k = 0; k < table.openCount(); k++) {
+        for (int k = 0; k < timeline.openCount(); k++) {
             order.add(k);
         }
         Comparator<? super S> rises = rising == null ? null : rising.comparator();
@@ -181,15 +185,15 @@ final class SearchPruner<S, I, O> {
     }
 
     private S reachedBy(int k) {
-        S next = model.step(model.initial(), table.open(k).input(), null);
+        S next = model.step(model.initial(), timeline.open(k).input(), null);
         return next == null ? model.initial() : next;
     }
 
     private Object effect(I input) {
         S made = model.makes(input);
-        boolean leadsNowhere =
+        boolean hasUnobservedEffect =
                 representative != null && made != null && model.asksFor(input) == null && isUnobserved(made);
-        return leadsNowhere ? this : input;
+        return hasUnobservedEffect ? this : input;
     }
 
     /**
@@ -240,7 +244,7 @@ final class SearchPruner<S, I, O> {
         // The last operation is the most likely to be unplaced.
         for (int i = numbers.length - 1; i >= 0; i--) {
             int j = numbers[i];
-            if (j >= explained && !(table.isInFlight(j, explained) && BitSets.has(placed, table.bitIndex(j)))) {
+            if (j >= explained && !(timeline.isInFlight(j, explained) && BitSets.has(placed, timeline.bitIndex(j)))) {
                 return true;
             }
         }

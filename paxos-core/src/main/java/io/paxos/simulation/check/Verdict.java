@@ -38,7 +38,7 @@ public sealed interface Verdict<I, O> {
     }
 
     /**
-     * One key's history has no linearization. It has one up to the response before that of {@code stuck}.
+     * One key's history has no linearization. The response of {@code stuck} is the first that no order explains.
      *
      * @param order the key, and an order that explains every earlier response
      * @param state the model's state after that order, as text

@@ -11,8 +11,8 @@ final class AppliedOperations {
 
     private final TreeMap<Long, BitSet> bySlot = new TreeMap<>();
 
-    void executed(TraceEvent.Executed now) {
-        bySlot.computeIfAbsent(now.position().slot(), slot -> new BitSet()).set(Math.toIntExact(now.operation()));
+    void executed(TraceEvent.Executed event) {
+        bySlot.computeIfAbsent(event.position().slot(), slot -> new BitSet()).set(Math.toIntExact(event.operation()));
     }
 
     /** Returns the operations up to and including the slot. */

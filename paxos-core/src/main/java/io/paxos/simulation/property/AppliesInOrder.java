@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** Checks that each process applies consecutive slots, from slot 1 or from its snapshot (Schneider 1990, section 2). */
 public final class AppliesInOrder implements Property {
 
-    private record Place(long boot, long slot) {}
+    private record LastApplied(long boot, long slot) {}
 
-    private final TreeMap<NodeId, Place> places = new TreeMap<>();
+    private final TreeMap<NodeId, LastApplied> lastApplied = new TreeMap<>();
 
     /** Creates the property for one run. */
     public AppliesInOrder() {}
@@ -27,21 +27,21 @@ public final class AppliesInOrder implements Property {
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Applied applied) {
             long slot = applied.proposal().slot();
-            Place now = new Place(applied.boot(), slot);
-            Place before = places.put(applied.node(), now);
-            long due = before == null || before.boot() != applied.boot() ? 1 : before.slot() + 1;
-            if (slot != due) {
-                return applied.node() + " in boot " + applied.boot() + " applies slot " + slot + ", where slot " + due
-                        + " was due";
+            LastApplied now = new LastApplied(applied.boot(), slot);
+            LastApplied before = lastApplied.put(applied.node(), now);
+            long expectedSlot = before == null || before.boot() != applied.boot() ? 1 : before.slot() + 1;
+            if (slot != expectedSlot) {
+                return applied.node() + " in boot " + applied.boot() + " applies slot " + slot + ", where slot "
+                        + expectedSlot + " was due";
             }
         } else if (event instanceof TraceEvent.Restored restored) {
-            Place before = places.put(restored.node(), new Place(restored.boot(), restored.slot()));
+            LastApplied before = lastApplied.put(restored.node(), new LastApplied(restored.boot(), restored.slot()));
             if (before != null && before.boot() == restored.boot() && before.slot() >= restored.slot()) {
                 return restored.node() + " in boot " + restored.boot() + " replaces slot " + before.slot()
                         + " by a snapshot of slot " + restored.slot();
             }
         } else if (event instanceof TraceEvent.Started started) {
-            places.remove(started.member().node()); // a replaced directory starts at boot 1 again
+            lastApplied.remove(started.member().node()); // the start counter (boot) resets in a new directory
         }
         return null;
     }

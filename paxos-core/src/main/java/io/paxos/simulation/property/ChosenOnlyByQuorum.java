@@ -40,9 +40,9 @@ public final class ChosenOnlyByQuorum implements Property {
             return check(applied.node(), "applies", applied.proposal());
         } else if (event instanceof TraceEvent.Forced forced) {
             for (DurableRecord record : forced.records()) {
-                String wrong = check(forced.member().node(), record);
-                if (wrong != null) {
-                    return wrong;
+                String violation = check(forced.member().node(), record);
+                if (violation != null) {
+                    return violation;
                 }
             }
         }
@@ -60,12 +60,12 @@ public final class ChosenOnlyByQuorum implements Property {
         return null;
     }
 
-    private @Nullable String check(NodeId node, String does, Proposal proposal) {
+    private @Nullable String check(NodeId node, String action, Proposal proposal) {
         Value value = chosen.get(proposal.slot());
         if (value != null && value.equals(proposal.value())) {
             return null;
         }
-        return node + " " + does + " " + proposal.value() + " in slot " + proposal.slot() + ", where "
+        return node + " " + action + " " + proposal.value() + " in slot " + proposal.slot() + ", where "
                 + (value == null ? "nothing is chosen" : value + " is chosen");
     }
 }

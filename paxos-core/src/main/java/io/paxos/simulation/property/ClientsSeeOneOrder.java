@@ -31,10 +31,10 @@ public final class ClientsSeeOneOrder implements Property {
     private static final Object ONE_KEY = "register";
 
     /** An operation that was passed to the oracle. */
-    private record Asked(int client, boolean writes) {}
+    private record Invocation(int client, boolean writes) {}
 
     private final ClientOracle oracle = new ClientOracle();
-    private final Map<Long, Asked> asked = new HashMap<>();
+    private final Map<Long, Invocation> invocations = new HashMap<>();
     private final Map<Long, Long> versions = new HashMap<>();
     private boolean valuesIdentifyWrites = true;
 
@@ -56,7 +56,7 @@ public final class ClientsSeeOneOrder implements Property {
         } else if (event instanceof TraceEvent.ClientInvoked invoked) {
             return invoked(invoked);
         } else if (event instanceof TraceEvent.ClientAnswered answered) {
-            Asked operation = asked.get(answered.operation());
+            Invocation operation = invocations.get(answered.operation());
             if (operation != null) {
                 return operation.writes ? writeAnswered(operation, answered) : readAnswered(answered);
             }
@@ -77,7 +77,7 @@ public final class ClientsSeeOneOrder implements Property {
         }
         long operation = invoked.operation();
         if (input instanceof Register.Read<?> || input instanceof CasRegister.Read<?>) {
-            asked.put(operation, new Asked(invoked.client(), false));
+            invocations.put(operation, new Invocation(invoked.client(), false));
             return check(new Observation.ReadInvoked(invoked.client(), operation, key));
         }
         Object written = null;
@@ -92,7 +92,7 @@ public final class ClientsSeeOneOrder implements Property {
             valuesIdentifyWrites = written == null;
             return null;
         }
-        asked.put(operation, new Asked(invoked.client(), true));
+        invocations.put(operation, new Invocation(invoked.client(), true));
         return check(new Observation.WriteInvoked(identity(invoked.client(), operation), key));
     }
 
@@ -100,10 +100,10 @@ public final class ClientsSeeOneOrder implements Property {
         return new Observation.Identity(client, operation);
     }
 
-    private @Nullable String writeAnswered(Asked operation, TraceEvent.ClientAnswered answered) {
+    private @Nullable String writeAnswered(Invocation operation, TraceEvent.ClientAnswered answered) {
         Observation.Identity write = identity(operation.client, answered.operation());
-        boolean isKept = answered.output() instanceof CasRegister.Swapped<?> swapped && !swapped.done();
-        if (answered.answer() == Answer.REFUSED || (answered.answer() == Answer.DONE && isKept)) {
+        boolean swapFailed = answered.output() instanceof CasRegister.Swapped<?> swapped && !swapped.done();
+        if (answered.answer() == Answer.REFUSED || (answered.answer() == Answer.DONE && swapFailed)) {
             return check(new Observation.WriteRefused(write));
         }
         Long version = versions.get(answered.operation());
@@ -128,7 +128,7 @@ public final class ClientsSeeOneOrder implements Property {
         if (!(read.get() instanceof Long value)) {
             return check(new Observation.ReadAbandoned(client, number));
         }
-        Asked writer = asked.get(value);
+        Invocation writer = invocations.get(value);
         Long version = versions.get(value);
         if (writer == null || version == null) {
             return "client " + client + " read " + value + ", which "

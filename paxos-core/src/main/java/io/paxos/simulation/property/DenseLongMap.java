@@ -13,34 +13,34 @@ final class DenseLongMap<V> {
     /** Returns the value, or null if there is none. */
     @SuppressWarnings("unchecked") // the array holds only values of type V
     @Nullable
-    V get(long number) {
-        return number < values.length ? (V) values[Math.toIntExact(number)] : null;
+    V get(long key) {
+        return key < values.length ? (V) values[Math.toIntExact(key)] : null;
     }
 
-    void put(long number, V value) {
-        int place = Math.toIntExact(number);
-        if (place >= values.length) {
-            values = Arrays.copyOf(values, Math.max(place + 1, 2 * values.length));
+    void put(long key, V value) {
+        int index = Math.toIntExact(key);
+        if (index >= values.length) {
+            values = Arrays.copyOf(values, Math.max(index + 1, 2 * values.length));
         }
-        values[place] = value;
+        values[index] = value;
     }
 
     /** Returns the value, and creates it first if it is absent. */
-    V getOrCreate(long number, Supplier<V> made) {
-        V value = get(number);
+    V getOrCreate(long key, Supplier<V> factory) {
+        V value = get(key);
         if (value == null) {
-            value = made.get();
-            put(number, value);
+            value = factory.get();
+            put(key, value);
         }
         return value;
     }
 
     /** Stores the value if the key has none. Returns the previous value, or null. */
     @Nullable
-    V putIfAbsent(long number, V value) {
-        V before = get(number);
+    V putIfAbsent(long key, V value) {
+        V before = get(key);
         if (before == null) {
-            put(number, value);
+            put(key, value);
         }
         return before;
     }

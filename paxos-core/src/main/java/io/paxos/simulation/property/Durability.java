@@ -34,9 +34,10 @@ public final class Durability implements Property {
 
     @Override
     public @Nullable String observe(TraceEvent event) {
-        if (event instanceof TraceEvent.Executed now) {
-            executed.computeIfAbsent(now.node(), node -> new BitSet()).set(Math.toIntExact(now.operation()));
-            effects.executed(now);
+        if (event instanceof TraceEvent.Executed execution) {
+            executed.computeIfAbsent(execution.node(), node -> new BitSet())
+                    .set(Math.toIntExact(execution.operation()));
+            effects.executed(execution);
         } else if (event instanceof TraceEvent.Restored restored) {
             executed.put(restored.node(), effects.upTo(restored.slot()));
         } else if (event instanceof TraceEvent.ClientAnswered answered) {

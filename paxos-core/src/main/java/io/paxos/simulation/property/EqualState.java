@@ -8,12 +8,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that all live nodes end a run with the same applied slots and values. It compares their hash chains. */
+/**
+ * Checks that all live nodes end a run with the same applied slots and values. It compares each node's last slot and
+ * its chain, a running hash of all values that it applied.
+ */
 public final class EqualState implements Property {
 
     private record Place(long slot, long chain) {}
 
-    private final TreeMap<NodeId, Place> places = new TreeMap<>();
+    private final TreeMap<NodeId, Place> lastApplied = new TreeMap<>();
 
     /** Creates the property for one run. */
     public EqualState() {}
@@ -27,20 +30,20 @@ public final class EqualState implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Applied applied) {
-            places.put(applied.node(), new Place(applied.proposal().slot(), applied.chain()));
+            lastApplied.put(applied.node(), new Place(applied.proposal().slot(), applied.chain()));
         } else if (event instanceof TraceEvent.Restored restored) {
-            places.put(restored.node(), new Place(restored.slot(), restored.chain()));
+            lastApplied.put(restored.node(), new Place(restored.slot(), restored.chain()));
         } else if (event instanceof TraceEvent.Started started) {
-            places.remove(started.member().node());
+            lastApplied.remove(started.member().node());
         } else if (event instanceof TraceEvent.RunEnded ended) {
-            NodeId first = null;
+            NodeId previous = null;
             for (NodeId node : ended.live()) {
-                Place there = first == null ? places.get(node) : places.get(first);
-                if (places.get(node) == null || there == null || !there.equals(places.get(node))) {
-                    return node + " ends with " + places.get(node)
-                            + (first == null ? "" : ", " + first + " with " + there);
+                Place expected = previous == null ? lastApplied.get(node) : lastApplied.get(previous);
+                if (lastApplied.get(node) == null || expected == null || !expected.equals(lastApplied.get(node))) {
+                    return node + " ends with " + lastApplied.get(node)
+                            + (previous == null ? "" : ", " + previous + " with " + expected);
                 }
-                first = node;
+                previous = node;
             }
         }
         return null;

@@ -34,17 +34,18 @@ public final class ExactlyOnce implements Property {
             executed.put(started.member().node(), new BitSet());
         } else if (event instanceof TraceEvent.Restored restored) {
             executed.put(restored.node(), inSnapshots.upTo(restored.slot()));
-        } else if (event instanceof TraceEvent.Executed now) {
-            inSnapshots.executed(now);
-            Position before = positions.putIfAbsent(now.operation(), now.position());
-            if (before != null && !before.equals(now.position())) {
-                return now.node() + " executes operation " + now.operation() + " at " + now.position()
+        } else if (event instanceof TraceEvent.Executed execution) {
+            inSnapshots.executed(execution);
+            Position before = positions.putIfAbsent(execution.operation(), execution.position());
+            if (before != null && !before.equals(execution.position())) {
+                return execution.node() + " executes operation " + execution.operation() + " at " + execution.position()
                         + ", which took effect at " + before;
             }
-            BitSet effects = executed.computeIfAbsent(now.node(), node -> new BitSet());
-            int operation = Math.toIntExact(now.operation());
+            BitSet effects = executed.computeIfAbsent(execution.node(), node -> new BitSet());
+            int operation = Math.toIntExact(execution.operation());
             if (effects.get(operation)) {
-                return now.node() + " executes operation " + now.operation() + " twice, at " + now.position();
+                return execution.node() + " executes operation " + execution.operation() + " twice, at "
+                        + execution.position();
             }
             effects.set(operation);
         }

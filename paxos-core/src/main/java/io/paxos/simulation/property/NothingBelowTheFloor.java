@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a node never applies, accepts or proposes a slot at or below its floor, even after a restart. A restored
- * snapshot must reach the floor.
+ * Checks that a node never applies, accepts or proposes a slot at or below its floor, even after a restart. The floor
+ * is the last slot that the node has trimmed from its log. A restored snapshot must cover all slots up to the floor.
  */
 public final class NothingBelowTheFloor implements Property {
 
@@ -38,7 +38,7 @@ public final class NothingBelowTheFloor implements Property {
         if (event instanceof TraceEvent.Started started) {
             members.put(started.member().node(), started.member());
         } else if (event instanceof TraceEvent.Forced forced) {
-            return write(forced);
+            return checkRecords(forced);
         } else if (event instanceof TraceEvent.Restored restored) {
             return check(restored.node(), restored.slot() + 1, "restores an older snapshot");
         } else if (event instanceof TraceEvent.Applied applied) {
@@ -49,25 +49,26 @@ public final class NothingBelowTheFloor implements Property {
         return null;
     }
 
-    private @Nullable String write(TraceEvent.Forced forced) {
+    private @Nullable String checkRecords(TraceEvent.Forced forced) {
         for (DurableRecord record : forced.records()) {
             if (record instanceof DurableRecord.Trimmed trim) {
                 floors.merge(forced.member(), trim.floor(), Math::max);
             } else if (record instanceof DurableRecord.Accepted accepted) {
-                String wrong = check(forced.member().node(), accepted.proposal().slot(), "votes for it");
-                if (wrong != null) {
-                    return wrong;
+                String violation =
+                        check(forced.member().node(), accepted.proposal().slot(), "votes for it");
+                if (violation != null) {
+                    return violation;
                 }
             }
         }
         return null;
     }
 
-    private @Nullable String check(NodeId node, long slot, String what) {
+    private @Nullable String check(NodeId node, long slot, String action) {
         MemberId member = members.get(node);
         long floor = member == null ? 0 : floors.getOrDefault(member, 0L);
         return slot > floor
                 ? null
-                : node + " has everything up to slot " + floor + " in snapshots; slot " + slot + ": " + what;
+                : node + " has everything up to slot " + floor + " in snapshots; slot " + slot + ": " + action;
     }
 }

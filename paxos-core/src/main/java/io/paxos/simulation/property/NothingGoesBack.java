@@ -16,15 +16,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that an acceptor's promise, votes, known chosen slot and floor never decrease, even across a crash (Paxos Made
- * Simple, section 2.5).
+ * Checks that a node's durable state never moves backwards, even across a crash (Paxos Made Simple, section 2.5). This
+ * covers its promise, its votes, its known chosen slot (commit index) and its floor (last trimmed slot).
  *
- * <p>A node may have reported any forced record to others. It must therefore recover that record, or mark its slot as
- * unknown after damage. A directory that was restored from a backup is exempt.
+ * <p>A node may have reported any durable record to others. It must therefore recover that record, or mark its slot as
+ * unknown if disk damage destroyed it. A directory that was restored from a backup is exempt.
  */
 public final class NothingGoesBack implements Property {
 
-    private static final class Memory {
+    private static final class ExpectedState {
         private Ballot promised = Ballot.NONE;
         private long knownChosen;
         private long floor;
@@ -35,7 +35,7 @@ public final class NothingGoesBack implements Property {
     /** Nodes whose forced data was corrupted. */
     private final TreeSet<NodeId> damaged = new TreeSet<>();
 
-    private final TreeMap<MemberId, Memory> memories = new TreeMap<>();
+    private final TreeMap<MemberId, ExpectedState> expectedStates = new TreeMap<>();
 
     /** Creates the property for one run. */
     public NothingGoesBack() {}
@@ -48,92 +48,92 @@ public final class NothingGoesBack implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.Forced forced) {
-            Memory memory = memories.computeIfAbsent(forced.member(), member -> new Memory());
+            ExpectedState expected = expectedStates.computeIfAbsent(forced.member(), member -> new ExpectedState());
             for (DurableRecord record : forced.records()) {
-                String wrong = write(memory, record);
-                if (wrong != null) {
-                    return forced.member() + " " + wrong;
+                String violation = checkRecord(expected, record);
+                if (violation != null) {
+                    return forced.member() + " " + violation;
                 }
             }
         } else if (event instanceof TraceEvent.DiskFault fault) {
             if (fault.harm() == TraceEvent.Harm.BIT_FLIPPED || fault.harm() == TraceEvent.Harm.SECTOR_LOST) {
                 damaged.add(fault.node());
             } else if (fault.harm() == TraceEvent.Harm.ROLLED_BACK) {
-                memories.keySet().removeIf(member -> member.node().equals(fault.node()));
+                expectedStates.keySet().removeIf(member -> member.node().equals(fault.node()));
             }
         } else if (event instanceof TraceEvent.Started started) {
-            Memory memory = memories.computeIfAbsent(started.member(), member -> new Memory());
-            String wrong =
-                    start(memory, started, damaged.contains(started.member().node()));
-            return wrong == null ? null : started.member() + " " + wrong;
+            ExpectedState expected = expectedStates.computeIfAbsent(started.member(), member -> new ExpectedState());
+            String violation = checkRecovery(
+                    expected, started, damaged.contains(started.member().node()));
+            return violation == null ? null : started.member() + " " + violation;
         }
         return null;
     }
 
-    private static @Nullable String write(Memory memory, DurableRecord record) {
+    private static @Nullable String checkRecord(ExpectedState expected, DurableRecord record) {
         if (record instanceof DurableRecord.Promised promise) {
-            if (memory.promised.isAbove(promise.ballot())) {
-                return "promises " + promise.ballot() + " after " + memory.promised;
+            if (expected.promised.isAbove(promise.ballot())) {
+                return "promises " + promise.ballot() + " after " + expected.promised;
             }
-            memory.promised = promise.ballot();
+            expected.promised = promise.ballot();
         } else if (record instanceof DurableRecord.Accepted accepted) {
             Proposal vote = accepted.proposal();
-            if (memory.promised.isAbove(vote.ballot())) {
+            if (expected.promised.isAbove(vote.ballot())) {
                 return "votes at " + vote.ballot() + " in slot " + vote.slot() + " after it promised "
-                        + memory.promised;
+                        + expected.promised;
             }
-            memory.promised = vote.ballot();
-            memory.votes.put(vote.slot(), vote.ballot());
+            expected.promised = vote.ballot();
+            expected.votes.put(vote.slot(), vote.ballot());
         } else if (record instanceof DurableRecord.KnownChosen mark) {
-            if (mark.slot() < memory.knownChosen) {
-                return "knows slots up to " + mark.slot() + " chosen after " + memory.knownChosen;
+            if (mark.slot() < expected.knownChosen) {
+                return "knows slots up to " + mark.slot() + " chosen after " + expected.knownChosen;
             }
-            memory.knownChosen = mark.slot();
+            expected.knownChosen = mark.slot();
         } else if (record instanceof DurableRecord.Trimmed trim) {
-            if (trim.floor() < memory.floor) {
-                return "lowers its floor from " + memory.floor + " to " + trim.floor();
+            if (trim.floor() < expected.floor) {
+                return "lowers its floor from " + expected.floor + " to " + trim.floor();
             }
-            memory.floor = trim.floor();
+            expected.floor = trim.floor();
         }
         return null;
     }
 
-    private static @Nullable String start(Memory memory, TraceEvent.Started started, boolean damaged) {
-        DurableState found = started.remembered();
-        if (memory.promised.isAbove(found.promised())) {
-            return "starts with promise " + found.promised() + " and had promised " + memory.promised;
+    private static @Nullable String checkRecovery(ExpectedState expected, TraceEvent.Started started, boolean damaged) {
+        DurableState recovered = started.remembered();
+        if (expected.promised.isAbove(recovered.promised())) {
+            return "starts with promise " + recovered.promised() + " and had promised " + expected.promised;
         }
-        if (!knowsUpTo(Math.max(memory.knownChosen, memory.floor), found, damaged)
-                || (found.floor() < memory.floor && !damaged)
-                || found.boot() <= memory.boot) {
-            return "starts boot " + found.boot() + " with slots up to " + found.knownChosen()
-                    + " known chosen and floor " + found.floor() + "; it had boot " + memory.boot + ", "
-                    + memory.knownChosen + " and " + memory.floor;
+        if (!knowsUpTo(Math.max(expected.knownChosen, expected.floor), recovered, damaged)
+                || (recovered.floor() < expected.floor && !damaged)
+                || recovered.boot() <= expected.boot) {
+            return "starts boot " + recovered.boot() + " with slots up to " + recovered.knownChosen()
+                    + " known chosen and floor " + recovered.floor() + "; it had boot " + expected.boot + ", "
+                    + expected.knownChosen + " and " + expected.floor;
         }
         TreeMap<Long, Ballot> votes = new TreeMap<>();
-        for (Proposal vote : found.votes()) {
+        for (Proposal vote : recovered.votes()) {
             votes.put(vote.slot(), vote.ballot());
         }
-        for (Proposal chosen : found.chosen()) { // damage may have left only this record of the vote
+        for (Proposal chosen : recovered.chosen()) { // damage may have left only this record of the vote
             votes.merge(chosen.slot(), chosen.ballot(), Ballot::max);
         }
-        for (var before : memory.votes.tailMap(found.knownChosen(), false).entrySet()) {
+        for (var before : expected.votes.tailMap(recovered.knownChosen(), false).entrySet()) {
             Ballot now = votes.getOrDefault(before.getKey(), Ballot.NONE);
-            if (!isUnknown(before.getKey(), found) && before.getValue().isAbove(now)) {
+            if (!isUnknown(before.getKey(), recovered) && before.getValue().isAbove(now)) {
                 return "starts with vote " + now + " in slot " + before.getKey() + " and had voted at "
                         + before.getValue();
             }
         }
-        memory.promised = found.promised();
-        memory.knownChosen = found.knownChosen();
-        memory.floor = found.floor();
-        memory.boot = found.boot();
-        memory.votes.putAll(votes);
+        expected.promised = recovered.promised();
+        expected.knownChosen = recovered.knownChosen();
+        expected.floor = recovered.floor();
+        expected.boot = recovered.boot();
+        expected.votes.putAll(votes);
         return null;
     }
 
-    private static boolean isUnknown(long slot, DurableState found) {
-        for (SlotRange range : found.unknown()) {
+    private static boolean isUnknown(long slot, DurableState recovered) {
+        for (SlotRange range : recovered.unknown()) {
             if (range.contains(slot)) {
                 return true;
             }
@@ -142,18 +142,21 @@ public final class NothingGoesBack implements Property {
     }
 
     /**
-     * Returns whether recovery accounts for every slot up to the mark. Slots after the recovered prefix must be marked
-     * unknown. Damage can destroy the mark alone, so intact votes also count on a damaged disk. The prefix also covers
-     * a lost floor, because the node never reports a slot within it as empty.
+     * Returns whether recovery accounts for every slot up to {@code mark}, the commit index before the restart. Each
+     * slot above the recovered commit index must be marked unknown. On a damaged disk, an intact vote or chosen value
+     * suffices, because only the record of the commit index may be lost.
+     *
+     * <p>Losing the record of the floor is harmless if the recovered commit index covers it. The node never reports a
+     * committed slot as empty.
      */
-    private static boolean knowsUpTo(long mark, DurableState found, boolean damaged) {
+    private static boolean knowsUpTo(long mark, DurableState recovered, boolean damaged) {
         TreeSet<Long> remembered = new TreeSet<>();
         if (damaged) {
-            found.votes().forEach(vote -> remembered.add(vote.slot()));
-            found.chosen().forEach(chosen -> remembered.add(chosen.slot()));
+            recovered.votes().forEach(vote -> remembered.add(vote.slot()));
+            recovered.chosen().forEach(chosen -> remembered.add(chosen.slot()));
         }
-        for (long slot = found.knownChosen() + 1; slot <= mark; slot++) {
-            if (!isUnknown(slot, found) && !remembered.contains(slot)) {
+        for (long slot = recovered.knownChosen() + 1; slot <= mark; slot++) {
+            if (!isUnknown(slot, recovered) && !remembered.contains(slot)) {
                 return false;
             }
         }

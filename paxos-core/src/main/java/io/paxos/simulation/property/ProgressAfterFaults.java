@@ -17,14 +17,14 @@ public final class ProgressAfterFaults implements Property {
     private static final long NEVER = Long.MAX_VALUE;
 
     /** Unanswered operations that began after the faults ended. */
-    private final TreeSet<Long> fresh = new TreeSet<>();
+    private final TreeSet<Long> pending = new TreeSet<>();
 
     private long timeoutMicros;
-    private long endedMicros = NEVER;
+    private long faultsEndedMicros = NEVER;
     private boolean progressed;
 
     /** The time since which clients have waited without any answer. */
-    private long waitingMicros;
+    private long waitingSinceMicros;
 
     /** Creates the property for one run. */
     public ProgressAfterFaults() {}
@@ -44,14 +44,14 @@ public final class ProgressAfterFaults implements Property {
         if (event instanceof TraceEvent.RunBegan began) {
             timeoutMicros = 1_000 * began.electionTimeoutMaxMillis();
         } else if (event instanceof TraceEvent.FaultsEnded) {
-            endedMicros = event.atMicros();
+            faultsEndedMicros = event.atMicros();
         } else if (event instanceof TraceEvent.ClientInvoked invoked) {
-            if (endedMicros != NEVER) {
-                waitingMicros = fresh.isEmpty() ? invoked.atMicros() : waitingMicros;
-                fresh.add(invoked.operation());
+            if (faultsEndedMicros != NEVER) {
+                waitingSinceMicros = pending.isEmpty() ? invoked.atMicros() : waitingSinceMicros;
+                pending.add(invoked.operation());
             }
         } else if (event instanceof TraceEvent.ClientAnswered answered) {
-            return fresh.remove(answered.operation()) ? check(answered) : null;
+            return pending.remove(answered.operation()) ? check(answered) : null;
         } else if (event instanceof TraceEvent.RunEnded && !progressed) {
             return "no operation that began after the faults was answered";
         }
@@ -60,13 +60,13 @@ public final class ProgressAfterFaults implements Property {
 
     private @Nullable String check(TraceEvent.ClientAnswered answered) {
         long allowed = TIMEOUTS * timeoutMicros;
-        long since = progressed ? waitingMicros : endedMicros;
+        long since = progressed ? waitingSinceMicros : faultsEndedMicros;
         if (answered.answer() != TraceEvent.Answer.DONE) {
             return null;
         }
         String what = progressed ? "an answer long after the faults" : "the first answer after the faults";
         progressed = true;
-        waitingMicros = answered.atMicros();
+        waitingSinceMicros = answered.atMicros();
         long taken = answered.atMicros() - since;
         return taken <= allowed ? null : what + " took " + taken / 1_000 + " ms; the limit is " + allowed / 1_000;
     }

@@ -3,7 +3,7 @@ package io.paxos.simulation.property;
 
 import java.util.List;
 
-/** The supplied properties. */
+/** Lists the built-in invariants that simulated runs check. */
 public final class Properties {
 
     private Properties() {}

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetriesAnsweredAlike implements Property {
 
-    private record Asked(SessionId session, long sequence) {}
+    private record CommandKey(SessionId session, long sequence) {}
 
     private static final class ReportedAnswer {
         private @Nullable Position position;
         private @Nullable Integer result;
     }
 
-    private final Map<Asked, ReportedAnswer> answers = new HashMap<>();
+    private final Map<CommandKey, ReportedAnswer> answers = new HashMap<>();
 
     /** Creates the property for one run. */
     public RetriesAnsweredAlike() {}
@@ -37,7 +37,7 @@ public final class RetriesAnsweredAlike implements Property {
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.SessionAnswered answer) {
             ReportedAnswer reported = answers.computeIfAbsent(
-                    new Asked(answer.session(), answer.sequence()), asked -> new ReportedAnswer());
+                    new CommandKey(answer.session(), answer.sequence()), key -> new ReportedAnswer());
             String what = answer.node() + " answers command " + answer.sequence() + " of session " + answer.session();
             Position position = answer.position();
             if (position != null && reported.position != null && !position.equals(reported.position)) {

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionsInOrder implements Property {
 
-    private record Place(SessionId session, long sequence) {}
+    private record SessionSequence(SessionId session, long sequence) {}
 
-    private static final long FIRST = 2;
+    private static final long FIRST_SEQUENCE_AFTER_OPENING = 2;
 
-    private final DenseLongMap<Place> places = new DenseLongMap<>();
+    private final DenseLongMap<SessionSequence> commandsByOperation = new DenseLongMap<>();
     private final Map<SessionId, TreeMap<Long, Position>> effects = new HashMap<>();
 
     /** Creates the property for one run. */
@@ -35,23 +35,23 @@ public final class SessionsInOrder implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.SessionCommanded given) {
-            places.put(given.operation(), new Place(given.session(), given.sequence()));
+            commandsByOperation.put(given.operation(), new SessionSequence(given.session(), given.sequence()));
         } else if (event instanceof TraceEvent.Executed executed) {
-            Place place = places.get(executed.operation());
-            return place == null ? null : check(place, executed);
+            SessionSequence command = commandsByOperation.get(executed.operation());
+            return command == null ? null : check(command, executed);
         }
         return null;
     }
 
-    private @Nullable String check(Place place, TraceEvent.Executed executed) {
-        TreeMap<Long, Position> of = effects.computeIfAbsent(place.session(), session -> new TreeMap<>());
-        Position before = of.get(place.sequence() - 1);
-        Position after = of.get(place.sequence() + 1);
-        of.putIfAbsent(place.sequence(), executed.position());
-        String what = executed.node() + " executes command " + place.sequence() + " of session " + place.session()
+    private @Nullable String check(SessionSequence command, TraceEvent.Executed executed) {
+        TreeMap<Long, Position> positions = effects.computeIfAbsent(command.session(), session -> new TreeMap<>());
+        Position before = positions.get(command.sequence() - 1);
+        Position after = positions.get(command.sequence() + 1);
+        positions.putIfAbsent(command.sequence(), executed.position());
+        String what = executed.node() + " executes command " + command.sequence() + " of session " + command.session()
                 + " at " + executed.position();
-        if (before == null && place.sequence() > FIRST) {
-            return what + ", and command " + (place.sequence() - 1) + " took effect nowhere";
+        if (before == null && command.sequence() > FIRST_SEQUENCE_AFTER_OPENING) {
+            return what + ", and command " + (command.sequence() - 1) + " took effect nowhere";
         }
         if (before != null && before.compareTo(executed.position()) >= 0) {
             return what + ", and the one before it took effect at " + before;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StopsOnlyForCause implements Property {
 
-    private final TreeSet<NodeId> harmed = new TreeSet<>();
+    private final TreeSet<NodeId> nodesWithDiskFaults = new TreeSet<>();
 
     /** Creates the property for one run. */
     public StopsOnlyForCause() {}
@@ -27,13 +27,13 @@ public final class StopsOnlyForCause implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.DiskFault fault) {
-            harmed.add(fault.node());
+            nodesWithDiskFaults.add(fault.node());
         } else if (event instanceof TraceEvent.Stopped stopped) {
             return stopped.hasCause()
                     ? null
                     : stopped.node() + " stopped without an injected fault: " + stopped.reason();
         } else if (event instanceof TraceEvent.StartRefused refused) {
-            return harmed.contains(refused.node())
+            return nodesWithDiskFaults.contains(refused.node())
                     ? null
                     : refused.node() + " refused to start without an injected fault: " + refused.reason();
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks that only operations that a client submitted take effect (Paxos Made Simple, section 2.1). */
 public final class Validity implements Property {
 
-    private final BitSet asked = new BitSet();
+    private final BitSet submitted = new BitSet();
 
     /** Creates the property for one run. */
     public Validity() {}
@@ -23,8 +23,9 @@ public final class Validity implements Property {
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.ClientInvoked invoked) {
-            asked.set(Math.toIntExact(invoked.operation()));
-        } else if (event instanceof TraceEvent.Executed executed && !asked.get(Math.toIntExact(executed.operation()))) {
+            submitted.set(Math.toIntExact(invoked.operation()));
+        } else if (event instanceof TraceEvent.Executed executed
+                && !submitted.get(Math.toIntExact(executed.operation()))) {
             return executed.node() + " executes operation " + executed.operation() + " at " + executed.position()
                     + ", which no client submitted";
         }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Draws the clients' operations next to the lanes, coloured by outcome as in Jepsen. Concurrent operations of one
- * client get separate columns.
+ * Draws each client operation as a vertical bar to the right of the nodes, coloured by outcome. Concurrent operations
+ * of one client get separate columns.
  */
 final class ClientColumns {
 
@@ -73,7 +73,7 @@ final class ClientColumns {
                 "class",
                 "col",
                 "x",
-                n(page.column(column) + 5.5),
+                px(page.column(column) + 5.5),
                 "y",
                 "17",
                 "text-anchor",
@@ -88,13 +88,13 @@ final class ClientColumns {
         }
         if (leftOut > 0) {
             String notice = leftOut + " operations do not fit";
-            out.element("text", notice, "class", "notice", "x", n(page.column(0)), "y", "10");
+            out.element("text", notice, "class", "notice", "x", px(page.column(0)), "y", "10");
         }
     }
 
     private static void bar(EventTimeline.Request request, double x, TimeScale scale, Markup out) {
         TraceEvent.ClientAnswered answered = request.answered();
-        TraceEvent.Executed took = request.took();
+        TraceEvent.Executed execution = request.execution();
         double top = scale.y(request.invoked().atMicros());
         double bottom = answered == null ? scale.bottom() : scale.y(answered.atMicros());
         String outcome = answered == null
@@ -105,7 +105,7 @@ final class ClientColumns {
                     case UNKNOWN -> "unknown";
                 };
         String events = "e-CLIENT_INVOKED" + (answered == null ? "" : " e-CLIENT_ANSWERED")
-                + (took == null ? "" : " e-EXECUTED");
+                + (execution == null ? "" : " e-EXECUTED");
         out.open(
                 "g",
                 "class",
@@ -114,14 +114,14 @@ final class ClientColumns {
                 "operations " + outcome,
                 "data-h",
                 Tooltips.of(request));
-        out.leaf("rect", "x", n(x), "y", n(top), "width", "11", "height", n(Math.max(2, bottom - top)), "rx", "2");
-        if (took != null) {
-            out.leaf("circle", "cx", n(x + 5.5), "cy", n(scale.y(took.atMicros())), "r", "2.2");
+        out.leaf("rect", "x", px(x), "y", px(top), "width", "11", "height", px(Math.max(2, bottom - top)), "rx", "2");
+        if (execution != null) {
+            out.leaf("circle", "cx", px(x + 5.5), "cy", px(scale.y(execution.atMicros())), "r", "2.2");
         }
         out.close().newLine();
     }
 
-    private static String n(double value) {
+    private static String px(double value) {
         return Markup.number(value);
     }
 }

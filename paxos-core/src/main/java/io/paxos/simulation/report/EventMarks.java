@@ -5,7 +5,10 @@ import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Locale;
 
-/** Draws the marks of single events: on a lane, next to it, or across the page. */
+/**
+ * Draws the symbols for single events in the {@link SpaceTimeDiagram}. They appear on a node's lane (its vertical
+ * line), next to the lane, or across the page.
+ */
 final class EventMarks {
 
     private static final double FONT_SIZE = 10;
@@ -39,11 +42,11 @@ final class EventMarks {
         } else if (event instanceof TraceEvent.Paused paused) {
             paused(paused);
         } else if (event instanceof TraceEvent.RunBegan) {
-            across(event, "run began");
+            drawHorizontalLine(event, "run began");
         } else if (event instanceof TraceEvent.FaultsEnded) {
-            across(event, "faults ended");
+            drawHorizontalLine(event, "faults ended");
         } else if (event instanceof TraceEvent.RunEnded) {
-            across(event, "run ended");
+            drawHorizontalLine(event, "run ended");
         } else {
             process(event);
         }
@@ -52,27 +55,27 @@ final class EventMarks {
 
     private void process(TraceEvent event) {
         if (event instanceof TraceEvent.Started started) {
-            sign(
+            drawSymbol(
                     event,
                     started.member().node(),
                     "●",
                     "boot " + started.remembered().boot(),
                     "well");
         } else if (event instanceof TraceEvent.StartRefused refused) {
-            sign(event, refused.node(), "⊘", "does not start", "ill");
+            drawSymbol(event, refused.node(), "⊘", "does not start", "ill");
         } else if (event instanceof TraceEvent.Stopped stopped) {
-            sign(event, stopped.node(), "■", stopped.hasCause() ? "stops itself" : "unexpected stop", "ill");
+            drawSymbol(event, stopped.node(), "■", stopped.hasCause() ? "stops itself" : "unexpected stop", "ill");
         } else if (event instanceof TraceEvent.Crashed crashed) {
-            sign(event, crashed.node(), "✖", crashed.powerLost() ? "power lost" : "killed", "ill");
+            drawSymbol(event, crashed.node(), "✖", crashed.powerLost() ? "power lost" : "killed", "ill");
         } else if (event instanceof TraceEvent.LostForGood lost) {
-            sign(event, lost.node(), "†", "lost permanently", "ill");
+            drawSymbol(event, lost.node(), "†", "lost permanently", "ill");
         } else if (event instanceof TraceEvent.Restored restored) {
-            sign(event, restored.node(), "◆", "snapshot of " + restored.slot(), "well");
+            drawSymbol(event, restored.node(), "◆", "snapshot of " + restored.slot(), "well");
         } else if (event instanceof TraceEvent.ClockJumped jumped) {
-            sign(event, jumped.node(), "↷", "+" + jumped.byMillis() + " ms", "odd");
+            drawSymbol(event, jumped.node(), "↷", "+" + jumped.byMillis() + " ms", "odd");
         } else if (event instanceof TraceEvent.DiskFault fault) {
             String harm = fault.harm().name().toLowerCase(Locale.ROOT).replace('_', ' ');
-            sign(event, fault.node(), "▲", "disk " + harm, "odd");
+            drawSymbol(event, fault.node(), "▲", "disk " + harm, "odd");
         }
     }
 
@@ -82,16 +85,16 @@ final class EventMarks {
                 + " is chosen: durable votes of a quorum at ballot "
                 + chosen.proposal().ballot() + "\n  " + chosen.proposal().value();
         begin(chosen, "chosen", "slots chosen", hover);
-        out.leaf("path", "d", "M" + n(page.chosen() - 10) + " " + n(y) + " h20");
+        out.leaf("path", "d", "M" + px(page.chosen() - 10) + " " + px(y) + " h20");
         double width = LabelLayout.widthOf(Long.toString(chosen.proposal().slot()), FONT_SIZE);
         if (labels.tryPlace(page.chosen() - 13 - width, width, y + 3)) {
             out.element(
                     "text",
                     Long.toString(chosen.proposal().slot()),
                     "x",
-                    n(page.chosen() - 13),
+                    px(page.chosen() - 13),
                     "y",
-                    n(y + 3),
+                    px(y + 3),
                     "text-anchor",
                     "end");
         }
@@ -100,10 +103,10 @@ final class EventMarks {
 
     /** Draws a short line next to the lane: on the right for applied slots, on the left for forces. */
     private void tick(TraceEvent event, NodeId node, String name, int side) {
-        String y = n(scale.y(event.atMicros()));
+        String y = px(scale.y(event.atMicros()));
         String kind = name.equals("applied") ? "slots applied" : "forced to disk";
         begin(event, name, kind, Tooltips.of(event));
-        out.leaf("path", "d", "M" + n(page.lane(node) + side * 6) + " " + y + " h" + side * 7);
+        out.leaf("path", "d", "M" + px(page.lane(node) + side * 6) + " " + y + " h" + side * 7);
         out.close();
     }
 
@@ -114,36 +117,36 @@ final class EventMarks {
         out.leaf(
                 "rect",
                 "x",
-                n(page.lane(paused.node()) - 8),
+                px(page.lane(paused.node()) - 8),
                 "y",
-                n(top),
+                px(top),
                 "width",
                 "16",
                 "height",
-                n(Math.max(3, bottom - top)));
+                px(Math.max(3, bottom - top)));
         double right = page.lane(paused.node()) - 11;
         double width = LabelLayout.widthOf("paused", FONT_SIZE);
         double baseline = labels.place(right - width, width, top + 8);
-        out.element("text", "paused", "x", n(right), "y", n(baseline), "text-anchor", "end");
+        out.element("text", "paused", "x", px(right), "y", px(baseline), "text-anchor", "end");
         out.close();
     }
 
     /** Draws a symbol on the lane, with its label to the right. */
-    private void sign(TraceEvent event, NodeId node, String sign, String text, String severity) {
+    private void drawSymbol(TraceEvent event, NodeId node, String symbol, String text, String severity) {
         double x = page.lane(node);
         double y = labels.place(x - 7, 16 + LabelLayout.widthOf(text, FONT_SIZE), scale.y(event.atMicros()) + 4);
         begin(event, "sign " + severity, "processes", Tooltips.of(event));
-        out.element("text", sign, "class", "glyph", "x", n(x), "y", n(y), "text-anchor", "middle");
-        out.element("text", text, "x", n(x + 9), "y", n(y));
+        out.element("text", symbol, "class", "glyph", "x", px(x), "y", px(y), "text-anchor", "middle");
+        out.element("text", text, "x", px(x + 9), "y", px(y));
         out.close();
     }
 
-    private void across(TraceEvent event, String text) {
+    private void drawHorizontalLine(TraceEvent event, String text) {
         double y = scale.y(event.atMicros());
         begin(event, "across", "the run", Tooltips.of(event));
-        out.leaf("path", "d", "M" + n(PageLayout.AXIS) + " " + n(y) + " H" + n(page.width()));
+        out.leaf("path", "d", "M" + px(PageLayout.AXIS) + " " + px(y) + " H" + px(page.width()));
         double baseline = labels.place(PageLayout.AXIS + 4, LabelLayout.widthOf(text, FONT_SIZE), y - 3);
-        out.element("text", text, "x", n(PageLayout.AXIS + 4), "y", n(baseline));
+        out.element("text", text, "x", px(PageLayout.AXIS + 4), "y", px(baseline));
         out.close();
     }
 
@@ -151,7 +154,7 @@ final class EventMarks {
         out.open("g", "class", name + " e-" + event.kind(), "data-k", kind, "data-h", hover);
     }
 
-    private static String n(double value) {
+    private static String px(double value) {
         return Markup.number(value);
     }
 }

@@ -14,10 +14,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Pairs the events of a window into intervals. Intervals that are still open end with the window. */
+/**
+ * Pairs start and end events into intervals, such as the sending and the delivery of a message. It covers one
+ * {@link Recording.Window}, the part of a run that a report draws. An interval without an end event lasts until the end
+ * of the window.
+ */
 final class EventTimeline {
 
-    /** Frequent bookkeeping events that have no mark. */
+    /** Frequent bookkeeping events that the diagram omits. */
     private static final Set<TraceEvent.Kind> NOT_DRAWN =
             EnumSet.of(TraceEvent.Kind.MEASURED, TraceEvent.Kind.SESSION_COMMANDED, TraceEvent.Kind.SESSION_ANSWERED);
 
@@ -52,12 +56,12 @@ final class EventTimeline {
      * A client's operation.
      *
      * @param answered null if it is still open
-     * @param took its first execution; null if the window has none
+     * @param execution its first execution; null if the window has none
      */
     record Request(
             TraceEvent.ClientInvoked invoked,
             TraceEvent.@Nullable ClientAnswered answered,
-            TraceEvent.@Nullable Executed took) {}
+            TraceEvent.@Nullable Executed execution) {}
 
     private final TreeSet<NodeId> nodes = new TreeSet<>();
     private final TreeSet<Long> times = new TreeSet<>();
@@ -73,9 +77,9 @@ final class EventTimeline {
     private final Map<NodeId, TraceEvent.LeaderChanged> leaders = new TreeMap<>();
     private final Map<Long, TraceEvent.PartitionBegan> openPartitions = new TreeMap<>();
     private final Map<Long, TraceEvent.MessageSent> sent = new LinkedHashMap<>();
-    private final Set<Long> landed = new TreeSet<>();
+    private final Set<Long> endedMessages = new TreeSet<>();
     private final Map<Long, TraceEvent.ClientInvoked> open = new TreeMap<>();
-    private final Map<Long, TraceEvent.Executed> took = new TreeMap<>();
+    private final Map<Long, TraceEvent.Executed> firstExecutions = new TreeMap<>();
     private final long firstMicros;
     private final long lastMicros;
 
@@ -84,10 +88,10 @@ final class EventTimeline {
         firstMicros = events.isEmpty() ? 0 : events.get(0).atMicros();
         lastMicros = events.isEmpty() ? 0 : events.get(events.size() - 1).atMicros();
         for (TraceEvent event : window.before()) {
-            take(event, false);
+            addEvent(event, false);
         }
         for (TraceEvent event : events) {
-            take(event, true);
+            addEvent(event, true);
             times.add(event.atMicros());
         }
         close();
@@ -97,15 +101,15 @@ final class EventTimeline {
         return !NOT_DRAWN.contains(kind);
     }
 
-    private void take(TraceEvent event, boolean isInside) {
+    private void addEvent(TraceEvent event, boolean isInside) {
         if (event instanceof TraceEvent.MessageSent
                 || event instanceof TraceEvent.MessageDelivered
                 || event instanceof TraceEvent.MessageDropped) {
-            takeMessage(event);
+            addMessageEvent(event);
         } else if (event instanceof TraceEvent.ClientInvoked
                 || event instanceof TraceEvent.ClientAnswered
                 || event instanceof TraceEvent.Executed) {
-            takeOperation(event);
+            addOperationEvent(event);
         } else if (event instanceof TraceEvent.PartitionBegan began) {
             openPartitions.put(began.id(), began);
             began.cut().forEach(link -> addNodes(link.from(), link.to()));
@@ -119,42 +123,42 @@ final class EventTimeline {
             endLeadership(changed.node(), changed.atMicros());
             leaders.put(changed.node(), changed);
         } else {
-            takeProcess(event);
+            addProcessEvent(event);
             if (isInside || event instanceof TraceEvent.Paused) {
                 points.add(event);
             }
         }
     }
 
-    private void takeMessage(TraceEvent event) {
+    private void addMessageEvent(TraceEvent event) {
         if (event instanceof TraceEvent.MessageSent leaving) {
             addNodes(leaving.from(), leaving.to());
             sent.put(leaving.id(), leaving);
         } else if (event instanceof TraceEvent.MessageDelivered arrival) {
             addNodes(arrival.from(), arrival.to());
-            flights.add(new Flight(sent.get(arrival.id()), arrival, !landed.add(arrival.id())));
+            flights.add(new Flight(sent.get(arrival.id()), arrival, !endedMessages.add(arrival.id())));
         } else if (event instanceof TraceEvent.MessageDropped loss) {
             addNodes(loss.from(), loss.to());
-            flights.add(new Flight(sent.get(loss.id()), loss, !landed.add(loss.id())));
+            flights.add(new Flight(sent.get(loss.id()), loss, !endedMessages.add(loss.id())));
         }
     }
 
-    private void takeOperation(TraceEvent event) {
+    private void addOperationEvent(TraceEvent event) {
         if (event instanceof TraceEvent.ClientInvoked invoked) {
             addNodes(invoked.node());
             open.put(invoked.operation(), invoked);
         } else if (event instanceof TraceEvent.Executed executed) {
             addNodes(executed.node());
-            took.putIfAbsent(executed.operation(), executed);
+            firstExecutions.putIfAbsent(executed.operation(), executed);
         } else if (event instanceof TraceEvent.ClientAnswered answered) {
             TraceEvent.ClientInvoked invoked = open.remove(answered.operation());
             if (invoked != null) {
-                requests.add(new Request(invoked, answered, took.get(answered.operation())));
+                requests.add(new Request(invoked, answered, firstExecutions.get(answered.operation())));
             }
         }
     }
 
-    private void takeProcess(TraceEvent event) {
+    private void addProcessEvent(TraceEvent event) {
         if (event instanceof TraceEvent.RunBegan began) {
             began.membership().voters().forEach(voter -> addNodes(voter.node()));
             began.membership().learners().forEach(this::addNodes);
@@ -199,11 +203,11 @@ final class EventTimeline {
         upSince.forEach((node, since) -> processes.add(new ProcessSpan(node, since, lastMicros, null)));
         openPartitions.values().forEach(began -> partitions.add(new PartitionSpan(began, lastMicros)));
         sent.forEach((id, leaving) -> {
-            if (!landed.contains(id)) {
+            if (!endedMessages.contains(id)) {
                 flights.add(new Flight(leaving, null, false));
             }
         });
-        open.forEach((operation, invoked) -> requests.add(new Request(invoked, null, took.get(operation))));
+        open.forEach((operation, invoked) -> requests.add(new Request(invoked, null, firstExecutions.get(operation))));
         requests.sort(
                 (a, b) -> Long.compare(a.invoked().operation(), b.invoked().operation()));
     }
@@ -246,7 +250,7 @@ final class EventTimeline {
         return requests;
     }
 
-    /** Returns the events that have a mark of their own. */
+    /** Returns the events that {@link EventMarks} draws as single symbols. */
     List<TraceEvent> points() {
         return points;
     }

@@ -10,7 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects the data for {@link Figures}. It stores three values per operation, and two per window of virtual time. */
+/**
+ * Collects the data for {@link Figures}. It stores the start, end and outcome of each operation. It also counts
+ * proposals and refusals in windows of {@value #WINDOW_MILLIS} ms of virtual time.
+ */
 final class FigureCounters {
 
     static final long WINDOW_MILLIS = 100;
@@ -106,10 +109,10 @@ final class FigureCounters {
         long proposed = sum(proposals, fromWindow, untilWindow);
         long refused = sum(refusals, fromWindow, untilWindow);
         int active = 0;
-        int lost = 0;
+        int unavailable = 0;
         for (int window = fromWindow; window < untilWindow; window++) {
             active += availability[0][window] ? 1 : 0;
-            lost += availability[1][window] ? 1 : 0;
+            unavailable += availability[1][window] ? 1 : 0;
         }
         long untilMicros = Math.min(untilWindow * WINDOW_MICROS, Math.max(lastMicros, 1));
         double seconds = (untilMicros - fromWindow * WINDOW_MICROS) / 1e6;
@@ -118,7 +121,7 @@ final class FigureCounters {
                 percentile(latencies, done, 99),
                 proposed == 0 ? Double.NaN : (double) refused / proposed,
                 seconds <= 0 ? Double.NaN : done / seconds,
-                active == 0 ? Double.NaN : 100.0 * (active - lost) / active);
+                active == 0 ? Double.NaN : 100.0 * (active - unavailable) / active);
     }
 
     private static double percentile(long[] sorted, int count, int percent) {
@@ -133,7 +136,10 @@ final class FigureCounters {
         return sum;
     }
 
-    /** Returns two flags per window: whether an operation was open, and whether the cluster was unavailable. */
+    /**
+     * Returns two arrays, indexed by window. Array 0 marks windows with an operation in progress, and array 1 those in
+     * which the cluster was unavailable.
+     */
     private boolean[][] availability(int windows) {
         boolean[] active = new boolean[windows];
         boolean[] waited = new boolean[windows];
@@ -150,14 +156,17 @@ final class FigureCounters {
         for (long since : invokedMicros.values()) {
             mark(since, lastMicros, active, waited);
         }
-        boolean[] lost = new boolean[windows];
+        boolean[] unavailable = new boolean[windows];
         for (int window = 0; window < windows; window++) {
-            lost[window] = waited[window] && !served[window];
+            unavailable[window] = waited[window] && !served[window];
         }
-        return new boolean[][] {active, lost};
+        return new boolean[][] {active, unavailable};
     }
 
-    /** Marks each window that an operation touches as active, and each that it spans completely as waited. */
+    /**
+     * Sets {@code active} for each window that an operation overlaps, and {@code waited} for each window that it spans
+     * completely.
+     */
     private static void mark(long since, long until, boolean[] active, boolean[] waited) {
         int first = windowOf(since);
         int last = windowOf(until);

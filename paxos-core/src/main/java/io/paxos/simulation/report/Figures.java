@@ -12,8 +12,9 @@ import java.util.List;
  * @param proposalRejectionRate {@code Rejected} messages sent per {@code Prepare} or {@code Accept} delivered; above 0
  *     if candidates competed
  * @param throughputPerSecond successful operations per second
- * @param availabilityPercent the available share of the {@value FigureCounters#WINDOW_MILLIS} ms windows with open
- *     operations. A window is unavailable if no operation succeeded, and one failed or waited throughout
+ * @param availabilityPercent the share of {@value FigureCounters#WINDOW_MILLIS} ms windows in which the cluster was
+ *     available. Only windows with operations in progress count. A window is unavailable if no operation succeeded in
+ *     it, and at least one failed or waited for the whole window
  */
 public record Figures(
         double consensusLatencyMillisP50,

@@ -3,7 +3,7 @@ package io.paxos.simulation.report;
 
 import io.paxos.simulation.trace.TraceEvent;
 
-/** Explains the marks, with checkboxes that hide them. */
+/** Writes the legend of the diagram, with checkboxes that hide each kind of symbol. */
 final class Legend {
 
     private Legend() {}

@@ -7,16 +7,16 @@ import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import org.jspecify.annotations.Nullable;
 
-/** Draws messages as arrows between the lanes. */
+/** Draws messages as arrows between lanes. A lane is the vertical line of one node in the {@link SpaceTimeDiagram}. */
 final class MessageArrows {
 
     /** Half the width of a lane, in pixels. */
-    private static final double LANE = 6;
+    private static final double LANE_HALF_WIDTH = 6;
 
     private static final double FONT_SIZE = 8.5;
-    private static final double CROSS = 3.5;
+    private static final double CROSS_RADIUS = 3.5;
     /** The maximum height of an arrow, in pixels. Longer arrows show only their end, to keep the diagram readable. */
-    private static final double LONG = 900;
+    private static final double ARROW_HEIGHT_MAX = 900;
 
     private final PageLayout page;
     private final TimeScale scale;
@@ -56,8 +56,8 @@ final class MessageArrows {
             out.leaf(
                     "path",
                     "d",
-                    "M" + n(toX) + " " + n(sentY) + " q 22 " + n((toY - sentY) / 2) + " 0 " + n(toY - sentY));
-        } else if (flight.sent() == null || toY - sentY > LONG) {
+                    "M" + px(toX) + " " + px(sentY) + " q 22 " + px((toY - sentY) / 2) + " 0 " + px(toY - sentY));
+        } else if (flight.sent() == null || toY - sentY > ARROW_HEIGHT_MAX) {
             line(toX - direction(arrival.from(), arrival.to()) * 40, toY - 8, toX, toY, true);
         } else {
             line(edge(arrival.from(), arrival.to()), sentY, toX, toY, true);
@@ -79,7 +79,7 @@ final class MessageArrows {
                 ? edge(loss.to(), loss.from())
                 : fromX + direction(loss.from(), loss.to()) * 0.4 * page.laneDistance();
         double toY = reached ? y : y + 5;
-        if (flight.sent() == null || toY - sentY > LONG) {
+        if (flight.sent() == null || toY - sentY > ARROW_HEIGHT_MAX) {
             fromX = toX - direction(loss.from(), loss.to()) * 40;
             sentY = toY - 8;
         }
@@ -89,8 +89,8 @@ final class MessageArrows {
                 "class",
                 "cross",
                 "d",
-                "M" + n(toX - CROSS) + " " + n(toY - CROSS) + " l 7 7 M" + n(toX + CROSS) + " " + n(toY - CROSS)
-                        + " l -7 7");
+                "M" + px(toX - CROSS_RADIUS) + " " + px(toY - CROSS_RADIUS) + " l 7 7 M" + px(toX + CROSS_RADIUS) + " "
+                        + px(toY - CROSS_RADIUS) + " l -7 7");
         out.close();
     }
 
@@ -114,7 +114,7 @@ final class MessageArrows {
                 "class",
                 hasHead ? "line head" : "line",
                 "d",
-                "M" + n(x1) + " " + n(y1) + " L" + n(x2) + " " + n(y2));
+                "M" + px(x1) + " " + px(y1) + " L" + px(x2) + " " + px(y2));
     }
 
     private void label(Message message, NodeId from, NodeId to, double fromY, double toY) {
@@ -124,13 +124,13 @@ final class MessageArrows {
         }
         double direction = direction(from, to);
         double x = edge(from, to) + direction * 5;
-        double share = 5 / Math.max(1, Math.abs(page.lane(to) - page.lane(from)) - 2 * LANE);
+        double share = 5 / Math.max(1, Math.abs(page.lane(to) - page.lane(from)) - 2 * LANE_HALF_WIDTH);
         double y = fromY + share * (toY - fromY) - 1.5;
         double width = LabelLayout.widthOf(text, FONT_SIZE);
         if (!labels.tryPlace(direction > 0 ? x : x - width, width, y)) {
             return; // the tooltip has the same information
         }
-        out.element("text", text, "x", n(x), "y", n(y), "text-anchor", direction > 0 ? "start" : "end");
+        out.element("text", text, "x", px(x), "y", px(y), "text-anchor", direction > 0 ? "start" : "end");
     }
 
     private double sentY(TraceEvent.@Nullable MessageSent sent, long otherwise) {
@@ -138,14 +138,14 @@ final class MessageArrows {
     }
 
     private double edge(NodeId at, NodeId towards) {
-        return page.lane(at) + direction(at, towards) * LANE;
+        return page.lane(at) + direction(at, towards) * LANE_HALF_WIDTH;
     }
 
     private double direction(NodeId from, NodeId to) {
         return page.lane(to) >= page.lane(from) ? 1 : -1;
     }
 
-    private static String n(double value) {
+    private static String px(double value) {
         return Markup.number(value);
     }
 }

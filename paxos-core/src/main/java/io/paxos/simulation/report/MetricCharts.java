@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** Charts the four figures over the whole run, and shades the period that the diagram shows. */
+/**
+ * Charts latency, rejection rate, throughput and availability over the whole run. Each chart shades the period that the
+ * {@link SpaceTimeDiagram} shows.
+ */
 final class MetricCharts {
 
     private static final int POINTS_MAX = 120;
@@ -49,18 +52,18 @@ final class MetricCharts {
     }
 
     private void chart(Markup out, String title, double fixedMax, List<Line> lines) {
-        double most = fixedMax;
-        if (Double.isNaN(most)) {
-            most = 0;
+        double axisMax = fixedMax;
+        if (Double.isNaN(axisMax)) {
+            axisMax = 0;
             for (Line line : lines) {
                 for (FigureCounters.Point point : points) {
                     double value = line.value.applyAsDouble(point.figures());
-                    most = Double.isNaN(value) ? most : Math.max(most, value);
+                    axisMax = Double.isNaN(value) ? axisMax : Math.max(axisMax, value);
                 }
             }
-            most = roundedUp(most);
+            axisMax = roundedUp(axisMax);
         }
-        String box = "0 0 " + n(WIDTH) + " " + n(HEIGHT);
+        String box = "0 0 " + px(WIDTH) + " " + px(HEIGHT);
         out.open(
                 "svg",
                 "xmlns",
@@ -68,27 +71,27 @@ final class MetricCharts {
                 "class",
                 "curve",
                 "width",
-                n(WIDTH),
+                px(WIDTH),
                 "height",
-                n(HEIGHT),
+                px(HEIGHT),
                 "viewBox",
                 box);
-        out.element("text", title, "class", "title", "x", n(LEFT), "y", "13");
-        frame(out, most);
+        out.element("text", title, "class", "title", "x", px(LEFT), "y", "13");
+        frame(out, axisMax);
         double legend = RIGHT;
         for (Line line : lines) {
             out.open("g", "stroke", line.colour, "fill", line.colour);
-            for (String path : paths(line, most)) {
+            for (String path : paths(line, axisMax)) {
                 out.leaf("path", "class", "plot", "d", path);
             }
-            out.element("text", line.name, "x", n(legend), "y", "13", "text-anchor", "end", "stroke", "none");
+            out.element("text", line.name, "x", px(legend), "y", "13", "text-anchor", "end", "stroke", "none");
             legend -= 30;
             out.close();
         }
         out.close().newLine();
     }
 
-    private void frame(Markup out, double most) {
+    private void frame(Markup out, double axisMax) {
         double from = x(drawn.firstMicros());
         double until = x(drawn.lastMicros());
         out.leaf(
@@ -96,27 +99,27 @@ final class MetricCharts {
                 "class",
                 "drawn",
                 "x",
-                n(from),
+                px(from),
                 "y",
-                n(TOP),
+                px(TOP),
                 "width",
-                n(Math.max(1, until - from)),
+                px(Math.max(1, until - from)),
                 "height",
-                n(BOTTOM - TOP));
+                px(BOTTOM - TOP));
         for (int i = 0; i <= 2; i++) {
             double y = BOTTOM - i * (BOTTOM - TOP) / 2;
-            out.leaf("path", "class", "grid", "d", "M" + n(LEFT) + " " + n(y) + " H" + n(RIGHT));
-            out.element("text", label(most * i / 2), "class", "axis", "x", n(LEFT - 5), "y", n(y + 3.5));
+            out.leaf("path", "class", "grid", "d", "M" + px(LEFT) + " " + px(y) + " H" + px(RIGHT));
+            out.element("text", label(axisMax * i / 2), "class", "axis", "x", px(LEFT - 5), "y", px(y + 3.5));
         }
         long step = Math.max(1, Math.round(roundedUp(lastMicros / 6.5e6) * 1e6));
         for (long micros = 0; micros <= lastMicros; micros += step) {
             String text = label(micros / 1e6) + " s";
-            out.element("text", text, "x", n(x(micros)), "y", n(HEIGHT - 6), "text-anchor", "middle");
+            out.element("text", text, "x", px(x(micros)), "y", px(HEIGHT - 6), "text-anchor", "middle");
         }
     }
 
     /** Returns one path per period that has values, so that gaps stay visible. */
-    private List<String> paths(Line line, double most) {
+    private List<String> paths(Line line, double axisMax) {
         List<String> paths = new ArrayList<>();
         StringBuilder path = new StringBuilder();
         for (FigureCounters.Point point : points) {
@@ -126,13 +129,13 @@ final class MetricCharts {
                 path = new StringBuilder();
                 continue;
             }
-            String y = n(BOTTOM - (BOTTOM - TOP) * Math.min(1, value / most));
+            String y = px(BOTTOM - (BOTTOM - TOP) * Math.min(1, value / axisMax));
             long until = Math.min(point.untilMicros(), lastMicros);
             path.append(path.isEmpty() ? "M" : " L")
-                    .append(n(x(point.fromMicros())))
+                    .append(px(x(point.fromMicros())))
                     .append(' ')
                     .append(y);
-            path.append(" H").append(n(x(until)));
+            path.append(" H").append(px(x(until)));
         }
         add(paths, path);
         return paths;
@@ -169,7 +172,7 @@ final class MetricCharts {
         return text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
     }
 
-    private static String n(double value) {
+    private static String px(double value) {
         return Markup.number(value);
     }
 }

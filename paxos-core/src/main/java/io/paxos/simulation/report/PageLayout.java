@@ -23,6 +23,7 @@ final class PageLayout {
         this.columns = columns;
     }
 
+    /** Returns the x coordinate of the node's vertical line. */
     double lane(NodeId node) {
         return FIRST_LANE + laneDistance * nodes.indexOf(node);
     }
@@ -31,6 +32,7 @@ final class PageLayout {
         return laneDistance;
     }
 
+    /** Returns the x coordinate of the column that shows chosen (committed) slots. */
     double chosen() {
         return CHOSEN;
     }

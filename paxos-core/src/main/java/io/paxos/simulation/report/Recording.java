@@ -102,7 +102,7 @@ public final class Recording implements Property {
     /** Keeps the discarded events that are still in effect. */
     private static final class CarriedOverEvents {
 
-        private final Map<String, TraceEvent> once = new LinkedHashMap<>();
+        private final Map<String, TraceEvent> phaseEvents = new LinkedHashMap<>();
         private final Map<NodeId, TraceEvent> processes = new TreeMap<>();
         private final Map<NodeId, TraceEvent> leaders = new TreeMap<>();
         private final Map<NodeId, TraceEvent> pauses = new TreeMap<>();
@@ -112,7 +112,7 @@ public final class Recording implements Property {
 
         void absorb(TraceEvent event) {
             if (event instanceof TraceEvent.RunBegan || event instanceof TraceEvent.FaultsEnded) {
-                once.put(event.kind().name(), event);
+                phaseEvents.put(event.kind().name(), event);
             } else if (event instanceof TraceEvent.Started started) {
                 process(started.member().node(), started);
             } else if (event instanceof TraceEvent.Crashed crashed) {
@@ -158,7 +158,7 @@ public final class Recording implements Property {
         }
 
         List<TraceEvent> events() {
-            List<TraceEvent> events = new ArrayList<>(once.values());
+            List<TraceEvent> events = new ArrayList<>(phaseEvents.values());
             events.addAll(processes.values());
             events.addAll(leaders.values());
             events.addAll(pauses.values());

@@ -236,10 +236,10 @@ public final class RunReport {
         }
         out.open("div", "id", "legend");
         String family = "";
-        List<MessageStyle> looks = new ArrayList<>(counts.keySet());
-        List<String> families = looks.stream().map(MessageStyle::family).toList();
-        looks.sort(Comparator.comparingInt(style -> families.indexOf(style.family())));
-        for (MessageStyle style : looks) {
+        List<MessageStyle> styles = new ArrayList<>(counts.keySet());
+        List<String> families = styles.stream().map(MessageStyle::family).toList();
+        styles.sort(Comparator.comparingInt(style -> families.indexOf(style.family())));
+        for (MessageStyle style : styles) {
             if (!style.family().equals(family)) {
                 out.raw(family.isEmpty() ? "" : "</span>").raw("<span class=\"family\">");
                 family = style.family();

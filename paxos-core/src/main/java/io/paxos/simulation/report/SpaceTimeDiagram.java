@@ -49,10 +49,10 @@ final class SpaceTimeDiagram {
     /** Returns the column headings, which stay visible during scrolling. */
     String header() {
         Markup head = new Markup();
-        head.open("svg", "xmlns", "http://www.w3.org/2000/svg", "width", n(page.width()), "height", "26");
+        head.open("svg", "xmlns", "http://www.w3.org/2000/svg", "width", px(page.width()), "height", "26");
         head.element(
-                "text", "virtual ms", "class", "col", "x", n(PageLayout.AXIS - 8), "y", "17", "text-anchor", "end");
-        head.element("text", "chosen", "class", "col", "x", n(page.chosen()), "y", "17", "text-anchor", "middle");
+                "text", "virtual ms", "class", "col", "x", px(PageLayout.AXIS - 8), "y", "17", "text-anchor", "end");
+        head.element("text", "chosen", "class", "col", "x", px(page.chosen()), "y", "17", "text-anchor", "middle");
         for (NodeId node : timeline.nodes()) {
             head.element(
                     "text",
@@ -60,7 +60,7 @@ final class SpaceTimeDiagram {
                     "class",
                     "node",
                     "x",
-                    n(page.lane(node)),
+                    px(page.lane(node)),
                     "y",
                     "18",
                     "text-anchor",
@@ -85,15 +85,15 @@ final class SpaceTimeDiagram {
                 "id",
                 "diagram",
                 "width",
-                n(page.width()),
+                px(page.width()),
                 "height",
-                n(height),
+                px(height),
                 "viewBox",
-                "0 0 " + n(page.width()) + " " + n(height));
+                "0 0 " + px(page.width()) + " " + px(height));
         arrowHeads();
         axis();
         timeline.partitions().forEach(this::partition);
-        lostLanes();
+        dottedLanes();
         timeline.processes().forEach(this::process);
         timeline.leaderships().forEach(this::leadership);
         MessageArrows arrows = new MessageArrows(page, scale, labels, out);
@@ -152,17 +152,17 @@ final class SpaceTimeDiagram {
 
     private void axis() {
         for (long tick : scale.ticks(46)) {
-            String y = n(scale.y(tick));
-            out.leaf("path", "class", "grid", "d", "M" + n(PageLayout.AXIS) + " " + y + " H" + n(page.width()));
+            String y = px(scale.y(tick));
+            out.leaf("path", "class", "grid", "d", "M" + px(PageLayout.AXIS) + " " + y + " H" + px(page.width()));
             out.element(
                     "text",
                     Markup.millis(tick),
                     "class",
                     "axis",
                     "x",
-                    n(PageLayout.AXIS - 6),
+                    px(PageLayout.AXIS - 6),
                     "y",
-                    n(scale.y(tick) + 3.5));
+                    px(scale.y(tick) + 3.5));
         }
         out.newLine();
     }
@@ -187,17 +187,17 @@ final class SpaceTimeDiagram {
         out.leaf(
                 "rect",
                 "x",
-                n(left + 8),
+                px(left + 8),
                 "y",
-                n(top),
+                px(top),
                 "width",
-                n(Math.max(4, right - left - 16)),
+                px(Math.max(4, right - left - 16)),
                 "height",
-                n(Math.max(2, bottom - top)));
+                px(Math.max(2, bottom - top)));
         String text = "✂ " + partition.began().shape();
         double width = LabelLayout.widthOf(text, 9);
         if (bottom - top > 12 && labels.tryPlace((left + right - width) / 2, width, top + 9)) {
-            out.element("text", text, "x", n((left + right) / 2), "y", n(top + 9), "text-anchor", "middle");
+            out.element("text", text, "x", px((left + right) / 2), "y", px(top + 9), "text-anchor", "middle");
         }
         out.close().newLine();
     }
@@ -206,14 +206,14 @@ final class SpaceTimeDiagram {
         double x = page.lane(process.node());
         double top = scale.y(process.fromMicros());
         double bottom = scale.y(process.untilMicros());
-        out.leaf("path", "class", "lane", "d", "M" + n(x) + " " + n(top) + " V" + n(bottom));
+        out.leaf("path", "class", "lane", "d", "M" + px(x) + " " + px(top) + " V" + px(bottom));
     }
 
     /** Draws dotted lanes, which remain visible while a node is down. */
-    private void lostLanes() {
+    private void dottedLanes() {
         for (NodeId node : timeline.nodes()) {
-            String x = n(page.lane(node));
-            out.leaf("path", "class", "gap", "d", "M" + x + " " + n(PageLayout.TOP) + " V" + n(scale.bottom()));
+            String x = px(page.lane(node));
+            out.leaf("path", "class", "gap", "d", "M" + x + " " + px(PageLayout.TOP) + " V" + px(scale.bottom()));
         }
         out.newLine();
     }
@@ -232,13 +232,13 @@ final class SpaceTimeDiagram {
         out.leaf(
                 "rect",
                 "x",
-                n(x - half),
+                px(x - half),
                 "y",
-                n(top),
+                px(top),
                 "width",
-                n(2 * half),
+                px(2 * half),
                 "height",
-                n(Math.max(1.5, bottom - top)),
+                px(Math.max(1.5, bottom - top)),
                 "fill",
                 colour);
         out.close().newLine();
@@ -247,14 +247,14 @@ final class SpaceTimeDiagram {
     /** Labels the start of a leadership. */
     private void leaderLabel(EventTimeline.LeadershipSpan leadership, Markup foreground) {
         if (leadership.leadsHere()) {
-            String x = n(page.lane(leadership.node()));
+            String x = px(page.lane(leadership.node()));
             String text = "leads " + leadership.ballot();
             String colour = colours.getOrDefault(leadership.ballot(), "#999");
             double width = LabelLayout.widthOf(text, 10);
             double baseline =
                     labels.place(page.lane(leadership.node()) - width / 2, width, scale.y(leadership.fromMicros()) - 3);
             foreground.open("g", "class", "leads", "data-k", "leadership", "fill", colour);
-            foreground.element("text", text, "x", x, "y", n(baseline), "text-anchor", "middle");
+            foreground.element("text", text, "x", x, "y", px(baseline), "text-anchor", "middle");
             foreground.close();
         }
     }
@@ -272,12 +272,12 @@ final class SpaceTimeDiagram {
         String text = "✖ " + violation.property();
         double baseline = labels.place(PageLayout.AXIS + 4, LabelLayout.widthOf(text, 12), y + LabelLayout.LINE_HEIGHT);
         foreground.open("g", "class", "violation", "data-h", violation.toString());
-        foreground.leaf("path", "d", "M" + n(PageLayout.AXIS) + " " + n(y) + " H" + n(page.width()));
-        foreground.element("text", text, "x", n(PageLayout.AXIS + 4), "y", n(baseline));
+        foreground.leaf("path", "d", "M" + px(PageLayout.AXIS) + " " + px(y) + " H" + px(page.width()));
+        foreground.element("text", text, "x", px(PageLayout.AXIS + 4), "y", px(baseline));
         foreground.close();
     }
 
-    private static String n(double value) {
+    private static String px(double value) {
         return Markup.number(value);
     }
 }

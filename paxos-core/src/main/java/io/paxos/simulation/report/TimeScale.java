@@ -16,7 +16,7 @@ final class TimeScale {
 
     private static final double STEP_MIN = 2.6;
     private static final double STEP_MAX = 30;
-    private static final double STEP_OF_A_MILLI = 8;
+    private static final double STEP_FOR_ONE_MILLISECOND = 8;
 
     private final NavigableMap<Long, Double> heights = new TreeMap<>();
     private final double height;
@@ -32,7 +32,7 @@ final class TimeScale {
             if (previous != null) {
                 double millis = (time - previous) / 1_000.0;
                 double stepMin = labeled.contains(previous) ? LabelLayout.LINE_HEIGHT : STEP_MIN;
-                y += Math.max(stepMin, Math.min(STEP_MAX, STEP_OF_A_MILLI * Math.sqrt(millis)));
+                y += Math.max(stepMin, Math.min(STEP_MAX, STEP_FOR_ONE_MILLISECOND * Math.sqrt(millis)));
             }
             heights.put(time, y);
             previous = time;

@@ -74,7 +74,7 @@ final class Tooltips {
                     .append("  #")
                     .append(arrival.id());
             text.append(flight.isCopy() ? "  (another copy)" : "").append('\n');
-            text.append(left(sent)).append("arrived ").append(at(arrival));
+            text.append(describeDeparture(sent)).append("arrived ").append(at(arrival));
             text.append('\n').append(MessageStyle.fields(arrival.message()));
         } else if (end instanceof TraceEvent.MessageDropped loss) {
             text.append(loss.from())
@@ -83,7 +83,7 @@ final class Tooltips {
                     .append("  #")
                     .append(loss.id());
             text.append("  LOST: ").append(reason(loss.loss())).append('\n');
-            text.append(left(sent)).append("lost ").append(at(loss));
+            text.append(describeDeparture(sent)).append("lost ").append(at(loss));
             text.append('\n').append(MessageStyle.fields(loss.message()));
         } else if (sent != null) {
             text.append(sent.from())
@@ -91,13 +91,15 @@ final class Tooltips {
                     .append(sent.to())
                     .append("  #")
                     .append(sent.id());
-            text.append("  still in flight at the end\n").append(left(sent)).append('\n');
+            text.append("  still in flight at the end\n")
+                    .append(describeDeparture(sent))
+                    .append('\n');
             text.append(MessageStyle.fields(sent.message()));
         }
         return text.toString();
     }
 
-    private static String left(TraceEvent.@org.jspecify.annotations.Nullable MessageSent sent) {
+    private static String describeDeparture(TraceEvent.@org.jspecify.annotations.Nullable MessageSent sent) {
         return sent == null ? "" : "left " + at(sent) + ", " + sent.bytes() + " bytes, ";
     }
 
@@ -109,18 +111,18 @@ final class Tooltips {
     }
 
     static String of(EventTimeline.Request request) {
-        TraceEvent.ClientInvoked asked = request.invoked();
+        TraceEvent.ClientInvoked invoked = request.invoked();
         TraceEvent.ClientAnswered answered = request.answered();
-        StringBuilder text = new StringBuilder("operation ").append(asked.operation());
-        text.append(" of client ").append(asked.client()).append(" at ").append(asked.node());
-        text.append('\n').append(MessageStyle.clipped(String.valueOf(asked.input())));
-        text.append("\nasked ").append(at(asked));
-        if (request.took() != null) {
+        StringBuilder text = new StringBuilder("operation ").append(invoked.operation());
+        text.append(" of client ").append(invoked.client()).append(" at ").append(invoked.node());
+        text.append('\n').append(MessageStyle.clipped(String.valueOf(invoked.input())));
+        text.append("\nasked ").append(at(invoked));
+        if (request.execution() != null) {
             text.append("\ntook effect ")
-                    .append(at(request.took()))
+                    .append(at(request.execution()))
                     .append(" at ")
-                    .append(request.took().node());
-            text.append(" in slot ").append(request.took().position().slot());
+                    .append(request.execution().node());
+            text.append(" in slot ").append(request.execution().position().slot());
         }
         if (answered == null) {
             text.append("\nstill open at the end");

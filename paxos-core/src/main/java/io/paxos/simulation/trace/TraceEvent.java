@@ -63,8 +63,8 @@ public sealed interface TraceEvent {
     /**
      * The run began.
      *
-     * @param membership the founding membership, which governs every slot
-     * @param electionTimeoutMaxMillis the unit of the liveness deadlines
+     * @param membership the initial membership, which does not change during the run
+     * @param electionTimeoutMaxMillis the longest election timeout; deadlines for progress are multiples of it
      * @param bounds the configured limits of the nodes
      */
     record RunBegan(long atMicros, Membership membership, long electionTimeoutMaxMillis, Bounds bounds)
@@ -78,7 +78,7 @@ public sealed interface TraceEvent {
     /**
      * The limits of each node.
      *
-     * @param inFlightSlotsMax open slots at a leader
+     * @param inFlightSlotsMax slots that a leader has proposed but not yet committed
      * @param pendingBytesMax bytes of commands that wait at a leader
      * @param submittedCommandsMax unanswered commands of local callers
      * @param submittedBytesMax bytes of those commands
@@ -318,7 +318,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** The durable votes for a proposal reached a phase-2 quorum. */
+    /** The durable votes for a proposal reached a phase-2 quorum, so it is chosen (committed). */
     record Chosen(long atMicros, Proposal proposal) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -329,7 +329,7 @@ public sealed interface TraceEvent {
     /**
      * A node passed a chosen slot to its state machine.
      *
-     * @param boot the node's boot number
+     * @param boot counts the starts of the node with its current directory
      * @param chain a hash of all slots up to this one
      */
     record Applied(long atMicros, NodeId node, long boot, Proposal proposal, long chain) implements TraceEvent {
@@ -342,7 +342,7 @@ public sealed interface TraceEvent {
     /**
      * A client's operation took effect in a node's state machine.
      *
-     * @param boot the node's boot number
+     * @param boot counts the starts of the node with its current directory
      * @param operation its number in the run
      * @param position its position in the log
      * @param resultChecksum the checksum of its result
@@ -358,7 +358,7 @@ public sealed interface TraceEvent {
     /**
      * A node restored a snapshot, at its start or to catch up.
      *
-     * @param boot the node's boot number
+     * @param boot counts the starts of the node with its current directory
      * @param slot the last slot in the snapshot
      * @param chain the value of {@link Applied#chain} at that slot
      */
@@ -416,7 +416,7 @@ public sealed interface TraceEvent {
     }
 
     /**
-     * A client assigned a sequence number to an operation. All retries carry that number.
+     * A node forwarded a remote client's operation for the first time. All retries carry the same sequence number.
      *
      * @param session the client's session
      * @param sequence at least 2, because 1 opens the session

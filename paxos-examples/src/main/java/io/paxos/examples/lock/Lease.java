@@ -5,9 +5,9 @@ package io.paxos.examples.lock;
  * A granted lock.
  *
  * @param name the name of the lock
- * @param token send it with every action under the lock
- * @param endNanos the estimated end by {@link System#nanoTime}, counted from before the request. A paused process can
- *     still act after it, so only the token is safe
+ * @param token the fencing token, which the holder sends with every write to the protected resource
+ * @param endNanos the estimated end of the lease by {@link System#nanoTime}, counted from just before the request. A
+ *     process can pause after checking this time, so the resource must check the token too
  */
 public record Lease(String name, FencingToken token, long endNanos) {
 

@@ -76,7 +76,8 @@ public final class LockClient implements AutoCloseable {
 
     /** Polls with queries until the lock may be free. Returns false at the deadline. */
     private boolean awaitFree(String name, LockAnswer holder, long deadlineNanos) throws InterruptedException {
-        // Agreed time advances only with commands, so the local clock estimates the end of the lease.
+        // The cluster's clock advances only with commands, so queries may never show the lease as expired. Estimate its
+        // end with the local clock.
         long leftMillis = holder.leftMillis();
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(leftMillis);
         while (System.nanoTime() - deadlineNanos < 0) {
@@ -129,7 +130,10 @@ public final class LockClient implements AutoCloseable {
         }
     }
 
-    /** Returns the holder through the log. Unlike a query, this advances agreed time, so the lease is current. */
+    /**
+     * Reads the holder with a command. Unlike a query, a command advances the cluster's clock, so an expired lease
+     * shows as free.
+     */
     LockAnswer currentHolder(String name) throws InterruptedException {
         return execute(LockCommand.look(name).encode());
     }

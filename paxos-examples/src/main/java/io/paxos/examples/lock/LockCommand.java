@@ -34,7 +34,10 @@ record LockCommand(Kind kind, String name, String owner, long leaseMillis, Fenci
         ACQUIRE(1),
         RENEW(2),
         RELEASE(3),
-        /** Reads the holder. Usually a query; as a command, it also advances agreed time. */
+        /**
+         * Reads the holder. It is usually sent as a query. As a command, it also advances the clock by which leases
+         * expire.
+         */
         LOOK(4);
 
         private final byte code;

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated state of the lock service. Locks are not reentrant.
  *
- * <p>A lease expires when agreed time passes its end, and the next request can then acquire the lock. Agreed time is
- * not a time of day, so answers contain only durations. It advances only with commands, so a query of an idle service
- * can show an expired lease.
+ * <p>Leases use agreed time ({@link Entry#agreedTimeMillis}), a clock that is stored in the log and is therefore equal
+ * on all nodes. When it passes the end of a lease, the next request can acquire the lock. Agreed time is not a time of
+ * day, so answers contain only durations. It advances only with commands, so a query of an idle service can show an
+ * expired lease.
  */
 public final class LockTable implements StateMachine {
 
@@ -48,7 +49,7 @@ public final class LockTable implements StateMachine {
             answer = execute(
                     command,
                     new FencingToken(entry.position().slot(), entry.position().index()));
-        } catch (IllegalArgumentException noCommand) {
+        } catch (IllegalArgumentException malformed) {
             answer = LockAnswer.withoutHolder(LockAnswer.Kind.NO_COMMAND);
         }
         return answer.encode();
@@ -59,23 +60,23 @@ public final class LockTable implements StateMachine {
         LockAnswer answer;
         try {
             answer = look(LockCommand.decode(query).name());
-        } catch (IllegalArgumentException noCommand) {
+        } catch (IllegalArgumentException malformed) {
             answer = LockAnswer.withoutHolder(LockAnswer.Kind.NO_COMMAND);
         }
         return answer.encode();
     }
 
-    private LockAnswer execute(LockCommand command, FencingToken fresh) {
+    private LockAnswer execute(LockCommand command, FencingToken newToken) {
         return switch (command.kind()) {
-            case ACQUIRE -> acquire(command, fresh);
+            case ACQUIRE -> acquire(command, newToken);
             case RENEW -> renew(command);
             case RELEASE -> release(command);
             case LOOK -> look(command.name());
         };
     }
 
-    private LockAnswer acquire(LockCommand command, FencingToken fresh) {
-        Held held = inForce(command.name());
+    private LockAnswer acquire(LockCommand command, FencingToken newToken) {
+        Held held = unexpiredLock(command.name());
         if (held != null) {
             return answer(LockAnswer.Kind.HELD, held);
         }
@@ -85,11 +86,11 @@ public final class LockTable implements StateMachine {
                 return LockAnswer.withoutHolder(LockAnswer.Kind.FULL);
             }
         }
-        return grant(command, new Held(command.owner(), fresh, nowMillis + command.leaseMillis()));
+        return grant(command, new Held(command.owner(), newToken, nowMillis + command.leaseMillis()));
     }
 
     private LockAnswer renew(LockCommand command) {
-        Held held = inForce(command.name());
+        Held held = unexpiredLock(command.name());
         if (held == null || !held.token.equals(command.token())) {
             return LockAnswer.withoutHolder(LockAnswer.Kind.NOT_HELD);
         }
@@ -102,7 +103,7 @@ public final class LockTable implements StateMachine {
     }
 
     private LockAnswer release(LockCommand command) {
-        Held held = inForce(command.name());
+        Held held = unexpiredLock(command.name());
         if (held == null || !held.token.equals(command.token())) {
             return LockAnswer.withoutHolder(LockAnswer.Kind.NOT_HELD);
         }
@@ -111,7 +112,7 @@ public final class LockTable implements StateMachine {
     }
 
     private LockAnswer look(String name) {
-        Held held = inForce(name);
+        Held held = unexpiredLock(name);
         return held == null ? LockAnswer.withoutHolder(LockAnswer.Kind.NOT_HELD) : answer(LockAnswer.Kind.HELD, held);
     }
 
@@ -119,7 +120,7 @@ public final class LockTable implements StateMachine {
         return new LockAnswer(kind, held.owner, held.token, held.endMillis - nowMillis);
     }
 
-    private @Nullable Held inForce(String name) {
+    private @Nullable Held unexpiredLock(String name) {
         Held held = locks.get(name);
         return held == null || held.endMillis < nowMillis ? null : held;
     }

@@ -31,7 +31,7 @@ final class ReleaseCommand implements Callable<Integer> {
     @Mixin
     private Servers servers = new Servers();
 
-    /** Accepted with a warning, because a refusal would leave the lock of an existing script held. */
+    /** Ignored with a warning. If the flag were rejected, scripts that pass it would fail to release their locks. */
     @Option(names = "--owner", hidden = true)
     private @Nullable String owner;
 

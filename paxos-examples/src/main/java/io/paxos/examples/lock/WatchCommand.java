@@ -52,7 +52,7 @@ final class WatchCommand implements Callable<Integer> {
         long lines = 0;
         try (LockClient client = servers.connect()) {
             while (changes == 0 || lines < changes) {
-                String now = shown(client);
+                String now = describeHolder(client);
                 if (!now.equals(last)) {
                     out.println(now);
                     out.flush();
@@ -68,7 +68,7 @@ final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    private String shown(LockClient client) throws InterruptedException {
+    private String describeHolder(LockClient client) throws InterruptedException {
         try {
             LockAnswer holder = holder(client);
             return holder.kind() == LockAnswer.Kind.HELD
@@ -80,8 +80,9 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     /**
-     * Agreed time advances only with commands, so a query of an idle service shows an expired lease indefinitely. One
-     * command therefore confirms each new grant, and another one follows when its lease should have ended.
+     * Returns the current holder. The cluster's clock advances only with commands, so a query of an idle service shows
+     * an expired lease indefinitely. This method therefore repeats the read as a command when it sees a new token, and
+     * when the lease should have ended.
      */
     private LockAnswer holder(LockClient client) throws InterruptedException {
         LockAnswer holder = client.holder(name);

@@ -28,17 +28,17 @@ final class ManySeeds {
     private final Simulation<?, ?, ?> simulation;
     private final SimulationOptions options;
     private final Output output;
-    private final long first;
+    private final long firstSeed;
     private final long count;
     private final int threads;
 
     private final AtomicLong finished = new AtomicLong();
     private final Object lock = new Object();
     private final TreeSet<Long> running = new TreeSet<>();
-    private long next;
-    private long lowestFailure = Long.MAX_VALUE;
+    private long nextOffset;
+    private long lowestFailedOffset = Long.MAX_VALUE;
     private @Nullable SimulationResult failure;
-    private @Nullable Throwable broken;
+    private @Nullable Throwable failureCause;
     private final List<Long> undecided = new ArrayList<>();
 
     ManySeeds(
@@ -46,14 +46,14 @@ final class ManySeeds {
             Simulation<?, ?, ?> simulation,
             SimulationOptions options,
             Output output,
-            long first,
+            long firstSeed,
             long count,
             int threads) {
         this.flags = flags;
         this.simulation = simulation.with(options);
         this.options = options;
         this.output = output;
-        this.first = first;
+        this.firstSeed = firstSeed;
         this.count = count;
         this.threads = threads;
     }
@@ -67,16 +67,21 @@ final class ManySeeds {
         }
     }
 
-    /** Describes the seeds that have finished without a gap, and how to continue. Any thread may call it. */
+    /**
+     * Describes the failure, if there is one. Otherwise describes the seeds below the first unfinished one, and how to
+     * continue from there. Any thread may call it.
+     */
     String resultSoFar() {
         synchronized (lock) {
-            if (lowestFailure != Long.MAX_VALUE) {
-                long seed = first + lowestFailure;
+            if (lowestFailedOffset != Long.MAX_VALUE) {
+                long seed = firstSeed + lowestFailedOffset;
                 return "seed " + seed + " " + describeFailure() + " | replay: " + flags.replayLine(seed, options);
             }
-            long done = running.isEmpty() ? next : running.first();
-            return done + " of " + count + " seeds from " + first + ": " + (done == 0 ? "no result yet" : verdict())
-                    + (done == count ? "" : "; continue with --from " + (first + done) + " --seeds " + (count - done));
+            long done = running.isEmpty() ? nextOffset : running.first();
+            return done + " of " + count + " seeds from " + firstSeed + ": " + (done == 0 ? "no result yet" : verdict())
+                    + (done == count
+                            ? ""
+                            : "; continue with --from " + (firstSeed + done) + " --seeds " + (count - done));
         }
     }
 
@@ -86,7 +91,7 @@ final class ManySeeds {
 
     private String describeFailure() {
         Judges.Violation violation = failure == null ? null : failure.violation();
-        return violation == null ? "ends with " + broken : "violates " + violation.property();
+        return violation == null ? "ends with " + failureCause : "violates " + violation.property();
     }
 
     private Finding runSeeds() throws InterruptedException {
@@ -113,12 +118,12 @@ final class ManySeeds {
             }
         }
         // The workers have ended. Holding the lock during the reduction would delay the answer to Ctrl-C.
-        if (lowestFailure != Long.MAX_VALUE) {
+        if (lowestFailedOffset != Long.MAX_VALUE) {
             reportFailure();
             return Finding.VIOLATION;
         }
         output.out()
-                .println(count + " seeds from " + first + ": " + verdict() + "; "
+                .println(count + " seeds from " + firstSeed + ": " + verdict() + "; "
                         + rate(count, System.nanoTime() - began) + " on " + threads
                         + (threads == 1 ? " thread" : " threads"));
         output.out().flush();
@@ -129,14 +134,14 @@ final class ManySeeds {
         while (true) {
             long offset;
             synchronized (lock) {
-                if (next >= count || next > lowestFailure) {
+                if (nextOffset >= count || nextOffset > lowestFailedOffset) {
                     return;
                 }
-                offset = next++;
+                offset = nextOffset++;
                 running.add(offset);
             }
             try {
-                SimulationResult result = simulation.run(first + offset);
+                SimulationResult result = simulation.run(firstSeed + offset);
                 if (result.isUndecided()) {
                     undecided(offset, result);
                 } else if (!result.isGood()) {
@@ -153,23 +158,23 @@ final class ManySeeds {
         }
     }
 
-    /** Reports an undecided seed. The search continues, and ends with another exit code. */
+    /** Reports a seed whose linearizability check reached its limit. The search continues with the other seeds. */
     private void undecided(long offset, SimulationResult result) {
         synchronized (lock) {
-            undecided.add(first + offset);
+            undecided.add(firstSeed + offset);
             output.out()
-                    .println("seed " + (first + offset) + " is undecided: " + result.undecided() + " | replay: "
-                            + flags.replayLine(first + offset, options));
+                    .println("seed " + (firstSeed + offset) + " is undecided: " + result.undecided() + " | replay: "
+                            + flags.replayLine(firstSeed + offset, options));
             output.out().flush();
         }
     }
 
     private void failed(long offset, @Nullable SimulationResult result, @Nullable Throwable thrown) {
         synchronized (lock) {
-            if (offset < lowestFailure) {
-                lowestFailure = offset;
+            if (offset < lowestFailedOffset) {
+                lowestFailedOffset = offset;
                 failure = result;
-                broken = thrown;
+                failureCause = thrown;
             }
         }
     }

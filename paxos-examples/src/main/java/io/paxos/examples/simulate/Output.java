@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param err receives progress
  * @param file the requested report, or null
  * @param eventsMax the maximum number of events in a report
- * @param part the part to draw, or null to let the verdict decide
+ * @param part the part of the run to draw; null draws the beginning of a good run, and otherwise the end
  */
 record Output(PrintWriter out, PrintWriter err, @Nullable Path file, int eventsMax, RunReport.@Nullable Part part) {
 

@@ -130,13 +130,13 @@ final class RunOptions {
                 }
                 options = options.withCheckStepsMax(checkSteps);
             }
-            return options.withLoad(load(options.operations(), millis), millis);
+            return options.withLoad(operationCount(options.operations(), millis), millis);
         } catch (IllegalArgumentException e) {
             throw new BadFlagException(e.getMessage());
         }
     }
 
-    private int load(int otherwise, long millis) throws BadFlagException {
+    private int operationCount(int defaultCount, long millis) throws BadFlagException {
         if (rate != null && operations != null) {
             throw new BadFlagException("--rate and --operations: use only one of them");
         }
@@ -154,21 +154,21 @@ final class RunOptions {
         if (operations != null && (operations < 1 || operations > 1_000_000)) {
             throw new BadFlagException("--operations: " + operations + " is outside the allowed range 1..1000000");
         }
-        return operations == null ? otherwise : operations;
+        return operations == null ? defaultCount : operations;
     }
 
     private FaultPlan faultPlan(int nodesMax) throws BadFlagException {
-        String asked = faults;
-        if (asked == null) {
-            asked = drop == null && partitions.isEmpty() ? "drawn" : "none";
+        String requested = faults;
+        if (requested == null) {
+            requested = drop == null && partitions.isEmpty() ? "drawn" : "none";
         }
         FaultPlan plan;
-        if (asked.equals("drawn")) {
+        if (requested.equals("drawn")) {
             plan = FaultPlan.drawn();
-        } else if (asked.equals("none")) {
+        } else if (requested.equals("none")) {
             plan = FaultPlan.none();
         } else {
-            plan = listed(asked);
+            plan = parseFaultList(requested);
         }
         if (drop != null) {
             if (!(drop >= 0 && drop <= 1)) {
@@ -183,7 +183,7 @@ final class RunOptions {
         return plan.withSplits(splits);
     }
 
-    private static FaultPlan listed(String list) throws BadFlagException {
+    private static FaultPlan parseFaultList(String list) throws BadFlagException {
         FaultPlan plan = FaultPlan.none();
         for (String each : list.split(",", -1)) {
             boolean isDrawn = each.endsWith("?");
@@ -210,7 +210,7 @@ final class RunOptions {
         for (String part : matcher.group(3).split("/", -1)) {
             List<NodeId> members = new ArrayList<>();
             for (String member : part.split(",", -1)) {
-                NodeId node = parsed(member);
+                NodeId node = parseNodeId(member);
                 if (node.number() > nodesMax) {
                     throw new BadFlagException("--partition: " + node + " is not among n1..n" + nodesMax);
                 }
@@ -227,7 +227,7 @@ final class RunOptions {
         }
     }
 
-    private static NodeId parsed(String text) throws BadFlagException {
+    private static NodeId parseNodeId(String text) throws BadFlagException {
         try {
             return NodeId.parse(text);
         } catch (IllegalArgumentException e) {
@@ -265,8 +265,8 @@ final class RunOptions {
         return simulationOf(workload());
     }
 
-    private static <S, I, O> Simulation<S, I, O> simulationOf(Workload<S, I, O> asked) {
-        return Simulation.of(asked);
+    private static <S, I, O> Simulation<S, I, O> simulationOf(Workload<S, I, O> requested) {
+        return Simulation.of(requested);
     }
 
     private Workload<?, ?, ?> workload() throws BadFlagException {
