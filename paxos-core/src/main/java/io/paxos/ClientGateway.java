@@ -14,10 +14,13 @@ import java.util.function.Consumer;
  * The interface between a node and a server for remote clients. An application in the same process as its node calls
  * {@link PaxosNode#submit} instead.
  *
- * <p>Each client has its own session, with owner 0, a random tag and boot 1. Its first command is a
- * {@code SESSION_OPEN} with sequence 1 and a {@link io.paxos.session.SessionOpening}. After the answer, further
- * commands start at sequence 2. A session may attach to several nodes and move between them. Each node reports all
- * results that it knows.
+ * <p>Each client has its own session, which numbers its commands so that each takes effect at most once. The client's
+ * {@link SessionId} has a random tag and the owner 0, which means that no node owns the session. Its boot number, which
+ * for a node counts the starts, is always 1.
+ *
+ * <p>A client's first command is a {@code SESSION_OPEN} with sequence 1 and a {@link io.paxos.session.SessionOpening}.
+ * After the answer, further commands start at sequence 2. A session may attach to several nodes and move between them.
+ * Each node reports all results that it knows.
  *
  * <p>All methods are thread-safe and do not block.
  */
@@ -98,7 +101,10 @@ public interface ClientGateway {
      */
     Runnable watchLeader(Consumer<Optional<NodeId>> watcher);
 
-    /** Returns the agreed time of the last slot that this node has applied. A client needs it to open a session. */
+    /**
+     * Returns the agreed time of the last slot that this node has applied. Agreed time is the cluster's clock, which
+     * leaders record in the log. A client needs it to open a session.
+     */
     long agreedTimeMillis();
 
     /** Returns the number of sessions of nodes and clients, as of the last slot that this node has applied. */

@@ -19,22 +19,22 @@ final class HealthReasons {
             reasons.add(0, notReadyBecause(status, unreachable));
         }
         if (!status.unknownSlots().isEmpty()) {
-            reasons.add(damageOf(status));
+            reasons.add(describeDamage(status));
         }
         status.divergence().ifPresent(reasons::add);
         return reasons;
     }
 
-    private static String damageOf(NodeStatus status) {
-        List<JournalFinding> open = status.journalDamage().stream()
+    private static String describeDamage(NodeStatus status) {
+        List<JournalFinding> unrepaired = status.journalDamage().stream()
                 .filter(each -> !each.unknown().isEmpty())
                 .toList();
         return "the log is damaged, slots " + status.unknownSlots() + " are unknown here until other members send them"
-                + (open.isEmpty() ? "" : "; " + open.get(0))
-                + (open.size() < 2 ? "" : "; and " + (open.size() - 1) + " more places");
+                + (unrepaired.isEmpty() ? "" : "; " + unrepaired.get(0))
+                + (unrepaired.size() < 2 ? "" : "; and " + (unrepaired.size() - 1) + " more places");
     }
 
-    private static String noLeader(ClusterView cluster, List<NodeId> unreachable) {
+    private static String describeMissingLeader(ClusterView cluster, List<NodeId> unreachable) {
         String reason = "no leader is known";
         if (!unreachable.isEmpty()) {
             reason += "; voters " + unreachable + " cannot be reached: start them, or check the network";
@@ -83,7 +83,7 @@ final class HealthReasons {
                             .orElse("waiting for a snapshot from another member");
         }
         if (status.leader().isEmpty()) {
-            return noLeader(cluster, unreachable);
+            return describeMissingLeader(cluster, unreachable);
         }
         if (status.applied() < status.knownChosen()) {
             return "the state machine is behind: " + status.applied() + " of " + status.knownChosen()

@@ -11,7 +11,8 @@ import java.util.List;
  * found it. Immutable; the slots reflect the moment of its {@link NodeStatus}.
  *
  * <p>The node never serves damaged data, and never treats it as absent. It fetches the affected values from other
- * members automatically. The finding stays listed until a restart, and returns while the damaged file exists.
+ * members automatically. The finding stays listed until a restart. Each start reports it again as long as the
+ * damaged file exists.
  *
  * @param file name of the file in the node's directory
  * @param offset offset of the first wrong byte, or of its record
@@ -33,10 +34,10 @@ public record JournalFinding(
     static JournalFinding of(JournalDamage damage, List<SlotRange> unknownHere) {
         List<SlotRange> slots = damage.slots() == null ? List.of() : List.of(damage.slots());
         List<SlotRange> unknown = new ArrayList<>();
-        for (SlotRange concerned : slots) {
+        for (SlotRange affected : slots) {
             for (SlotRange each : unknownHere) {
-                long first = Math.max(concerned.first(), each.first());
-                long last = Math.min(concerned.last(), each.last());
+                long first = Math.max(affected.first(), each.first());
+                long last = Math.min(affected.last(), each.last());
                 if (first <= last) {
                     unknown.add(new SlotRange(first, last));
                 }
@@ -48,16 +49,16 @@ public record JournalFinding(
     /** Returns the slots that a fetched value, a new vote or a later record has repaired, in ascending order. */
     public List<SlotRange> refilled() {
         List<SlotRange> refilled = new ArrayList<>();
-        for (SlotRange concerned : slots) {
-            long next = concerned.first();
+        for (SlotRange affected : slots) {
+            long next = affected.first();
             for (SlotRange each : unknown) {
                 if (each.first() > next) {
                     refilled.add(new SlotRange(next, each.first() - 1));
                 }
                 next = each.last() + 1;
             }
-            if (next <= concerned.last()) {
-                refilled.add(new SlotRange(next, concerned.last()));
+            if (next <= affected.last()) {
+                refilled.add(new SlotRange(next, affected.last()));
             }
         }
         return refilled;

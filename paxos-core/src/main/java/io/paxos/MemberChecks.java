@@ -24,7 +24,7 @@ record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
      * Returns a sentence for each mistake in the configuration. None of them prevents a start, because the cluster may
      * need this node for its quorum.
      *
-     * @param stored the membership in the directory, or null before the founding
+     * @param stored the membership in the directory, or null if the cluster's first start has not stored one yet
      */
     List<String> mistakes(@Nullable Membership stored) {
         List<String> mistakes = new ArrayList<>();
@@ -39,14 +39,14 @@ record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
         return mistakes;
     }
 
-    private List<NodeId> withoutAddress(FoundingPlan inForce) {
+    private List<NodeId> withoutAddress(FoundingPlan effectivePlan) {
         Optional<Set<NodeId>> addressed = transport.addressedNodes();
         if (addressed.isEmpty()) {
             return List.of();
         }
-        List<NodeId> needed = new ArrayList<>(inForce.voters());
-        if (!inForce.isLearner(self)) { // learners work without each other
-            needed.addAll(inForce.learners());
+        List<NodeId> needed = new ArrayList<>(effectivePlan.voters());
+        if (!effectivePlan.isLearner(self)) { // a learner needs no address of another learner
+            needed.addAll(effectivePlan.learners());
         }
         needed.remove(self);
         needed.removeAll(addressed.get());

@@ -127,10 +127,10 @@ public final class NodeBuilder {
 
     /** Calls {@link #voters(List)} with names such as {@code n1}. */
     public NodeBuilder voters(String... voters) {
-        return voters(parsed(voters));
+        return voters(parseNodeIds(voters));
     }
 
-    private static List<NodeId> parsed(String... nodes) {
+    private static List<NodeId> parseNodeIds(String... nodes) {
         List<NodeId> parsed = new ArrayList<>();
         for (String node : nodes) {
             parsed.add(NodeId.parse(node));
@@ -157,7 +157,7 @@ public final class NodeBuilder {
 
     /** Calls {@link #learners(List)} with names such as {@code n4}. */
     public NodeBuilder learners(String... learners) {
-        return learners(parsed(learners));
+        return learners(parseNodeIds(learners));
     }
 
     /**
@@ -170,8 +170,9 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets the maximum number of slots that a leader may open after the chosen prefix. The value must be the same on
-     * every member, and is fixed at the first start. Default: 1,024. Range: 1 to 65,536.
+     * Sets how many slots a leader may propose beyond the point up to which all slots are chosen (committed). The Paxos
+     * literature calls this limit alpha. The value must be the same on every member, and is fixed at the first start.
+     * Default: 1,024. Range: 1 to 65,536.
      */
     public NodeBuilder alpha(int slots) {
         this.alpha = slots;
@@ -312,9 +313,9 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets the age of an unforced write at which the disk counts as slow. The node then transfers leadership, and
-     * starts no election until the disk is healthy. Default: the maximum election timeout, but at least 500 ms. Range:
-     * 1 ms to {@link #diskStopAfter}.
+     * Sets how long a write may wait for its fsync before the disk counts as slow. The node then transfers leadership,
+     * and starts no election until the disk is healthy. Default: the maximum election timeout, but at least 500 ms.
+     * Range: 1 ms to {@link #diskStopAfter}.
      */
     public NodeBuilder diskResignAfter(Duration age) {
         this.diskResignAfter = age;
@@ -331,7 +332,7 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Sets the age of an unforced write at which the node stops. Default: 30 s. Range: 1 ms to 1 day. */
+    /** Sets how long a write may wait for its fsync before the node stops. Default: 30 s. Range: 1 ms to 1 day. */
     public NodeBuilder diskStopAfter(Duration age) {
         this.diskStopAfter = age;
         return this;
@@ -369,7 +370,10 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Sets the number of slots between snapshots. The first limit that is reached applies. Default: 0 (off). */
+    /**
+     * Sets the number of slots between snapshots. The node takes a snapshot when it reaches either this limit or
+     * {@link #snapshotEveryBytes}. Default: 0 (off).
+     */
     public NodeBuilder snapshotEverySlots(long slots) {
         this.snapshotEverySlots = slots;
         return this;
@@ -441,8 +445,9 @@ public final class NodeBuilder {
     }
 
     /**
-     * Limits the votes that a node holds after its known-chosen prefix. Their total size is also limited to 128 full
-     * batches. At either limit, the node casts no further votes. Default: 8,192. Minimum: twice {@link #alpha}.
+     * Limits the votes (accepted proposals) that a node holds for slots after {@link NodeStatus#knownChosen()}. Their
+     * total size is also limited to 128 full batches. At either limit, the node casts no further votes. Default: 8,192.
+     * Minimum: twice {@link #alpha}.
      */
     public NodeBuilder openVotesMax(int votes) {
         this.openVotesMax = votes;

@@ -65,12 +65,12 @@ final class NodeClientGateway implements ClientGateway {
     public boolean submit(List<Command> commands) {
         for (Command command : commands) {
             requireClient(command.session(), command.boot());
-            boolean known =
+            boolean allowedForClients =
                     switch (command.kind()) {
                         case COMMAND, SESSION_OPEN, SESSION_CLOSE -> true;
                         case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL -> false;
                     };
-            if (!known) {
+            if (!allowedForClients) {
                 throw new IllegalArgumentException("kind: a client cannot send " + command);
             }
             if (command.payload().length > commandBytesMax()) {

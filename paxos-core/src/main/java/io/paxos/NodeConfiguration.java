@@ -22,10 +22,13 @@ import org.jspecify.annotations.Nullable;
 /** The validated, immutable settings of a node. {@link #toString()} prints all of them. */
 public final class NodeConfiguration {
 
-    /** Upper bound of a frame's overhead for one page. Each slot of the page adds at most {@link #SLOT_BYTES}. */
-    private static final int FRAME_BYTES = 4_096;
+    /**
+     * Upper bound of the bytes that a frame adds to a page, which is one message with the values of several slots. Each
+     * slot adds at most {@link #SLOT_OVERHEAD_BYTES} more.
+     */
+    private static final int FRAME_OVERHEAD_BYTES = 4_096;
 
-    private static final int SLOT_BYTES = 64;
+    private static final int SLOT_OVERHEAD_BYTES = 64;
 
     private static final Duration DURATION_MIN = Duration.ofMillis(1);
     private static final Duration INTERVAL_MAX = Duration.ofHours(1);
@@ -56,18 +59,19 @@ public final class NodeConfiguration {
     private final SnapshotOptions snapshots;
     private final int snapshotWritePercentMax;
 
-    NodeConfiguration(NodeBuilder from) {
-        cluster = present("cluster", from.cluster);
-        node = present("node", from.node);
-        plan = new FoundingPlan(present("voters", from.voters), from.learners, from.quorums, from.alpha);
+    NodeConfiguration(NodeBuilder builder) {
+        cluster = requirePresent("cluster", builder.cluster);
+        node = requirePresent("node", builder.node);
+        plan = new FoundingPlan(
+                requirePresent("voters", builder.voters), builder.learners, builder.quorums, builder.alpha);
         if (node.isNone() || !(plan.voters().contains(node) || plan.isLearner(node))) {
             throw new IllegalArgumentException("node: " + node + " is not one of the founding voters " + plan.voters()
                     + (plan.learners().isEmpty() ? "" : ", nor of the founding learners " + plan.learners()));
         }
-        directory = present("directory", from.directory);
-        directWrites = from.directWrites;
-        formatIfEmpty = from.formatIfEmpty;
-        rejoin = from.rejoin;
+        directory = requirePresent("directory", builder.directory);
+        directWrites = builder.directWrites;
+        formatIfEmpty = builder.formatIfEmpty;
+        rejoin = builder.rejoin;
         if (rejoin && plan.isLearner(node)) {
             throw new IllegalArgumentException(
                     "rejoin: true, but " + node + " is one of the founding learners " + plan.learners()
@@ -77,44 +81,44 @@ public final class NodeConfiguration {
             throw new IllegalArgumentException(
                     "rejoin: true, but " + node + " is the only voter, so no other member can provide the log");
         }
-        transport = present("transport", from.transport);
-        stateMachine = present("stateMachine", from.stateMachine);
-        completionExecutor = from.completionExecutor;
-        listener = from.listener;
-        submitTimeout = requireTimeout("submitTimeout", from.submitTimeout);
-        timing = timing(from);
-        limits = limits(from);
-        requireCarried(limits, transport.frameBytesMax());
-        submittedCommandsMax = (int) require("submittedCommandsMax", from.submittedCommandsMax, 1, 1 << 20);
+        transport = requirePresent("transport", builder.transport);
+        stateMachine = requirePresent("stateMachine", builder.stateMachine);
+        completionExecutor = builder.completionExecutor;
+        listener = builder.listener;
+        submitTimeout = requireTimeout("submitTimeout", builder.submitTimeout);
+        timing = timing(builder);
+        limits = limits(builder);
+        requirePageFitsFrame(limits, transport.frameBytesMax());
+        submittedCommandsMax = (int) require("submittedCommandsMax", builder.submittedCommandsMax, 1, 1 << 20);
         submittedBytesMax =
-                requireBuffer("submittedBytesMax", from.submittedBytesMax, "batchBytesMax", limits.batchBytesMax());
-        readsMax = (int) require("readsMax", from.readsMax, 1, 1 << 24);
-        Integer drift = from.clockDriftPartsPerMillion;
+                requireBuffer("submittedBytesMax", builder.submittedBytesMax, "batchBytesMax", limits.batchBytesMax());
+        readsMax = (int) require("readsMax", builder.readsMax, 1, 1 << 24);
+        Integer drift = builder.clockDriftPartsPerMillion;
         leases = drift == null ? LeaseTerms.OFF : leases(timing, drift);
-        inboxBytesMax = requireBuffer("inboxBytesMax", from.inboxBytesMax, "pageBytesMax", limits.pageBytesMax());
+        inboxBytesMax = requireBuffer("inboxBytesMax", builder.inboxBytesMax, "pageBytesMax", limits.pageBytesMax());
         applyBacklogBytesMax = requireBuffer(
-                "applyBacklogBytesMax", from.applyBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
+                "applyBacklogBytesMax", builder.applyBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
         journalBacklogBytesMax = requireBuffer(
-                "journalBacklogBytesMax", from.journalBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
-        diskTimeouts = diskTimeouts(from, timing);
-        snapshotWritePercentMax = (int) require("snapshotWritePercentMax", from.snapshotWritePercentMax, 1, 100);
+                "journalBacklogBytesMax", builder.journalBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
+        diskTimeouts = diskTimeouts(builder, timing);
+        snapshotWritePercentMax = (int) require("snapshotWritePercentMax", builder.snapshotWritePercentMax, 1, 100);
         long snapshotLimit = 1L << 50;
         snapshots = new SnapshotOptions(
-                require("snapshotEveryBytes", from.snapshotEveryBytes, 0, snapshotLimit),
-                require("snapshotEverySlots", from.snapshotEverySlots, 0, snapshotLimit),
-                require("snapshotRetainedBytesMax", from.snapshotRetainedBytesMax, 0, snapshotLimit),
-                // A piece must fit into a frame, and the transport is only known to carry one page.
+                require("snapshotEveryBytes", builder.snapshotEveryBytes, 0, snapshotLimit),
+                require("snapshotEverySlots", builder.snapshotEverySlots, 0, snapshotLimit),
+                require("snapshotRetainedBytesMax", builder.snapshotRetainedBytesMax, 0, snapshotLimit),
+                // Snapshots are sent in pieces. A piece no larger than a page is certain to fit into a frame.
                 Math.min(SnapshotOptions.DEFAULT.pieceBytes(), limits.pageBytesMax()),
                 SnapshotOptions.DEFAULT.piecesMax(),
-                require("snapshotFetchBytesPerSecond", from.snapshotFetchBytesPerSecond, 0, snapshotLimit));
+                require("snapshotFetchBytesPerSecond", builder.snapshotFetchBytesPerSecond, 0, snapshotLimit));
     }
 
     /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */
-    private static Timing timing(NodeBuilder from) {
-        long heartbeat = require("heartbeat", from.heartbeat, INTERVAL_MAX).toMillis();
-        long min = require("electionTimeout", from.electionTimeoutMin, INTERVAL_MAX)
+    private static Timing timing(NodeBuilder builder) {
+        long heartbeat = require("heartbeat", builder.heartbeat, INTERVAL_MAX).toMillis();
+        long min = require("electionTimeout", builder.electionTimeoutMin, INTERVAL_MAX)
                 .toMillis();
-        long max = require("electionTimeout", from.electionTimeoutMax, INTERVAL_MAX)
+        long max = require("electionTimeout", builder.electionTimeoutMax, INTERVAL_MAX)
                 .toMillis();
         if (min < 3 * heartbeat) {
             throw new IllegalArgumentException(
@@ -133,26 +137,26 @@ public final class NodeConfiguration {
                 heartbeat,
                 min,
                 max,
-                require("retransmit", from.retransmit, INTERVAL_MAX).toMillis());
+                require("retransmit", builder.retransmit, INTERVAL_MAX).toMillis());
     }
 
     /** Checks the limits that depend on each other first, so that the messages name both settings. */
-    private static ProtocolLimits limits(NodeBuilder from) {
-        long batch = require("batchBytesMax", from.batchBytesMax, 1_024, 64 << 20);
-        long inFlight = require("inFlightSlotsMax", from.inFlightSlotsMax, 1, 65_536);
-        requireAtLeast("pageBytesMax", from.pageBytesMax, "batchBytesMax", batch);
-        requireBuffer("leaderPendingBytesMax", from.leaderPendingBytesMax, "batchBytesMax", batch);
-        requireAtLeast("openVotesMax", from.openVotesMax, "inFlightSlotsMax", inFlight);
+    private static ProtocolLimits limits(NodeBuilder builder) {
+        long batch = require("batchBytesMax", builder.batchBytesMax, 1_024, 64 << 20);
+        long inFlight = require("inFlightSlotsMax", builder.inFlightSlotsMax, 1, 65_536);
+        requireAtLeast("pageBytesMax", builder.pageBytesMax, "batchBytesMax", batch);
+        requireBuffer("leaderPendingBytesMax", builder.leaderPendingBytesMax, "batchBytesMax", batch);
+        requireAtLeast("openVotesMax", builder.openVotesMax, "inFlightSlotsMax", inFlight);
         // An acceptor may hold the open slots of two leaders at the same time.
-        requireAtLeast("openVotesMax", from.openVotesMax, "twice alpha", 2L * from.alpha);
+        requireAtLeast("openVotesMax", builder.openVotesMax, "twice alpha", 2L * builder.alpha);
         return new ProtocolLimits(
-                from.inFlightSlotsMax,
-                from.batchBytesMax,
-                from.batchCommandsMax,
-                from.leaderPendingBytesMax,
-                from.pageBytesMax,
-                from.pageSlotsMax,
-                from.openVotesMax);
+                builder.inFlightSlotsMax,
+                builder.batchBytesMax,
+                builder.batchCommandsMax,
+                builder.leaderPendingBytesMax,
+                builder.pageBytesMax,
+                builder.pageSlotsMax,
+                builder.openVotesMax);
     }
 
     private static LeaseTerms leases(Timing timing, int driftPartsPerMillion) {
@@ -176,9 +180,9 @@ public final class NodeConfiguration {
     }
 
     /** Checks that a page fits into a frame. Otherwise a large batch would never arrive, and would block the log. */
-    private static void requireCarried(ProtocolLimits limits, int frameBytesMax) {
-        long pageMax = frameBytesMax - FRAME_BYTES - (long) SLOT_BYTES * limits.pageSlotsMax();
-        long slotsMax = ((long) frameBytesMax - FRAME_BYTES - limits.batchBytesMax()) / SLOT_BYTES;
+    private static void requirePageFitsFrame(ProtocolLimits limits, int frameBytesMax) {
+        long pageMax = frameBytesMax - FRAME_OVERHEAD_BYTES - (long) SLOT_OVERHEAD_BYTES * limits.pageSlotsMax();
+        long slotsMax = ((long) frameBytesMax - FRAME_OVERHEAD_BYTES - limits.batchBytesMax()) / SLOT_OVERHEAD_BYTES;
         if (slotsMax >= 1 && limits.pageSlotsMax() > slotsMax) {
             throw new IllegalArgumentException("pageSlotsMax: " + limits.pageSlotsMax()
                     + " is outside the allowed range 1.." + slotsMax + ", since the transport carries frames of up to "
@@ -191,10 +195,10 @@ public final class NodeConfiguration {
         }
     }
 
-    private static DiskTimeouts diskTimeouts(NodeBuilder from, Timing timing) {
-        long stopAfter = requireTimeout("diskStopAfter", from.diskStopAfter).toMillis();
+    private static DiskTimeouts diskTimeouts(NodeBuilder builder, Timing timing) {
+        long stopAfter = requireTimeout("diskStopAfter", builder.diskStopAfter).toMillis();
         DiskTimeouts defaults = DiskTimeouts.of(timing, stopAfter);
-        Duration resignAfter = from.diskResignAfter;
+        Duration resignAfter = builder.diskResignAfter;
         if (resignAfter == null) {
             resignAfter = Duration.ofMillis(defaults.resignAfterMillis());
         } else if (resignAfter.toMillis() < 1 || resignAfter.toMillis() > stopAfter) {
@@ -202,7 +206,7 @@ public final class NodeConfiguration {
                     + " is outside the allowed range PT0.001S.." + Duration.ofMillis(stopAfter)
                     + ", which is diskStopAfter");
         }
-        Duration healthyAfter = from.diskWellAfter;
+        Duration healthyAfter = builder.diskWellAfter;
         return new DiskTimeouts(
                 resignAfter.toMillis(),
                 healthyAfter == null
@@ -211,7 +215,7 @@ public final class NodeConfiguration {
                 stopAfter);
     }
 
-    private static <T> T present(String field, @Nullable T value) {
+    private static <T> T requirePresent(String field, @Nullable T value) {
         if (value == null) {
             throw new IllegalArgumentException(field + ": missing; call " + field + "(…) on the builder");
         }
@@ -247,12 +251,12 @@ public final class NodeConfiguration {
         return node;
     }
 
-    /** Returns the founding voters in ascending order. */
+    /** Returns the voters that are configured for the cluster's first start, in ascending order. */
     public List<NodeId> voters() {
         return plan.voters();
     }
 
-    /** Returns the founding learners in ascending order. */
+    /** Returns the learners that are configured for the cluster's first start, in ascending order. */
     public List<NodeId> learners() {
         return plan.learners();
     }

@@ -36,8 +36,8 @@ public final class NodeHealth {
     }
 
     /** The health of a node that was closed or has failed. */
-    static NodeHealth ended(PaxosException by) {
-        return new NodeHealth(false, false, List.of(String.valueOf(by.getMessage())));
+    static NodeHealth ended(PaxosException cause) {
+        return new NodeHealth(false, false, List.of(String.valueOf(cause.getMessage())));
     }
 
     /** Whether the node is running. A node that was closed or has failed must be restarted. */

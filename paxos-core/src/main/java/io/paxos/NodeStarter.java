@@ -31,12 +31,12 @@ final class NodeStarter {
     private NodeStarter() {}
 
     /** Creates and starts the runtime. */
-    static NodeRuntime of(NodeConfiguration configuration) {
-        Journal journal = open(configuration);
+    static NodeRuntime start(NodeConfiguration configuration) {
+        Journal journal = openJournal(configuration);
         NodeRuntime runtime = null;
         try {
             warnAboutMembers(configuration, journal.recovered().founding());
-            runtime = assembled(configuration, journal);
+            runtime = assembleOrFail(configuration, journal);
             runtime.start();
             return runtime;
         } catch (IOException failed) {
@@ -56,9 +56,9 @@ final class NodeStarter {
         }
     }
 
-    private static NodeRuntime assembled(NodeConfiguration configuration, Journal journal) {
+    private static NodeRuntime assembleOrFail(NodeConfiguration configuration, Journal journal) {
         try {
-            return assemble(configuration, journal);
+            return newRuntime(configuration, journal);
         } catch (IOException failed) {
             throw new NodeStartException(
                     "the state cannot be restored from directory " + configuration.directory() + ": "
@@ -67,7 +67,7 @@ final class NodeStarter {
         }
     }
 
-    private static NodeRuntime assemble(NodeConfiguration configuration, Journal journal) throws IOException {
+    private static NodeRuntime newRuntime(NodeConfiguration configuration, Journal journal) throws IOException {
         return new NodeRuntime(new NodeComponents(
                 configuration.cluster(),
                 configuration.plan(),
@@ -101,7 +101,7 @@ final class NodeStarter {
         }
     }
 
-    private static Journal open(NodeConfiguration configuration) {
+    private static Journal openJournal(NodeConfiguration configuration) {
         Path directory = configuration.directory();
         FileStorage storage = new FileStorage(directory, configuration.directWrites());
         try {

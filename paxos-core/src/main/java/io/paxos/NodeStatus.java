@@ -79,7 +79,10 @@ public final class NodeStatus {
         return Role.valueOf(status.replica().role().name());
     }
 
-    /** Returns the founding that this node has adopted, or {@link FoundingId#NONE}. */
+    /**
+     * Returns the id that the cluster received at its first start (the founding). Returns {@link FoundingId#NONE} until
+     * this node has adopted that id, which means storing it on disk.
+     */
     public FoundingId founding() {
         return status.replica().founding();
     }

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Converts internal outcomes to public outcomes and exceptions. Timeouts get the node's health as their reason. */
+/**
+ * Converts internal outcomes to public outcomes and exceptions. The message of a timeout also lists the problems that
+ * {@link NodeHealth} reports, because they are the likely cause.
+ */
 final class OutcomeMapper {
 
     private final Supplier<NodeHealth> health;

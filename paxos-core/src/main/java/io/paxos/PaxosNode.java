@@ -289,7 +289,7 @@ public final class PaxosNode implements AutoCloseable {
                     NodeConfiguration.requireTimeout("timeout", timeout).toMillis())) {
                 return;
             }
-        } catch (InterruptedException noted) {
+        } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
             interrupted = true;
         }
@@ -382,6 +382,6 @@ public final class PaxosNode implements AutoCloseable {
 
     /** Implements {@link NodeBuilder#start()}. */
     static PaxosNode start(NodeConfiguration configuration) {
-        return new PaxosNode(configuration, NodeStarter.of(configuration));
+        return new PaxosNode(configuration, NodeStarter.start(configuration));
     }
 }

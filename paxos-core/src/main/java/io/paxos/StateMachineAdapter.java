@@ -47,7 +47,10 @@ final class StateMachineAdapter implements Application {
         return release;
     }
 
-    /** All members compute a digest at the same slot, so an exception from here would stop the whole cluster. */
+    /**
+     * Returns the digest, or empty if the state machine throws. All members compute a digest at the same slot, so
+     * passing the exception on would stop the whole cluster.
+     */
     @Override
     public OptionalLong digest() {
         try {

@@ -32,12 +32,15 @@ public final class UnknownOutcomeException extends PaxosException {
         return session;
     }
 
-    /** Returns the boot number of the session's owner, or 0 if it is unknown. */
+    /** Returns the boot number that {@link CommandToken} describes, or 0 if it is unknown. */
     public long boot() {
         return boot;
     }
 
-    /** Returns the command's sequence number, from 2. Returns 0 if it is unknown, as after an interrupt. */
+    /**
+     * Returns the command's number in its session, which is at least 2. Returns 0 if the number is unknown, for example
+     * because the waiting caller was interrupted.
+     */
     public long sequence() {
         return sequence;
     }

@@ -76,7 +76,10 @@ final class ExecutorRelay {
         return relayed.isEmpty();
     }
 
-    /** Advances the time. If the executor is stalled, returns the tasks that it has not started, oldest first. */
+    /**
+     * Adds the elapsed time to the wait of the oldest task. If the executor then counts as stalled, takes back and
+     * returns the tasks that it has not started, oldest first.
+     */
     synchronized List<Runnable> reclaimStalled(long elapsedMillis) {
         removeStarted();
         oldestWaitedMillis = relayed.isEmpty() ? 0 : oldestWaitedMillis + elapsedMillis;

@@ -30,10 +30,12 @@ final class TakeoverPool {
 
     private static final Logger LOG = LoggerFactory.getLogger(TakeoverPool.class);
 
-    /** Number of threads above which the pool is saturated. */
+    /** Number of threads above which the pool is saturated. See {@link CallbackDispatcher#isSaturated}. */
     static final int BLOCKED_MAX = 2_048;
 
-    /** Additional threads that deliver the results which the callbacks of a saturated pool wait for. */
+    /**
+     * Additional threads for a saturated pool. They complete the futures that the blocked callbacks are waiting for.
+     */
     private static final int RESERVE_THREADS = 64;
 
     /** From this number of blocked tasks, the pool expects the queued tasks to block too and doubles its threads. */
@@ -42,10 +44,13 @@ final class TakeoverPool {
     private static final int STARTS_PER_CHECK_MAX = 128;
     private static final long CHECK_MILLIS = 10;
 
-    /** Checks after which a parked task counts as blocked. */
+    /** Number of watchdog checks after which a task counts as blocked if its thread is waiting. */
     private static final int PARKED_CHECKS = 3;
 
-    /** Checks after which a runnable task counts as blocked. It may read a socket, or only wait for a processor. */
+    /**
+     * Number of watchdog checks after which a task counts as blocked if its thread is runnable. The limit is higher,
+     * because such a thread may be blocked on a socket but may also just lack processor time.
+     */
     private static final int RUNNABLE_CHECKS = 20;
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -65,7 +70,7 @@ final class TakeoverPool {
     private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
     private final List<PoolWorker> active = new ArrayList<>();
     private int blocked;
-    private boolean watched;
+    private boolean watchdogRunning;
     private boolean closed;
     private boolean loggedNoThread;
 
@@ -125,7 +130,7 @@ final class TakeoverPool {
     static void beforeBlocking() {
         PoolWorker worker = CURRENT.get();
         if (worker != null) {
-            worker.leaveQueue();
+            worker.requestTakeover();
         }
     }
 
@@ -176,9 +181,9 @@ final class TakeoverPool {
             if (active.isEmpty()) {
                 startWorkers(Math.min(workersWanted, queue.size()));
             }
-            if (!watched) {
+            if (!watchdogRunning) {
                 startThread(this::watch, "-callback-watchdog");
-                watched = true;
+                watchdogRunning = true;
             }
         } catch (Throwable noThread) {
             if (workers() == 0) {
@@ -246,9 +251,9 @@ final class TakeoverPool {
                 schedule(blocked < MANY_BLOCKED ? 1 : Math.min(blocked, STARTS_PER_CHECK_MAX));
             } else if (isIdle()) {
                 // A signal keeps the watchdog alive even if a worker has finished the new task already.
-                watched = (!closed && watchdogWakeup.awaitNanos(IDLE_NANOS) > 0) || !isIdle();
+                watchdogRunning = (!closed && watchdogWakeup.awaitNanos(IDLE_NANOS) > 0) || !isIdle();
             }
-            return watched;
+            return watchdogRunning;
         } catch (InterruptedException ignored) {
             return true;
         } finally {
@@ -315,13 +320,13 @@ final class TakeoverPool {
             if (thread == null) {
                 return;
             }
-            boolean suspect = blocked >= MANY_BLOCKED || thread.getState() != Thread.State.RUNNABLE;
-            if (++checksInTask >= (suspect ? PARKED_CHECKS : RUNNABLE_CHECKS)) {
+            boolean probablyBlocked = blocked >= MANY_BLOCKED || thread.getState() != Thread.State.RUNNABLE;
+            if (++checksInTask >= (probablyBlocked ? PARKED_CHECKS : RUNNABLE_CHECKS)) {
                 markBlocked();
             }
         }
 
-        void leaveQueue() {
+        void requestTakeover() {
             lock.lock();
             try {
                 markBlocked();

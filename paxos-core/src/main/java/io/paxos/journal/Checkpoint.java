@@ -6,13 +6,13 @@ import io.paxos.model.Slots;
 import java.nio.ByteBuffer;
 
 /**
- * The state that results from all records before some point, without their values. Each segment header holds one, so
- * earlier segments can be deleted.
+ * The state that results from all records before some point, without their values. The header of each log file
+ * (segment) holds one, so earlier files can be deleted.
  *
- * @param promised the promise in force
+ * @param promised the highest ballot that the node has promised
  * @param attempt nonce of the election attempt that received the promise, or 0
- * @param floor the highest trimmed slot
- * @param knownChosen the known-chosen mark
+ * @param floor the highest slot that was trimmed from the log
+ * @param knownChosen the slot up to which all slots are known to be chosen (the commit index)
  * @param highestSlot the highest slot of any vote or chosen value
  */
 record Checkpoint(Ballot promised, long attempt, long floor, long knownChosen, long highestSlot) {

@@ -16,16 +16,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads pages of chosen values. Each page opens its own files, so an interrupt of a reader cannot close the writer's
- * channel.
+ * Reads the chosen values of consecutive slots. The result of one read is a <i>page</i>. Each read opens its own files,
+ * so an interrupt of a reader cannot close the writer's channel.
  *
- * <p>A slot can have several records. The last chosen record holds its value. Without one, the vote with the highest
- * ballot does. That vote was either chosen itself, or its phase 1 found the chosen value (Paxos Made Simple, P2b). If
- * the slot was chosen above all votes of this member, the member fetched the value and wrote a chosen record.
+ * <p>A slot can have several records. The last {@link RecordType#CHOSEN} record holds its value. Without such a record,
+ * the vote with the highest ballot holds it. This is correct, because every proposal at or above the winning ballot has
+ * the chosen value (Paxos Made Simple, P2b). If all votes of this member had lower ballots, the member fetched the
+ * value and wrote a {@code CHOSEN} record.
  */
 final class ChosenValueReader {
 
-    /** Maximum number of slots that one lookup locates. */
+    /** Maximum size of a window, which is a range of slots whose records are located in one pass. */
     private static final int WINDOW_SLOTS_MAX = 4096;
 
     private final Storage storage;
@@ -86,12 +87,12 @@ final class ChosenValueReader {
             long next = first;
             while (next <= last && !page.isFull) {
                 long windowLast = Math.min(last, windowLast(next, end));
-                Places places = locate(segments, next, windowLast);
+                ValueLocations locations = locate(segments, next, windowLast);
                 for (long slot = next; slot <= windowLast; slot++) {
                     if (unknownSlots.contains(slot)) {
-                        return page.orUnknown(unknownSlots.around(slot, slot, last));
+                        return page.valuesOrThrowUnknown(unknownSlots.around(slot, slot, last));
                     }
-                    if (!page.add(segments, slot, places)) {
+                    if (!page.add(segments, slot, locations)) {
                         return page.values;
                     }
                 }
@@ -101,7 +102,10 @@ final class ChosenValueReader {
         return page.values;
     }
 
-    /** Ends the window with an index block, so that sequential reads visit each block about once. */
+    /**
+     * Returns the last slot of the window that begins at {@code first}. The window ends where a block of the index
+     * ends, so that sequential reads visit each block about once.
+     */
     private long windowLast(long first, SlotIndex.End end) {
         long last = first;
         for (SlotIndex.Block block : index.overlapping(first, first, end)) {
@@ -111,33 +115,33 @@ final class ChosenValueReader {
     }
 
     /** The location of each value in a window, and the unreadable regions that may hide further records. */
-    private static final class Places {
+    private static final class ValueLocations {
 
         private final long first;
-        private final @Nullable Place[] best;
-        private final List<Unreadable> unreadable = new ArrayList<>();
+        private final @Nullable ValueLocation[] best;
+        private final List<UnreadableRegion> unreadable = new ArrayList<>();
 
-        Places(long first, long last) {
+        ValueLocations(long first, long last) {
             this.first = first;
-            this.best = new @Nullable Place[(int) (last - first + 1)];
+            this.best = new @Nullable ValueLocation[(int) (last - first + 1)];
         }
 
-        void add(Place place) {
-            long at = place.header.slot() - first;
-            if (at >= 0 && at < best.length && place.isBetterThan(best[(int) at])) {
-                best[(int) at] = place;
+        void add(ValueLocation location) {
+            long at = location.header.slot() - first;
+            if (at >= 0 && at < best.length && location.isBetterThan(best[(int) at])) {
+                best[(int) at] = location;
             }
         }
 
         @Nullable
-        Place of(long slot) {
+        ValueLocation of(long slot) {
             return best[(int) (slot - first)];
         }
 
         /** Returns an unreadable region that may hold a record of the slot, or null. */
         @Nullable
-        Unreadable unreadableFor(long slot) {
-            for (Unreadable each : unreadable) {
+        UnreadableRegion unreadableFor(long slot) {
+            for (UnreadableRegion each : unreadable) {
                 if (each.block.slotFirst() <= slot && slot <= each.block.slotLast()) {
                     return each;
                 }
@@ -146,9 +150,9 @@ final class ChosenValueReader {
         }
     }
 
-    private record Place(long segment, long offset, RecordHeader header) {
+    private record ValueLocation(long segment, long offset, RecordHeader header) {
 
-        boolean isBetterThan(@Nullable Place other) {
+        boolean isBetterThan(@Nullable ValueLocation other) {
             if (other == null) {
                 return true;
             }
@@ -161,10 +165,10 @@ final class ChosenValueReader {
         }
     }
 
-    private record Unreadable(SlotIndex.Block block, long offset, String reason, boolean isCertain) {}
+    private record UnreadableRegion(SlotIndex.Block block, long offset, String reason, boolean isCertain) {}
 
-    private Places locate(OpenSegments segments, long first, long last) throws IOException {
-        Places places = new Places(first, last);
+    private ValueLocations locate(OpenSegments segments, long first, long last) throws IOException {
+        ValueLocations locations = new ValueLocations(first, last);
         for (SlotIndex.Block block : index.overlapping(first, last, segments.end)) {
             long offset = block.from();
             try {
@@ -172,30 +176,32 @@ final class ChosenValueReader {
                 while (offset >= 0 && offset < block.to()) {
                     RecordHeader header = reader.headerAt(offset);
                     if (header == null) {
-                        places.unreadable.add(
-                                new Unreadable(block, offset, "the record header does not match its checksum", true));
+                        locations.unreadable.add(new UnreadableRegion(
+                                block, offset, "the record header does not match its checksum", true));
                         offset = reader.find(offset + 1, block.to(), each -> each != null);
                     } else {
                         if (header.type().holdsValue()) {
-                            places.add(new Place(block.segment(), offset, header));
+                            locations.add(new ValueLocation(block.segment(), offset, header));
                         }
                         offset += header.length();
                     }
                 }
             } catch (IOException failed) {
                 rethrowIfFileIsIntact(failed);
-                places.unreadable.add(new Unreadable(
+                locations.unreadable.add(new UnreadableRegion(
                         block, offset, "it cannot be read: " + IoFailures.describe(failed), isDamage(failed)));
             }
         }
-        return places;
+        return locations;
     }
 
     private static boolean isDamage(IOException failed) {
         return failed instanceof JournalException;
     }
 
-    /** A missing descriptor, or a channel that an interrupt closed, is no sign of damage. */
+    /**
+     * Rethrows failures that are no sign of damage: a lack of file descriptors, or a channel that an interrupt closed.
+     */
     private static void rethrowIfFileIsIntact(IOException failed) throws IOException {
         if (failed instanceof ResourceShortageException
                 || failed instanceof ClosedChannelException
@@ -217,50 +223,52 @@ final class ChosenValueReader {
         }
 
         /** Verifies and adds the value of a slot. Returns false if it is unavailable or does not fit. */
-        boolean add(OpenSegments segments, long slot, Places places) throws IOException {
-            Place place = places.of(slot);
-            Unreadable unreadable = places.unreadableFor(slot);
-            if (unreadable != null && (place == null || place.header.type() != RecordType.CHOSEN)) {
+        boolean add(OpenSegments segments, long slot, ValueLocations locations) throws IOException {
+            ValueLocation location = locations.of(slot);
+            UnreadableRegion unreadable = locations.unreadableFor(slot);
+            if (unreadable != null && (location == null || location.header.type() != RecordType.CHOSEN)) {
                 SlotIndex.Block block = unreadable.block;
-                return orDamaged(
+                return endPageOrThrowDamaged(
                         block.segment(), unreadable.offset, slot, Ballot.NONE, unreadable.reason, unreadable.isCertain);
             }
-            if (place == null) {
+            if (location == null) {
                 return false;
             }
-            bytes += place.header.payloadLength();
+            bytes += location.header.payloadLength();
             isFull = bytes >= bytesMax;
             if (bytes > bytesMax && !values.isEmpty()) {
                 return false;
             }
             EncodedRecord record;
             try {
-                record = segments.get(place.segment).recordAt(place.offset, place.header);
-            } catch (IOException bad) {
-                rethrowIfFileIsIntact(bad);
-                Ballot ballot = place.header.ballot();
-                String reason = IoFailures.describe(bad);
-                return orDamaged(place.segment, place.offset, slot, ballot, reason, isDamage(bad));
+                record = segments.get(location.segment).recordAt(location.offset, location.header);
+            } catch (IOException readFailure) {
+                rethrowIfFileIsIntact(readFailure);
+                Ballot ballot = location.header.ballot();
+                String reason = IoFailures.describe(readFailure);
+                return endPageOrThrowDamaged(
+                        location.segment, location.offset, slot, ballot, reason, isDamage(readFailure));
             }
             values.add(new Proposal(record.slot(), record.ballot(), record.payload()));
             return true;
         }
 
-        private boolean orDamaged(long segment, long offset, long slot, Ballot ballot, String reason, boolean isCertain)
+        private boolean endPageOrThrowDamaged(
+                long segment, long offset, long slot, Ballot ballot, String reason, boolean isCertain)
                 throws DamagedValueException {
             if (values.isEmpty()) {
-                SlotRange only = new SlotRange(slot, slot);
+                SlotRange damagedSlot = new SlotRange(slot, slot);
                 RecoveryTable row = ballot.isNone() ? RecoveryTable.RECORDS_DAMAGED : RecoveryTable.VALUE_DAMAGED;
                 String kind = isCertain ? row.label() : "read failed";
                 throw new DamagedValueException(
-                        new JournalDamage(SegmentHeader.fileName(segment), offset, kind, only, reason),
+                        new JournalDamage(SegmentHeader.fileName(segment), offset, kind, damagedSlot, reason),
                         ballot,
                         isCertain);
             }
             return false;
         }
 
-        List<Proposal> orUnknown(SlotRange slots) throws UnknownSlotsException {
+        List<Proposal> valuesOrThrowUnknown(SlotRange slots) throws UnknownSlotsException {
             if (values.isEmpty()) {
                 throw new UnknownSlotsException(slots, "the chosen values of slots " + slots + " are unknown here");
             }

@@ -11,8 +11,9 @@ import org.slf4j.LoggerFactory;
 /**
  * An empty file that prevents starts on a copied or restored directory.
  *
- * <p>Members recognize a copy by its boot number, and every start raises that number. Without the marker, a supervisor
- * would restart the copy until it passes, and it would vote although it has lost promises.
+ * <p>The boot number counts the starts on a directory. Members recognize a copy because its number is not above the
+ * last one that they saw. Without the marker, automatic restarts would raise the copy's number until the members accept
+ * it. The node would then vote although it has lost promises.
  */
 final class CopyMarker {
 
@@ -22,7 +23,10 @@ final class CopyMarker {
 
     private CopyMarker() {}
 
-    /** Marks the directory, unless another process has taken it over. That process has lost nothing. */
+    /**
+     * Creates the marker. Does nothing if another process has started on this same directory in the meantime, because
+     * that process has all promises and is not a copy.
+     */
     static void create(Storage storage, MemberId self, long boot) {
         try {
             Identity owner = JournalDirectory.readIdentity(storage);

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link DurableState} from records and reports of damage. It keeps only values above the known-chosen mark,
- * so its memory does not grow with the log.
+ * Builds the {@link DurableState} from records and reports of damage. Damage can make slots {@linkplain UnknownSlots
+ * unknown}. The builder keeps only values above the known-chosen mark (the commit index), so its memory does not grow
+ * with the log.
  */
 final class DurableStateBuilder {
 
@@ -98,8 +99,8 @@ final class DurableStateBuilder {
     }
 
     /**
-     * Returns the end of the known-chosen prefix, without any unknown slots at its end. A leader needs the timestamp of
-     * the last slot to continue agreed time.
+     * Returns the known-chosen mark, lowered to exclude any unknown slots at its end. The last chosen slot must be
+     * readable, because a new leader continues the cluster's clock from that slot's timestamp.
      */
     long knownChosen() {
         long mark = summary.knownChosen();

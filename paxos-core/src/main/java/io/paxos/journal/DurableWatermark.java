@@ -6,12 +6,12 @@ import io.paxos.model.Slots;
 import java.nio.ByteBuffer;
 
 /**
- * The last record that was known to be forced at some moment. Segment headers and the identity file store it, so the
- * proof survives damage to the records.
+ * The last record that was known to be forced to disk at some moment. {@link SegmentHeader} and {@link Identity} each
+ * store one. Recovery can therefore see that a record was durable even if the record itself is damaged.
  *
  * @param record sequence of that record, or 0
- * @param promised the promise in force after it
- * @param highestSlot the highest slot of any vote or chosen value up to it
+ * @param promised the highest promised ballot as of that record
+ * @param highestSlot the highest slot of any vote or chosen value up to that record
  */
 record DurableWatermark(long record, Ballot promised, long highestSlot) {
 

@@ -18,15 +18,18 @@ import org.jspecify.annotations.Nullable;
  */
 record EncodedRecord(RecordType type, long slot, Ballot ballot, Value payload) {
 
-    private static final Value NOTHING = Value.of(new byte[0]);
+    private static final Value EMPTY_PAYLOAD = Value.of(new byte[0]);
 
-    /** Follows the last batch when the journal becomes idle. */
-    static final EncodedRecord IDLE_MARK = new EncodedRecord(RecordType.IDLE_MARK, 0, Ballot.NONE, NOTHING);
+    /** The record that {@link Journal#markIdle} appends to prove that the last batch has reached the disk. */
+    static final EncodedRecord IDLE_MARK = new EncodedRecord(RecordType.IDLE_MARK, 0, Ballot.NONE, EMPTY_PAYLOAD);
 
-    /** Encodes any record except those of the founding, which go into the identity file. */
+    /**
+     * Encodes any record except those about the cluster's bootstrap (founding), which go into the {@link Identity}
+     * file.
+     */
     static EncodedRecord of(DurableRecord record) {
         if (record instanceof DurableRecord.Promised promised) {
-            return new EncodedRecord(RecordType.PROMISE, 0, promised.ballot(), number(promised.attempt()));
+            return new EncodedRecord(RecordType.PROMISE, 0, promised.ballot(), longPayload(promised.attempt()));
         }
         if (record instanceof DurableRecord.Accepted accepted) {
             return of(RecordType.ACCEPT, accepted.proposal());
@@ -35,13 +38,13 @@ record EncodedRecord(RecordType type, long slot, Ballot ballot, Value payload) {
             return of(RecordType.CHOSEN, chosen.proposal());
         }
         if (record instanceof DurableRecord.KnownChosen mark) {
-            return new EncodedRecord(RecordType.KNOWN_CHOSEN, mark.slot(), Ballot.NONE, NOTHING);
+            return new EncodedRecord(RecordType.KNOWN_CHOSEN, mark.slot(), Ballot.NONE, EMPTY_PAYLOAD);
         }
         if (record instanceof DurableRecord.Trimmed trimmed) {
-            return new EncodedRecord(RecordType.TRIM, trimmed.floor(), Ballot.NONE, NOTHING);
+            return new EncodedRecord(RecordType.TRIM, trimmed.floor(), Ballot.NONE, EMPTY_PAYLOAD);
         }
         if (record instanceof DurableRecord.Booted booted) {
-            return new EncodedRecord(RecordType.BOOT, 0, Ballot.NONE, number(booted.boot()));
+            return new EncodedRecord(RecordType.BOOT, 0, Ballot.NONE, longPayload(booted.boot()));
         }
         throw new IllegalArgumentException("record: " + record + " does not belong in a segment");
     }
@@ -50,7 +53,7 @@ record EncodedRecord(RecordType type, long slot, Ballot ballot, Value payload) {
         return new EncodedRecord(type, proposal.slot(), proposal.ballot(), proposal.value());
     }
 
-    private static Value number(long number) {
+    private static Value longPayload(long number) {
         return Value.of(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 
@@ -97,8 +100,8 @@ record EncodedRecord(RecordType type, long slot, Ballot ballot, Value payload) {
         };
     }
 
-    private void require(boolean fits) {
-        if (!fits) {
+    private void require(boolean fieldsMatchType) {
+        if (!fieldsMatchType) {
             throw new IllegalArgumentException("record of type " + type + " with slot " + slot + ", ballot " + ballot
                     + " and a payload of " + payload.length() + " bytes");
         }

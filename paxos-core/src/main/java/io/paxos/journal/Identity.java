@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastSegment sequence of the newest segment, or 0. Recovery uses it to detect the loss of that segment
  * @param keptFrom sequence of the first record that is still needed; earlier segments were trimmed
  * @param forced the last record known to be forced when this file was written
- * @param founding the adopted founding, or null
- * @param activated whether the founding is activated, which implies that segments exist
+ * @param founding the id and membership from the cluster's bootstrap; null until this node has adopted them
+ * @param activated whether the bootstrap is complete on this node, which implies that segments exist
  * @param voteless whether this directory replaces a lost one, so that its node never votes
  */
 record Identity(
@@ -86,12 +86,12 @@ record Identity(
         return new Identity(cluster, self, boot, lastSegment, keptFrom, forced, null, false, true);
     }
 
-    Identity withBoot(long newBoot, DurableWatermark known) {
-        return new Identity(cluster, self, newBoot, lastSegment, keptFrom, known, founding, activated, voteless);
+    Identity withBoot(long newBoot, DurableWatermark watermark) {
+        return new Identity(cluster, self, newBoot, lastSegment, keptFrom, watermark, founding, activated, voteless);
     }
 
-    Identity withSegment(long newest, DurableWatermark known) {
-        return new Identity(cluster, self, boot, newest, keptFrom, known, founding, activated, voteless);
+    Identity withSegment(long newest, DurableWatermark watermark) {
+        return new Identity(cluster, self, boot, newest, keptFrom, watermark, founding, activated, voteless);
     }
 
     Identity withKeptFrom(long record) {
@@ -263,9 +263,9 @@ record Identity(
         return new MemberId(node, new Incarnation(in.getLong()));
     }
 
-    private static int bounded(int count, int most) {
-        if (count < 0 || count > most) {
-            throw new IllegalArgumentException("count " + count + " is outside 0.." + most);
+    private static int bounded(int count, int max) {
+        if (count < 0 || count > max) {
+            throw new IllegalArgumentException("count " + count + " is outside 0.." + max);
         }
         return count;
     }

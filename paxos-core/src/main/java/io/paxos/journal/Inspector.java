@@ -50,7 +50,7 @@ final class Inspector implements RecoveryObserver {
     private @Nullable Recovery recovery;
     private @Nullable Summary summary;
     private @Nullable End end;
-    private @Nullable RecoveryTable refusing;
+    private @Nullable RecoveryTable refusingRow;
     private @Nullable Refusal refusal;
 
     /** The facts collected about one segment. */
@@ -83,7 +83,7 @@ final class Inspector implements RecoveryObserver {
     }
 
     Inspector(Storage storage, LongSupplier nanoClock, Listener listener) {
-        this.storage = new ReadOnlyStorage(storage, this::reached);
+        this.storage = new ReadOnlyStorage(storage, this::onBytesRead);
         this.nanoClock = nanoClock;
         this.listener = listener;
         this.progressNanos = nanoClock.getAsLong();
@@ -106,7 +106,7 @@ final class Inspector implements RecoveryObserver {
             damageCount = 0;
             summary = null;
             end = null;
-            refusing = RecoveryTable.IN_USE;
+            refusingRow = RecoveryTable.IN_USE;
             refuse(new JournalException(
                     JournalException.Kind.LOCKED, "journal directory " + storage + ": a node has it open"));
         }
@@ -135,7 +135,7 @@ final class Inspector implements RecoveryObserver {
                         case UNSUPPORTED -> DirectoryState.IDENTITY_NEWER;
                         default -> DirectoryState.IDENTITY_DAMAGED;
                     };
-            refusing = RecoveryTable.rowFor(
+            refusingRow = RecoveryTable.rowFor(
                     new RecoveryCase(state, SegmentState.MISSING, Place.LAST, RecordState.END_OF_FILE, Proof.NONE));
             refuse(refused);
         } catch (AccessDeniedException | ResourceShortageException denied) {
@@ -169,9 +169,9 @@ final class Inspector implements RecoveryObserver {
             notes.generation = header.generation();
             notes.firstRecord = header.firstRecord();
             boolean isForeign = identity != null && identity.activated() && !header.belongsTo(identity);
-            notes.header = (isForeign ? SegmentState.FOREIGN : SegmentState.WHOLE).words;
+            notes.header = (isForeign ? SegmentState.FOREIGN : SegmentState.WHOLE).description;
         } catch (JournalException unreadable) {
-            notes.header = SegmentState.ofUnreadable(unreadable).words;
+            notes.header = SegmentState.ofUnreadable(unreadable).description;
         } catch (IOException unreadable) {
             notes.header = "cannot be read";
         }
@@ -203,9 +203,12 @@ final class Inspector implements RecoveryObserver {
                 log.provenRecord());
     }
 
-    /** Reads the last chosen value as startup does. Startup has indexed the tail by then, so this method does too. */
+    /**
+     * Reads the timestamp of the last chosen value, as startup does. That value may be among the last records, which
+     * recovery leaves out of the index, so this method indexes them first.
+     */
     private static long lastTimestamp(JournalDirectory directory, Recovery.Log log) throws IOException {
-        for (RecoveredLog.Located each : log.tail()) {
+        for (RecoveredLog.RecordLocation each : log.tail()) {
             log.index().add(log.tailSegment(), each.offset(), each.length(), each.valueSlot());
         }
         ChosenValueReader reader = new ChosenValueReader(
@@ -216,7 +219,7 @@ final class Inspector implements RecoveryObserver {
 
     private void refuse(IOException refused) {
         JournalException.Kind kind = refused instanceof JournalException known ? known.kind() : null;
-        String label = refusing == null ? null : refusing.label();
+        String label = refusingRow == null ? null : refusingRow.label();
         // The message of a file system exception may be only a path. Its type gives the reason.
         String message = refused instanceof FileSystemException ? null : refused.getMessage();
         refusal = new Refusal(kind, label, message == null ? refused.toString() : message);
@@ -257,7 +260,7 @@ final class Inspector implements RecoveryObserver {
     public void damage(JournalDamage place, RecoveryTable row) {
         // A damaged segment header has no row of its own. It matches the row of an intact record.
         boolean isHeader = row == RecoveryTable.RECORD_WHOLE;
-        Damage found = new Damage(place, place.kind(), isHeader ? "take its records" : row.decision().words);
+        Damage found = new Damage(place, place.kind(), isHeader ? "take its records" : row.decision().description);
         damageCount++;
         if (damage.size() < DAMAGE_DESCRIBED_MAX) {
             damage.add(found);
@@ -273,10 +276,10 @@ final class Inspector implements RecoveryObserver {
 
     @Override
     public void refused(RecoveryTable row) {
-        refusing = row;
+        refusingRow = row;
     }
 
-    private void reached(long bytes) {
+    private void onBytesRead(long bytes) {
         if (recovery == null) {
             return; // only segment headers have been read
         }

@@ -20,15 +20,15 @@ public interface Journal extends AutoCloseable {
     /** Time without an append after which the writer calls {@link #markIdle}. */
     long IDLE_MARK_MILLIS = 50;
 
-    /** Interval at which an idle writer calls {@link #prepare} during a shortage. */
+    /** Interval at which an idle writer calls {@link #prepare} while {@link #space} reports a shortage. */
     long SPACE_RETRY_MILLIS = 500;
 
     /** Interval at which the writer calls {@link #checkOwnership}. */
     long OWNERSHIP_CHECK_MILLIS = 1_000;
 
     /**
-     * Returns the state at the time of opening. Damaged slots are in {@link DurableState#unknown()}. Above the
-     * known-chosen prefix their vote is unknown, and within it their value.
+     * Returns the state at the time of opening. Damaged slots are in {@link DurableState#unknown()}. For such a slot,
+     * the node has lost the chosen value if the slot is known to be chosen. Otherwise it has lost its vote.
      */
     DurableState recovered();
 
@@ -70,8 +70,8 @@ public interface Journal extends AutoCloseable {
     default void markAsCopy() {}
 
     /**
-     * Writes and forces a proof that the last batch was forced, unless one exists or space is short. Without it,
-     * recovery mistakes damage to that batch for a torn tail.
+     * Appends a record that proves that the last batch was forced, unless a proof exists or space is short. Without it,
+     * recovery would mistake damage to that batch for a write that a crash interrupted, and discard the batch.
      *
      * @throws IOException if the write or force fails, as in {@link #append}
      */

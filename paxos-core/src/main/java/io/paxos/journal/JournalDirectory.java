@@ -116,9 +116,9 @@ final class JournalDirectory implements Closeable {
     }
 
     /**
-     * Marks a directory permanently as voteless. Idempotent.
+     * Records permanently that the node of this directory never votes. Idempotent.
      *
-     * @throws JournalException if {@link #open} fails, or the node has adopted a founding as a voter
+     * @throws JournalException if {@link #open} fails, or the node has already joined its cluster as a voter
      */
     static void renounceVote(Storage storage, ClusterId cluster, NodeId node) throws IOException {
         try (JournalDirectory directory = open(storage, cluster, node)) {
@@ -297,7 +297,8 @@ final class JournalDirectory implements Closeable {
     }
 
     /**
-     * Fills a file that has its {@link #temporaryName} name, and renames it durably. The file stays open on success.
+     * Fills a file that was created under its {@link #temporaryName}, and durably renames it to {@code name}. The file
+     * stays open on success.
      */
     <T> T publish(String name, StorageFile file, Content<T> content) throws IOException {
         boolean published = false;

@@ -70,8 +70,8 @@ public record JournalInspection(
      * @param cluster the name of the cluster
      * @param member the node id and incarnation
      * @param boot number of the last start; 0 before the first
-     * @param founding the adopted founding, or null
-     * @param isActivated whether the founding is activated
+     * @param founding the id and membership from the cluster's bootstrap; null until the node has stored them
+     * @param isActivated whether the bootstrap is complete on this node
      * @param isVoteless whether the node follows without a vote
      * @param lastSegment sequence of the newest segment, or 0
      * @param keptFrom sequence of the first record that is still needed
@@ -104,7 +104,8 @@ public record JournalInspection(
     }
 
     /**
-     * The state of the log when the identity file was written.
+     * The state of the log when the identity file was written. Besides the log itself, that file is the second place
+     * that stores the promise.
      *
      * @param record the last record known to be forced, or 0
      * @param promised the promise in force after it
@@ -119,15 +120,15 @@ public record JournalInspection(
         SUPERSEDED("superseded"),
         NOT_READ("not read");
 
-        private final String words;
+        private final String description;
 
-        Reading(String words) {
-            this.words = words;
+        Reading(String description) {
+            this.description = description;
         }
 
         @Override
         public String toString() {
-            return words;
+            return description;
         }
     }
 

@@ -4,18 +4,18 @@ package io.paxos.journal;
 /**
  * Settings of a journal. Internal: applications must not depend on this class.
  *
- * @param segmentBytesMax size at which the next segment begins, 8 KiB to 1 GiB. A larger record gets its own segment.
- *     The tail that startup writes again is never split
- * @param obtainsAhead whether the journal reserves resources in advance and reuses trimmed segments. Otherwise a
- *     missing resource is a failed write
+ * @param segmentBytesMax size at which the next log file (segment) begins, 8 KiB to 1 GiB. A larger record gets its own
+ *     segment. The records that startup writes again all go into one segment, even beyond this size
+ * @param obtainsAhead whether the journal reserves disk space and files in advance, and reuses the files of trimmed
+ *     segments. If false, a lack of space or files makes the write fail
  */
 public record JournalOptions(int segmentBytesMax, boolean obtainsAhead) {
 
     /** Segments of 64 MiB, reserved in advance. */
     public static final JournalOptions DEFAULT = new JournalOptions(64 << 20, true);
 
-    private static final int SEGMENT_BYTES_LEAST = 8 << 10;
-    private static final int SEGMENT_BYTES_MOST = 1 << 30;
+    private static final int SEGMENT_BYTES_MIN = 8 << 10;
+    private static final int SEGMENT_BYTES_MAX = 1 << 30;
 
     /** Creates settings for segments that grow as they are written. */
     public JournalOptions(int segmentBytesMax) {
@@ -23,9 +23,9 @@ public record JournalOptions(int segmentBytesMax, boolean obtainsAhead) {
     }
 
     public JournalOptions {
-        if (segmentBytesMax < SEGMENT_BYTES_LEAST || segmentBytesMax > SEGMENT_BYTES_MOST) {
+        if (segmentBytesMax < SEGMENT_BYTES_MIN || segmentBytesMax > SEGMENT_BYTES_MAX) {
             throw new IllegalArgumentException("segmentBytesMax: " + segmentBytesMax
-                    + " bytes is outside the allowed range " + SEGMENT_BYTES_LEAST + ".." + SEGMENT_BYTES_MOST);
+                    + " bytes is outside the allowed range " + SEGMENT_BYTES_MIN + ".." + SEGMENT_BYTES_MAX);
         }
     }
 }

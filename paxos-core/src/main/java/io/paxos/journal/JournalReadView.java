@@ -23,7 +23,7 @@ final class JournalReadView {
     private final CopyOnWriteArrayList<JournalDamage> damage;
     private volatile Bounds readable = new Bounds(0, 0);
 
-    /** Slots above the floor and up to the known-chosen mark are readable. */
+    /** The readable slots: those above the last trimmed slot (the floor), up to the commit index (known chosen). */
     private record Bounds(long floor, long knownChosen) {}
 
     /**
@@ -37,7 +37,7 @@ final class JournalReadView {
         this.damage = new CopyOnWriteArrayList<>(found);
     }
 
-    /** Publishes the marks. The appending thread calls this after it has forced their records. */
+    /** Updates the range of readable slots. The appending thread calls this after it has forced the records to disk. */
     void raiseTo(LogSummary summary) {
         readable = new Bounds(summary.floor(), summary.knownChosen());
     }

@@ -4,7 +4,10 @@ package io.paxos.journal;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 
-/** The promise, slot marks and boot number that result from a sequence of records. */
+/**
+ * Accumulates the state that results from a sequence of records, without their values. It holds the fields that
+ * {@link Checkpoint} describes, and the boot number, which counts the node's starts.
+ */
 final class LogSummary {
 
     private Ballot promised = Ballot.NONE;
@@ -14,7 +17,7 @@ final class LogSummary {
     private long boot;
     private long highestSlot;
 
-    /** Applies a record. No record lowers the promise, a mark or the boot number. */
+    /** Applies a record. No record lowers the promise, a slot number or the boot number. */
     void apply(DurableRecord record) {
         if (record instanceof DurableRecord.Promised promise) {
             if (!promised.isAbove(promise.ballot())) {
@@ -35,7 +38,10 @@ final class LogSummary {
         }
     }
 
-    /** Slots in a snapshot are chosen, even if their known-chosen mark is lost or was never written. */
+    /**
+     * Raises the floor and, if necessary, {@code knownChosen}. Trimmed slots are in a snapshot, so they are chosen even
+     * if no record states that.
+     */
     private void raiseFloorTo(long slot) {
         floor = Math.max(floor, slot);
         knownChosen = Math.max(knownChosen, floor);

@@ -21,13 +21,16 @@ import org.jspecify.annotations.Nullable;
  * | CRC32C of the salt and the above u32
  * </pre>
  *
- * @param generation the generation of the segment
+ * <p>{@link SegmentHeader#salt()} explains the salt.
+ *
+ * @param generation the number of segments that the file has held, including this one
  * @param sequence number of the record in the journal, consecutive from 1
  * @param type the record type
  * @param slot 0 if the type has none
  * @param ballot {@link Ballot#NONE} if the type has none
  * @param promised the promise in force once this record is durable
- * @param forcedUpTo the last record that was forced before this one was written. Records up to it cannot be a torn tail
+ * @param forcedUpTo the last record that was forced before this one was written. A defect up to that record is damage,
+ *     and cannot be a write that a crash interrupted
  * @param highestSlot the highest slot of any vote or chosen value so far. It bounds the slots of lost earlier records
  * @param payloadLength length of the payload in bytes
  * @param payloadChecksum CRC32C of the payload; a value keeps its original checksum

@@ -4,21 +4,21 @@ package io.paxos.journal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The types of records. Their codes never change, and 8 is reserved for a founding. A reader stops at an unknown code,
- * because the record might be a promise.
+ * The types of records. Their codes never change, and 8 is reserved for a record of the cluster's bootstrap. A reader
+ * stops at an unknown code, because the record might be a promise.
  */
 enum RecordType {
-    /** Payload: the attempt nonce, u64. */
+    /** A promise for a ballot. Payload: the nonce of the election attempt that received it, u64. */
     PROMISE(1),
-    /** Payload: the value. */
+    /** A vote of this node for a value. Payload: the value. */
     ACCEPT(2),
-    /** Payload: the value. */
+    /** A value that this node has learned to be chosen. Payload: the value. */
     CHOSEN(3),
-    /** No payload; the slot is the mark. */
+    /** All slots up to the record's slot are chosen. No payload. */
     KNOWN_CHOSEN(4),
-    /** No payload; the slot is the floor. */
+    /** All slots up to the record's slot are trimmed from the log. No payload. */
     TRIM(5),
-    /** Payload: the boot, u64. */
+    /** The node has started. Payload: the number of this start, u64. */
     BOOT(6),
     /** No payload and no slot. Its header proves that the previous batch was forced. */
     IDLE_MARK(7);

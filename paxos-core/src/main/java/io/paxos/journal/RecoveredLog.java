@@ -16,7 +16,7 @@ final class RecoveredLog {
     private final DurableStateBuilder stateBuilder = new DurableStateBuilder();
     private final SlotIndex index = new SlotIndex();
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
-    private final Deque<Located> tail = new ArrayDeque<>();
+    private final Deque<RecordLocation> tail = new ArrayDeque<>();
     private long segment;
     private long lastRecord;
     private long provenRecord;
@@ -36,7 +36,7 @@ final class RecoveredLog {
      * @param valueSlot the slot of its value, or 0
      * @param before the state that results from all earlier records
      */
-    record Located(long sequence, long offset, long length, long valueSlot, Checkpoint before) {}
+    record RecordLocation(long sequence, long offset, long length, long valueSlot, Checkpoint before) {}
 
     /** Moves to the next segment. Its existence proves that all earlier records were forced. */
     void enter(long next) {
@@ -51,7 +51,7 @@ final class RecoveredLog {
     }
 
     /** Adds an intact record of the current segment. */
-    void addRecord(Located record) {
+    void addRecord(RecordLocation record) {
         lastRecord = record.sequence();
         tail.add(record);
     }
@@ -69,7 +69,7 @@ final class RecoveredLog {
     /** Moves the records that are proven forced from the tail to the index. */
     void indexProven() {
         while (!tail.isEmpty() && tail.getFirst().sequence() <= provenRecord) {
-            Located record = tail.removeFirst();
+            RecordLocation record = tail.removeFirst();
             index.add(segment, record.offset(), record.length(), record.valueSlot());
         }
     }
@@ -91,7 +91,7 @@ final class RecoveredLog {
         return segments;
     }
 
-    List<Located> tail() {
+    List<RecordLocation> tail() {
         return List.copyOf(tail);
     }
 

@@ -21,11 +21,14 @@ import org.slf4j.LoggerFactory;
  * Reads and verifies the whole log at startup. Each finding becomes a {@link RecoveryCase}, and the
  * {@link RecoveryTable} decides what to do.
  *
- * <p><b>The tail.</b> After a failed force, intact records may exist only in the page cache. Reading cannot detect
- * this. {@link SegmentedJournal} therefore writes all unproven records again, into a new segment that supersedes their
- * old copies. It copies a small last segment completely, so repeated starts do not fill the directory with files.
+ * <p><b>The tail.</b> After a failed force (fsync), intact records may exist only in the page cache. Reading cannot
+ * detect this. A record is <i>proven</i> if a later header or the identity file states that it was forced. The
+ * remaining records at the end of the log are the tail. {@link SegmentedJournal} writes them again, into a new segment
+ * that supersedes their old copies. It copies a small last segment completely, so repeated starts do not fill the
+ * directory with files.
  *
- * <p><b>Damage.</b> All records before a damaged one were forced, so the tail begins after it.
+ * <p><b>Damage.</b> A defect counts as damage only in a record that was forced. All earlier records were then forced
+ * too, so the tail begins after the last damaged record.
  */
 final class Recovery {
 
@@ -40,7 +43,7 @@ final class Recovery {
     private final RecoveredLog log;
     private final List<Long> superseded = new ArrayList<>();
     private @Nullable ByteBuffer window;
-    private long largest;
+    private long largestSegmentBytes;
     private long lastSegment;
 
     Recovery(JournalDirectory directory, RecoveryObserver observer) {
@@ -72,7 +75,7 @@ final class Recovery {
             long lastRecord,
             long provenRecord,
             long tailSegment,
-            List<RecoveredLog.Located> tail,
+            List<RecoveredLog.RecordLocation> tail,
             List<Long> superseded,
             List<JournalDamage> damage) {
 
@@ -102,14 +105,14 @@ final class Recovery {
     }
 
     private void readSegments() throws IOException {
-        List<Long> found = directory.segments();
-        if (!found.isEmpty()) {
-            lastSegment = found.get(found.size() - 1);
+        List<Long> segmentSequences = directory.segments();
+        if (!segmentSequences.isEmpty()) {
+            lastSegment = segmentSequences.get(segmentSequences.size() - 1);
         }
         if (identity.activated()) {
-            scan(found);
+            scan(segmentSequences);
         } else {
-            requireNoRecords(found);
+            requireNoRecords(segmentSequences);
         }
     }
 
@@ -128,7 +131,7 @@ final class Recovery {
                 findings.damage());
     }
 
-    /** Logs the torn tail that startup discards. */
+    /** Logs a torn tail, which is an incomplete last write that startup discards. */
     private record TornTailLogger(Storage storage) implements RecoveryObserver {
 
         @Override
@@ -148,9 +151,12 @@ final class Recovery {
 
     // ---- the directory --------------------------------------------------------------------------------------
 
-    /** A crash during the activation can leave an empty segment, but no records. */
-    private void requireNoRecords(List<Long> found) throws IOException {
-        for (long sequence : found) {
+    /**
+     * Checks a directory whose cluster bootstrap (founding) is not activated yet. A crash during the activation can
+     * leave an empty segment, but no records.
+     */
+    private void requireNoRecords(List<Long> segmentSequences) throws IOException {
+        for (long sequence : segmentSequences) {
             try (SegmentReader reader = open(sequence)) {
                 RecordState state = reader.inspect(SegmentHeader.BYTES, 1).state();
                 findings.decide(
@@ -164,22 +170,22 @@ final class Recovery {
         }
     }
 
-    private void scan(List<Long> found) throws IOException {
-        if (lastSegment < identity.lastSegment() || found.isEmpty()) {
+    private void scan(List<Long> segmentSequences) throws IOException {
+        if (lastSegment < identity.lastSegment() || segmentSequences.isEmpty()) {
             findings.decide(
                     RecoveryCase.inSegment(SegmentState.MISSING, Place.LAST),
                     SegmentHeader.fileName(Math.max(1, identity.lastSegment())),
                     0,
                     "the segment is missing");
         }
-        long[] limits = limits(found);
-        window = ByteBuffer.allocateDirect((int) Math.min(WINDOW_BYTES_MAX, largest));
+        long[] limits = limits(segmentSequences);
+        window = ByteBuffer.allocateDirect((int) Math.min(WINDOW_BYTES_MAX, largestSegmentBytes));
         for (int i = 0; i < limits.length; i++) {
             if (log.lastRecord() + 1 >= limits[i] || limits[i] <= identity.keptFrom()) {
-                superseded.add(found.get(i));
+                superseded.add(segmentSequences.get(i));
             } else {
-                log.addSegment(found.get(i), log.lastRecord() + 1);
-                scan(found.get(i), limits[i], i + 1 < limits.length ? Place.FOLLOWED : Place.LAST);
+                log.addSegment(segmentSequences.get(i), log.lastRecord() + 1);
+                scan(segmentSequences.get(i), limits[i], i + 1 < limits.length ? Place.FOLLOWED : Place.LAST);
             }
         }
         if (log.stateBuilder().summary().boot() > identity.boot()) {
@@ -198,13 +204,13 @@ final class Recovery {
         }
     }
 
-    /** Returns the exclusive end of each segment: the lowest first record of all later segments. */
-    private long[] limits(List<Long> found) throws IOException {
-        long[] limits = new long[found.size()];
+    /** Returns, for each segment, the sequence of the record at which a later segment continues the log. */
+    private long[] limits(List<Long> segmentSequences) throws IOException {
+        long[] limits = new long[segmentSequences.size()];
         long limit = NO_LIMIT;
         for (int i = limits.length - 1; i >= 0; i--) {
             limits[i] = limit;
-            limit = Math.min(limit, firstRecordOf(found.get(i)));
+            limit = Math.min(limit, firstRecordOf(segmentSequences.get(i)));
         }
         return limits;
     }
@@ -212,7 +218,7 @@ final class Recovery {
     /** Returns {@code NO_LIMIT} if both the segment header and the first record header are unreadable. */
     private long firstRecordOf(long segment) throws IOException {
         try (SegmentReader reader = open(segment)) {
-            largest = Math.max(largest, reader.size());
+            largestSegmentBytes = Math.max(largestSegmentBytes, reader.size());
             try {
                 return reader.header().firstRecord();
             } catch (JournalException unreadable) {

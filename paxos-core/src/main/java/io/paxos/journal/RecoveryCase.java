@@ -13,7 +13,7 @@ package io.paxos.journal;
  */
 record RecoveryCase(DirectoryState directory, SegmentState segment, Place place, RecordState record, Proof proof) {
 
-    /** Returns the case for a whole segment in a usable directory. */
+    /** Returns the case for a finding about a segment file, rather than about one of its records. */
     static RecoveryCase inSegment(SegmentState state, Place place) {
         return new RecoveryCase(DirectoryState.ACTIVATED, state, place, RecordState.WHOLE, Proof.NONE);
     }
@@ -29,10 +29,10 @@ record RecoveryCase(DirectoryState directory, SegmentState segment, Place place,
         NOT_ACTIVATED("founding not activated"),
         ACTIVATED("founding activated");
 
-        final String words;
+        final String description;
 
-        DirectoryState(String words) {
-            this.words = words;
+        DirectoryState(String description) {
+            this.description = description;
         }
     }
 
@@ -45,10 +45,10 @@ record RecoveryCase(DirectoryState directory, SegmentState segment, Place place,
         FOREIGN("other cluster, node, incarnation or founding"),
         MISSING("missing");
 
-        final String words;
+        final String description;
 
-        SegmentState(String words) {
-            this.words = words;
+        SegmentState(String description) {
+            this.description = description;
         }
 
         /** Classifies a segment by the failure to decode its header. */
@@ -66,10 +66,10 @@ record RecoveryCase(DirectoryState directory, SegmentState segment, Place place,
         FOLLOWED("not last"),
         LAST("last");
 
-        final String words;
+        final String description;
 
-        Place(String words) {
-            this.words = words;
+        Place(String description) {
+            this.description = description;
         }
     }
 
@@ -87,10 +87,10 @@ record RecoveryCase(DirectoryState directory, SegmentState segment, Place place,
         NEWER("newer format"),
         IMPOSSIBLE("contradicts earlier records");
 
-        final String words;
+        final String description;
 
-        RecordState(String words) {
-            this.words = words;
+        RecordState(String description) {
+            this.description = description;
         }
     }
 
@@ -99,10 +99,10 @@ record RecoveryCase(DirectoryState directory, SegmentState segment, Place place,
         NONE("unproven"),
         FORCED("proven forced");
 
-        final String words;
+        final String description;
 
-        Proof(String words) {
-            this.words = words;
+        Proof(String description) {
+            this.description = description;
         }
     }
 }

@@ -53,7 +53,7 @@ final class RecoveryFindings {
     void report(RecoveryTable row, String file, long offset, @Nullable SlotRange slots, String reason) {
         // A damaged segment header has no row of its own. It matches the row of an intact record.
         String kind = row.decision() == RecoveryTable.Decision.TAKE
-                ? RecoveryCase.SegmentState.HEADER_DAMAGED.words
+                ? RecoveryCase.SegmentState.HEADER_DAMAGED.description
                 : row.label();
         JournalDamage each = new JournalDamage(file, offset, kind, slots, reason);
         observer.damage(each, row);

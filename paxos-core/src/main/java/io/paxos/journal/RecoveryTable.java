@@ -188,10 +188,10 @@ enum RecoveryTable {
         REFUSE_UNSUPPORTED("refuse: unsupported"),
         REFUSE_PROMISE_LOST("refuse: the promise is lost, treat the node as wiped");
 
-        final String words;
+        final String description;
 
-        Decision(String words) {
-            this.words = words;
+        Decision(String description) {
+            this.description = description;
         }
 
         /** Returns the exception kind of a refusal, and {@code DAMAGED} for all other decisions. */
@@ -210,7 +210,7 @@ enum RecoveryTable {
     /**
      * The situations that a row matches.
      *
-     * @param onlyDamage whether the record must have been forced. An explicit proof or a later segment shows that
+     * @param requiresForced whether the record must have been forced. An explicit proof or a later segment shows that
      */
     private record Condition(
             Set<DirectoryState> directories,
@@ -218,7 +218,7 @@ enum RecoveryTable {
             Set<Place> places,
             Set<RecordState> records,
             Set<Proof> proofs,
-            boolean onlyDamage) {
+            boolean requiresForced) {
 
         Condition(
                 Set<DirectoryState> directories,
@@ -235,7 +235,7 @@ enum RecoveryTable {
                     && places.contains(recoveryCase.place())
                     && records.contains(recoveryCase.record())
                     && proofs.contains(recoveryCase.proof())
-                    && (!onlyDamage || recoveryCase.place() == FOLLOWED || recoveryCase.proof() == FORCED);
+                    && (!requiresForced || recoveryCase.place() == FOLLOWED || recoveryCase.proof() == FORCED);
         }
     }
 
@@ -254,13 +254,13 @@ enum RecoveryTable {
                 EnumSet.of(state), all(SegmentState.class), all(Place.class), all(RecordState.class), all(Proof.class));
     }
 
-    private static Condition segment(Set<SegmentState> looks, Set<Place> places) {
-        return new Condition(EnumSet.of(ACTIVATED), looks, places, all(RecordState.class), all(Proof.class));
+    private static Condition segment(Set<SegmentState> states, Set<Place> places) {
+        return new Condition(EnumSet.of(ACTIVATED), states, places, all(RecordState.class), all(Proof.class));
     }
 
     private static Condition record(
-            Set<SegmentState> segments, Set<Place> places, Set<RecordState> looks, Set<Proof> proofs) {
-        return new Condition(EnumSet.of(ACTIVATED), segments, places, looks, proofs);
+            Set<SegmentState> segments, Set<Place> places, Set<RecordState> states, Set<Proof> proofs) {
+        return new Condition(EnumSet.of(ACTIVATED), segments, places, states, proofs);
     }
 
     private static EnumSet<SegmentState> readable() {
@@ -307,10 +307,10 @@ enum RecoveryTable {
     static String print() {
         StringBuilder out = new StringBuilder("| case | found | decision |\n|---|---|---|\n");
         for (RecoveryTable row : values()) {
-            out.append("| " + row.label() + " | " + row.conditionText() + " | " + row.decision.words + " |\n");
+            out.append("| " + row.label() + " | " + row.conditionText() + " | " + row.decision.description + " |\n");
         }
-        return out + "\n*Broken*: " + list(broken(), each -> each.words) + ".\n\n*Absent*: "
-                + list(absent(), each -> each.words) + ".\n";
+        return out + "\n*Broken*: " + list(broken(), each -> each.description) + ".\n\n*Absent*: "
+                + list(absent(), each -> each.description) + ".\n";
     }
 
     private static Set<RecordState> broken() {
@@ -324,41 +324,41 @@ enum RecoveryTable {
     private String conditionText() {
         List<String> parts = new ArrayList<>();
         if (!condition.directories.contains(ACTIVATED)) {
-            parts.add(list(condition.directories, each -> each.words));
+            parts.add(list(condition.directories, each -> each.description));
         }
         if (condition.segments.size() == 1) {
-            parts.add("segment: " + list(condition.segments, each -> each.words));
+            parts.add("segment: " + list(condition.segments, each -> each.description));
         }
         if (condition.places.size() == 1) {
-            parts.add(list(condition.places, each -> each.words));
+            parts.add(list(condition.places, each -> each.description));
         }
         if (!condition.records.equals(all(RecordState.class))) {
-            parts.add("record: " + recordWords());
+            parts.add("record: " + describeRecordStates());
         }
-        if (condition.onlyDamage) {
-            parts.add(FORCED.words);
+        if (condition.requiresForced) {
+            parts.add(FORCED.description);
         } else if (condition.proofs.size() == 1) {
-            parts.add(list(condition.proofs, each -> each.words));
+            parts.add(list(condition.proofs, each -> each.description));
         }
         return String.join("; ", parts);
     }
 
-    private String recordWords() {
-        EnumSet<RecordState> looks = EnumSet.copyOf(condition.records);
-        if (looks.equals(broken())) {
+    private String describeRecordStates() {
+        EnumSet<RecordState> states = EnumSet.copyOf(condition.records);
+        if (states.equals(broken())) {
             return "*broken*";
         }
-        if (EnumSet.complementOf(looks).equals(absent())) {
+        if (EnumSet.complementOf(states).equals(absent())) {
             return "not *absent*";
         }
-        if (!looks.containsAll(absent())) {
-            return list(looks, each -> each.words);
+        if (!states.containsAll(absent())) {
+            return list(states, each -> each.description);
         }
-        looks.removeAll(absent());
-        return looks.isEmpty() ? "*absent*" : "*absent* · " + list(looks, each -> each.words);
+        states.removeAll(absent());
+        return states.isEmpty() ? "*absent*" : "*absent* · " + list(states, each -> each.description);
     }
 
-    private static <E> String list(Set<E> values, Function<E, String> words) {
-        return values.stream().map(words).collect(Collectors.joining(" · "));
+    private static <E> String list(Set<E> values, Function<E, String> description) {
+        return values.stream().map(description).collect(Collectors.joining(" · "));
     }
 }

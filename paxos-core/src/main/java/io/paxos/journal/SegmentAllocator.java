@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Obtains space, inodes and file descriptors before the journal needs them. A failed write of records stops the node,
- * but a failed reservation only pauses it. Used by the appending thread only, except for {@link #space}.
- *
+ * Reserves disk space, inodes and file descriptors before the journal needs them. A failed write of records stops the
+ * node, but a failed reservation only pauses it. Used by the appending thread only, except for {@link #space}, which
+ * reports one of two states:
  * <pre>
  * enough ── a reservation fails ──▶ short
  * short ── the next segment and the next identity file are complete and open ──▶ enough
@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #prepare} works ahead, so the node usually pauses while its writes in flight still fit. The {@code try}
  * methods check each write, and make it wait if it does not fit.
  *
- * <p>On a copy-on-write file system, zeros reserve nothing. This class checks the free space there instead.
+ * <p>This class reserves space by filling files with zeros. On a copy-on-write file system that reserves nothing, so it
+ * checks the free space there instead.
  */
 final class SegmentAllocator implements Closeable {
 
@@ -33,22 +34,27 @@ final class SegmentAllocator implements Closeable {
     /** Space beyond a segment's maximum size, for promises and trims while no next segment is available. */
     static final int RESERVE_BYTES = 4096;
 
-    /** With this much free space, records may extend their file directly. Zeros would double the bytes written. */
+    /** With this much free space, a write may extend its file directly. Writing zeros first would double the I/O. */
     private static final long AMPLE_BYTES = 1L << 30;
 
     private static final long UNMEASURED = Long.MIN_VALUE;
 
     private final JournalDirectory directory;
     private final Storage storage;
-    private final boolean obtainsAhead;
+    private final boolean reservesInAdvance;
     private final boolean isCopyOnWrite;
     private final int segmentBytes;
+
+    /** Length of a segment file that is fully preallocated. */
     private final long fullBytes;
+
+    /** Size of the current segment at which the preparation of the next file starts. */
     private final long startsAtBytes;
+
     private final SpareFiles spares;
-    private final Setback extensionRetry;
-    private final Setback reservationRetry;
-    private long lastBytes = Long.MIN_VALUE;
+    private final RetryAfterGrowth extensionRetry;
+    private final RetryAfterGrowth reservationRetry;
+    private long bytesAtLastPrepare = Long.MIN_VALUE;
 
     /** Free space of the file system, minus the records of the current batch. */
     private long freeBytes = UNMEASURED;
@@ -58,16 +64,16 @@ final class SegmentAllocator implements Closeable {
     SegmentAllocator(JournalDirectory directory, JournalOptions options) throws IOException {
         this.directory = directory;
         this.storage = directory.storage();
-        this.obtainsAhead = options.obtainsAhead();
+        this.reservesInAdvance = options.obtainsAhead();
         this.isCopyOnWrite = storage.isCopyOnWrite();
         this.segmentBytes = options.segmentBytesMax();
         this.fullBytes = isCopyOnWrite
                 ? SegmentHeader.BYTES
                 : StorageIo.wholeBlocks(segmentBytes + RESERVE_BYTES, StorageIo.BLOCK_BYTES);
         this.startsAtBytes = segmentBytes / 2;
-        this.extensionRetry = new Setback(segmentBytes / 16);
-        this.reservationRetry = new Setback(segmentBytes / 16);
-        this.spares = new SpareFiles(storage, obtainsAhead, fullBytes);
+        this.extensionRetry = new RetryAfterGrowth(segmentBytes / 16);
+        this.reservationRetry = new RetryAfterGrowth(segmentBytes / 16);
+        this.spares = new SpareFiles(storage, reservesInAdvance, fullBytes);
     }
 
     JournalSpace space() {
@@ -80,16 +86,16 @@ final class SegmentAllocator implements Closeable {
      * @param current null before the founding is activated
      */
     void prepare(@Nullable SegmentWriter current) {
-        if (!obtainsAhead || (current == null && !space.isShort())) {
+        if (!reservesInAdvance || (current == null && !space.isShort())) {
             return;
         }
         long currentBytes = current == null ? 0 : current.size();
-        boolean idle = currentBytes == lastBytes; // an idle caller already spaces its retries
-        lastBytes = currentBytes;
-        if (reservationRetry.isRecent(currentBytes) && !idle) {
+        boolean idle = currentBytes == bytesAtLastPrepare; // an idle writer calls rarely, so it may retry at once
+        bytesAtLastPrepare = currentBytes;
+        if (reservationRetry.shouldWait(currentBytes) && !idle) {
             return;
         }
-        boolean hasSpace = current != null && lengthens(current);
+        boolean hasSpace = current != null && tryExtend(current);
         // A paused node writes nothing, so its segment would never become half full.
         boolean early = currentBytes < startsAtBytes && !space.isShort();
         try {
@@ -102,15 +108,18 @@ final class SegmentAllocator implements Closeable {
             if (!early || !hasSpace) {
                 prepareSpare();
             }
-            reservationRetry.isOver();
+            reservationRetry.reset();
             space = JournalSpace.ENOUGH;
         } catch (IOException failed) {
-            reservationRetry.happened(currentBytes);
+            reservationRetry.recordFailure(currentBytes);
             reportShortage(failed);
         }
     }
 
-    /** Only a complete file ends a shortage, because a first step also succeeds on a nearly full disk. */
+    /**
+     * Does one step of preparing a spare file, or all steps during a shortage. Only a complete file may end a shortage,
+     * because a single step also succeeds on a nearly full disk.
+     */
     private void prepareSpare() throws IOException {
         while (!spares.isReady()) {
             spares.prepareStep();
@@ -120,16 +129,16 @@ final class SegmentAllocator implements Closeable {
         }
     }
 
-    private boolean lengthens(SegmentWriter current) {
-        if (extensionRetry.isRecent(current.size())) {
+    private boolean tryExtend(SegmentWriter current) {
+        if (extensionRetry.shouldWait(current.size())) {
             return false;
         }
         try {
-            current.lengthenTo(fullBytes);
-            extensionRetry.isOver();
+            current.extendIfNearEnd(fullBytes);
+            extensionRetry.reset();
             return true;
         } catch (IOException failed) {
-            extensionRetry.happened(current.size());
+            extensionRetry.recordFailure(current.size());
             LOG.warn(
                     "journal directory {}: cannot extend the current segment: {}",
                     storage,
@@ -159,13 +168,13 @@ final class SegmentAllocator implements Closeable {
     /** Reserves space at the end of the current segment. On failure, reports a shortage and returns false. */
     boolean tryReserve(SegmentWriter current, long bytes) {
         long end = current.size() + bytes;
-        if (!obtainsAhead || (!isCopyOnWrite && current.isAllocated(end))) {
+        if (!reservesInAdvance || (!isCopyOnWrite && current.isAllocated(end))) {
             return true;
         }
         try {
             requireFreeIfCopyOnWrite(bytes + metadataBytes());
             // The free space does not reflect quotas, so it only counts while preallocation works.
-            boolean isAmple = freeBytes() - bytes >= AMPLE_BYTES && !extensionRetry.isPending() && !space.isShort();
+            boolean isAmple = freeBytes() - bytes >= AMPLE_BYTES && !extensionRetry.hasFailed() && !space.isShort();
             if (!isCopyOnWrite && !isAmple) {
                 current.preallocate(end, fullBytes);
             }
@@ -189,7 +198,7 @@ final class SegmentAllocator implements Closeable {
 
     /** Reserves the next identity file. On failure, reports a shortage and returns false. */
     boolean tryReserveIdentity() {
-        if (!obtainsAhead) {
+        if (!reservesInAdvance) {
             return true;
         }
         try {
@@ -203,13 +212,14 @@ final class SegmentAllocator implements Closeable {
     }
 
     /**
-     * Obtains everything that a new segment needs. On failure, reports a shortage and returns null.
+     * Reserves the next identity file, and opens the file for a new segment. On failure, reports a shortage and returns
+     * null.
      *
-     * @throws IOException instead, if the journal obtains nothing ahead
+     * @throws IOException on failure, if reserving in advance is switched off in the {@link JournalOptions}
      */
     @Nullable
-    Taken tryTake(String name) throws IOException {
-        if (!obtainsAhead) {
+    AllocatedFile tryTake(String name) throws IOException {
+        if (!reservesInAdvance) {
             return take(name);
         }
         try {
@@ -221,8 +231,8 @@ final class SegmentAllocator implements Closeable {
     }
 
     /** Returns an open file of this name: a spare file if one exists, otherwise a new one. */
-    Taken take(String name) throws IOException {
-        Taken spare = spares.take(name);
+    AllocatedFile take(String name) throws IOException {
+        AllocatedFile spare = spares.take(name);
         if (spare != null) {
             return spare;
         }
@@ -231,10 +241,10 @@ final class SegmentAllocator implements Closeable {
         }
         StorageFile file = storage.createInBlocks(name);
         try {
-            if (obtainsAhead && file.size() < SegmentHeader.BYTES) {
+            if (reservesInAdvance && file.size() < SegmentHeader.BYTES) {
                 StorageIo.writeFully(file, StorageIo.zeros(SegmentHeader.BYTES), 0);
             }
-            return new Taken(file, 1);
+            return new AllocatedFile(file, 1);
         } catch (Throwable failed) {
             file.close();
             throw failed;
@@ -244,7 +254,7 @@ final class SegmentAllocator implements Closeable {
     /** Keeps trimmed segments for reuse, or deletes them. The next {@link #prepare} may then end a shortage. */
     void recycle(List<String> segments) throws IOException {
         spares.recycle(segments);
-        reservationRetry.isOver();
+        reservationRetry.reset();
     }
 
     private void reportShortage(IOException failed) {
@@ -262,34 +272,34 @@ final class SegmentAllocator implements Closeable {
     /**
      * The open file of a new segment.
      *
-     * @param generation one above that of the segment that the file held before
+     * @param generation the number of segments that the file has held, including the new one
      */
-    record Taken(StorageFile file, int generation) {}
+    record AllocatedFile(StorageFile file, int generation) {}
 
     /** Delays the retry of a failed step until the segment has grown by some bytes, or a new one has begun. */
-    private static final class Setback {
+    private static final class RetryAfterGrowth {
 
         private final long retryAfterBytes;
-        private long atBytes = Long.MAX_VALUE;
+        private long failedAtBytes = Long.MAX_VALUE;
 
-        Setback(long retryAfterBytes) {
+        RetryAfterGrowth(long retryAfterBytes) {
             this.retryAfterBytes = retryAfterBytes;
         }
 
-        void happened(long currentBytes) {
-            atBytes = currentBytes;
+        void recordFailure(long currentBytes) {
+            failedAtBytes = currentBytes;
         }
 
-        void isOver() {
-            atBytes = Long.MAX_VALUE;
+        void reset() {
+            failedAtBytes = Long.MAX_VALUE;
         }
 
-        boolean isPending() {
-            return atBytes != Long.MAX_VALUE;
+        boolean hasFailed() {
+            return failedAtBytes != Long.MAX_VALUE;
         }
 
-        boolean isRecent(long currentBytes) {
-            return currentBytes >= atBytes && currentBytes - atBytes < retryAfterBytes;
+        boolean shouldWait(long currentBytes) {
+            return currentBytes >= failedAtBytes && currentBytes - failedAtBytes < retryAfterBytes;
         }
     }
 }

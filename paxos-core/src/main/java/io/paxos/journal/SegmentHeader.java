@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  * a promise is round u64, incarnation u64, node u32
  * </pre>
  *
- * @param founding the founding that all promises and votes belong to
+ * @param founding the id that the cluster received at its first start
  * @param cluster the owning cluster
  * @param member the owning member
  * @param sequence number of the segment, from 1; also part of the file name
  * @param generation number of segments that the file has held, including this one
  * @param firstRecord sequence of the first record. The segment supersedes earlier copies of this and all later records
- * @param published the last record that was forced when the file got its name
+ * @param published the last record that was forced when the file got its final name
  * @param before the state that results from all records before the first one
  */
 record SegmentHeader(
@@ -105,8 +105,8 @@ record SegmentHeader(
     }
 
     /**
-     * Returns the prefix of each record header's checksum input. It keeps bytes of other segments, or of a client's
-     * value, from passing as records.
+     * Returns the salt: bytes specific to this segment that enter the checksum of each record header. Recovery
+     * therefore cannot mistake bytes of other segments, or of a client's value, for records.
      */
     byte[] salt() {
         return salt(member.incarnation(), sequence);

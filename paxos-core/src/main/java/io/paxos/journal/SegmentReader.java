@@ -16,10 +16,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one segment through a buffer window. It verifies checksums before it uses any content or length. Not
- * thread-safe.
+ * Reads one log file (segment) through a buffer, called the window. It verifies checksums before it uses any content or
+ * length. Not thread-safe.
  *
- * <p>The segment header may be damaged, because the salt of the records follows from the identity and the file name.
+ * <p>The records remain readable if the segment header is damaged. Their checksums need only the
+ * {@linkplain SegmentHeader#salt() salt}, which follows from the identity file and the segment's file name.
  */
 final class SegmentReader implements Closeable {
 
@@ -51,15 +52,15 @@ final class SegmentReader implements Closeable {
      * @param record the decoded record; null if it is invalid or an idle mark
      * @param detail a description for operators
      */
-    record Found(
+    record InspectedRecord(
             RecordState state,
             @Nullable RecordHeader header,
             @Nullable EncodedRecord payload,
             @Nullable DurableRecord record,
             String detail) {
 
-        static Found defect(RecordState state, String detail) {
-            return new Found(state, null, null, null, detail);
+        static InspectedRecord defect(RecordState state, String detail) {
+            return new InspectedRecord(state, null, null, null, detail);
         }
     }
 
@@ -110,34 +111,35 @@ final class SegmentReader implements Closeable {
     }
 
     /** Classifies the bytes where the record with the expected sequence should begin. */
-    Found inspect(long offset, long expected) throws IOException {
+    InspectedRecord inspect(long offset, long expected) throws IOException {
         if (offset >= size) {
-            return Found.defect(RecordState.END_OF_FILE, "the file ends");
+            return InspectedRecord.defect(RecordState.END_OF_FILE, "the file ends");
         }
         if (size - offset < RecordHeader.BYTES) {
-            int rest = (int) (size - offset);
-            loadWindow(offset, rest);
-            return isZeros(rest) // padding of the last block
-                    ? Found.defect(RecordState.ZEROS, "there are zeros up to the end of the file")
-                    : Found.defect(RecordState.HEADER_CUT, "the record header is cut short by the end of the file");
+            int remainingBytes = (int) (size - offset);
+            loadWindow(offset, remainingBytes);
+            return isZeros(remainingBytes) // padding of the last block
+                    ? InspectedRecord.defect(RecordState.ZEROS, "there are zeros up to the end of the file")
+                    : InspectedRecord.defect(
+                            RecordState.HEADER_CUT, "the record header is cut short by the end of the file");
         }
         loadWindow(offset, RecordHeader.BYTES);
         if (!RecordHeader.isIntact(window, salt)) {
-            return unreadable();
+            return classifyUnreadableHeader();
         }
         if (!hasCurrentGeneration(window.position())) {
             // An earlier start wrote a segment with the same sequence here, and a power loss undid its rename.
-            return Found.defect(RecordState.OLD_BYTES, "there is a record of another generation");
+            return InspectedRecord.defect(RecordState.OLD_BYTES, "there is a record of another generation");
         }
         byte typeCode = RecordHeader.typeCode(window);
         RecordHeader header = RecordHeader.decode(window);
         if (header == null) {
-            return Found.defect(
+            return InspectedRecord.defect(
                     RecordState.NEWER,
                     "a record of type " + typeCode + " has fields that this release does not support");
         }
         if (header.sequence() != expected) {
-            return new Found(
+            return new InspectedRecord(
                     RecordState.OUT_OF_SEQUENCE,
                     header,
                     null,
@@ -146,20 +148,20 @@ final class SegmentReader implements Closeable {
         }
         if (header.length() > size - offset) {
             String detail = "the payload of " + header.payloadLength() + " bytes is cut short by the end of the file";
-            return new Found(RecordState.PAYLOAD_CUT, header, null, null, detail);
+            return new InspectedRecord(RecordState.PAYLOAD_CUT, header, null, null, detail);
         }
         return payload(offset, header);
     }
 
-    private Found unreadable() {
+    private InspectedRecord classifyUnreadableHeader() {
         int start = window.position();
         if (isZeros(RecordHeader.BYTES)) {
-            return Found.defect(RecordState.ZEROS, "there are zeros instead of a record header");
+            return InspectedRecord.defect(RecordState.ZEROS, "there are zeros instead of a record header");
         }
         // A reused file holds old records with another salt. Only their generation distinguishes them from damage.
         return RecordHeader.claimedGeneration(window) > 0 && !hasCurrentGeneration(start)
-                ? Found.defect(RecordState.OLD_BYTES, "there are bytes of another generation")
-                : Found.defect(RecordState.HEADER_DAMAGED, "the record header does not match its checksum");
+                ? InspectedRecord.defect(RecordState.OLD_BYTES, "there are bytes of another generation")
+                : InspectedRecord.defect(RecordState.HEADER_DAMAGED, "the record header does not match its checksum");
     }
 
     /** Returns whether the next bytes of the window are all zero. */
@@ -176,24 +178,27 @@ final class SegmentReader implements Closeable {
         return generation == 0 || window.getInt(start + 4) == generation;
     }
 
-    /** Sets the segment's generation, so that the reader recognizes old records in a reused file. */
+    /**
+     * Sets the segment's generation, which counts the uses of its file. The reader can then recognize records that
+     * remain from an earlier use.
+     */
     void expectGeneration(int expected) {
         generation = expected;
     }
 
-    private Found payload(long offset, RecordHeader header) throws IOException {
+    private InspectedRecord payload(long offset, RecordHeader header) throws IOException {
         EncodedRecord record;
         try {
             record = recordAt(offset, header);
         } catch (JournalException damaged) {
-            return new Found(
+            return new InspectedRecord(
                     RecordState.PAYLOAD_DAMAGED, header, null, null, "the payload does not match its checksum");
         }
         try {
-            return new Found(RecordState.WHOLE, header, record, record.decode(), "");
+            return new InspectedRecord(RecordState.WHOLE, header, record, record.decode(), "");
         } catch (IllegalArgumentException outOfRange) {
             String detail = "the record is invalid: " + outOfRange.getMessage();
-            return new Found(RecordState.IMPOSSIBLE, header, null, null, detail);
+            return new InspectedRecord(RecordState.IMPOSSIBLE, header, null, null, detail);
         }
     }
 
@@ -218,12 +223,12 @@ final class SegmentReader implements Closeable {
         }
         byte[] bytes = new byte[header.payloadLength()];
         long at = offset + RecordHeader.BYTES;
-        int taken = 0;
-        while (taken < bytes.length) {
-            loadWindow(at + taken, 1);
-            int part = Math.min(window.remaining(), bytes.length - taken);
-            window.get(bytes, taken, part);
-            taken += part;
+        int copiedBytes = 0;
+        while (copiedBytes < bytes.length) {
+            loadWindow(at + copiedBytes, 1);
+            int part = Math.min(window.remaining(), bytes.length - copiedBytes);
+            window.get(bytes, copiedBytes, part);
+            copiedBytes += part;
         }
         try {
             Value payload = Value.verified(bytes, header.payloadChecksum());
@@ -279,8 +284,8 @@ final class SegmentReader implements Closeable {
 
     /** Positions the window at a file offset, with at least {@code bytes} remaining. */
     private void loadWindow(long offset, int bytes) throws IOException {
-        long ahead = offset - windowOffset;
-        if (ahead < 0 || ahead + bytes > window.limit()) {
+        long offsetInWindow = offset - windowOffset;
+        if (offsetInWindow < 0 || offsetInWindow + bytes > window.limit()) {
             window.clear().limit((int) Math.min(window.capacity(), size - offset));
             windowOffset = Long.MAX_VALUE;
             StorageIo.readFully(file, name, window, offset);
@@ -291,7 +296,7 @@ final class SegmentReader implements Closeable {
             }
             return;
         }
-        window.position((int) ahead);
+        window.position((int) offsetInWindow);
     }
 
     @Override

@@ -12,7 +12,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one segment during recovery, and stops before the first record of a later segment. Used once, by one thread.
+ * Reads one segment during {@link Recovery}, up to the record at which a later segment continues the log. Used once, by
+ * one thread.
  * <pre>
  * header ──▶ record ──▶ record ──▶ … ──▶ end
  *              │  ▲
@@ -130,7 +131,7 @@ final class SegmentScan {
                     "records " + missingFrom + " to " + (first - 1) + ", which came before it, are lost");
         }
         if (log.stateBuilder().summary().promised().isAbove(before.promised())) {
-            throw impossible("the promise goes back to " + before.promised());
+            throw contradiction("the promise goes back to " + before.promised());
         }
         log.stateBuilder().raiseTo(before);
         log.skipTo(first - 1);
@@ -139,8 +140,8 @@ final class SegmentScan {
 
     /** Processes the next record, and returns whether more may follow. */
     private boolean next() throws IOException {
-        SegmentReader.Found found = reader.inspect(offset, log.lastRecord() + 1);
-        if (isCopyOfEarlier(found)) {
+        SegmentReader.InspectedRecord found = reader.inspect(offset, log.lastRecord() + 1);
+        if (skipIfCopyOfEarlier(found)) {
             return true;
         }
         RecoveryCase recoveryCase = new RecoveryCase(
@@ -162,16 +163,16 @@ final class SegmentScan {
         log.markForcedUpTo(log.lastRecord() + 1);
         log.indexProven();
         if (row.decision() == Decision.UNKNOWN_SLOT && found.header() != null) {
-            return loseValue(row, found.header(), found.detail());
+            return skipDamagedValue(row, found.header(), found.detail());
         }
-        return loseRecords(row, found.detail());
+        return skipLostRecords(row, found.detail());
     }
 
     /**
      * Skips a record that a startup copied from an earlier segment. Only the segment header states where such copies
      * begin, so they look out of sequence if it is damaged.
      */
-    private boolean isCopyOfEarlier(SegmentReader.Found found) {
+    private boolean skipIfCopyOfEarlier(SegmentReader.InspectedRecord found) {
         RecordHeader header = found.header();
         boolean copy = state == SegmentState.HEADER_DAMAGED
                 && found.state() == RecordState.OUT_OF_SEQUENCE
@@ -183,7 +184,7 @@ final class SegmentScan {
         return copy;
     }
 
-    private void acceptRecord(SegmentReader.Found found, RecordHeader header) throws JournalException {
+    private void acceptRecord(SegmentReader.InspectedRecord found, RecordHeader header) throws JournalException {
         log.markForcedUpTo(header.forcedUpTo());
         Checkpoint before = log.stateBuilder().summary().checkpoint();
         if (found.record() != null) {
@@ -191,26 +192,29 @@ final class SegmentScan {
         }
         LogSummary summary = log.stateBuilder().summary();
         if (!header.promised().equals(summary.promised()) || header.highestSlot() != summary.highestSlot()) {
-            throw impossible("the header states the promise " + header.promised() + " and the highest slot "
+            throw contradiction("the header states the promise " + header.promised() + " and the highest slot "
                     + header.highestSlot() + ", but the records result in " + summary.promised() + " and "
                     + summary.highestSlot());
         }
         findings.observer().record(segment, offset, header);
         long valueSlot = header.type().holdsValue() ? header.slot() : 0;
-        log.addRecord(new RecoveredLog.Located(header.sequence(), offset, header.length(), valueSlot, before));
+        log.addRecord(new RecoveredLog.RecordLocation(header.sequence(), offset, header.length(), valueSlot, before));
         offset += header.length();
         if (offset > COPIED_BYTES_MAX) {
             log.indexProven();
         }
     }
 
-    private JournalException impossible(String detail) {
+    private JournalException contradiction(String detail) {
         RecoveryCase recoveryCase =
                 new RecoveryCase(DirectoryState.ACTIVATED, state, place, RecordState.IMPOSSIBLE, Proof.NONE);
         return findings.refusal(RecoveryTable.rowFor(recoveryCase), reader.name(), offset, detail);
     }
 
-    /** Looks for evidence that the next record was forced. Without any, a defect counts as a torn write. */
+    /**
+     * Looks for evidence that the next record was forced to disk. Without evidence, a defect in that record counts as a
+     * write that a crash interrupted.
+     */
     private Proof proofOfForce() throws IOException {
         long sequence = log.lastRecord() + 1;
         if (place == Place.FOLLOWED || log.isProven(sequence)) {
@@ -219,18 +223,19 @@ final class SegmentScan {
         if (state == SegmentState.HEADER_DAMAGED && offset == SegmentHeader.BYTES) {
             return Proof.FORCED; // startup forces its records before it publishes the segment
         }
-        // A header with a newer format counts as proof, because a torn batch of this release contains none.
+        // A header in a newer format counts as proof, because an interrupted write of this release cannot leave one.
         long at = reader.find(offset, Long.MAX_VALUE, header -> header == null || header.forcedUpTo() >= sequence);
         return at < 0 ? Proof.NONE : Proof.FORCED;
     }
 
-    private boolean loseValue(RecoveryTable row, RecordHeader header, String detail) {
+    private boolean skipDamagedValue(RecoveryTable row, RecordHeader header, String detail) {
         log.markForcedUpTo(header.forcedUpTo());
         SlotRange lost = null;
         if (header.type().holdsValue()) {
             lost = log.stateBuilder().valueLost(header);
         } else {
-            // The payload was only an attempt's nonce or a boot number. The header and the identity suffice.
+            // Only an election nonce or a boot number is lost. The record header still holds the promise, and the
+            // identity file holds the boot number.
             log.stateBuilder().summary().raiseTo(header.promised(), header.highestSlot());
         }
         findings.report(row, reader.name(), offset, lost, detail);
@@ -240,7 +245,7 @@ final class SegmentScan {
     }
 
     /** Continues at the next readable record, and treats those before it as lost. */
-    private boolean loseRecords(RecoveryTable row, String detail) throws IOException {
+    private boolean skipLostRecords(RecoveryTable row, String detail) throws IOException {
         long missingFrom = log.lastRecord() + 1;
         long at = reader.find(
                 offset,
@@ -251,7 +256,7 @@ final class SegmentScan {
         }
         RecordHeader header = reader.headerAt(at);
         if (header == null) {
-            SegmentReader.Found later = reader.inspect(at, missingFrom);
+            SegmentReader.InspectedRecord later = reader.inspect(at, missingFrom);
             findings.decide(
                     new RecoveryCase(DirectoryState.ACTIVATED, state, place, later.state(), Proof.NONE),
                     reader.name(),
@@ -278,8 +283,8 @@ final class SegmentScan {
      */
     private boolean markRemainderLost(RecoveryTable row, String detail) throws JournalException {
         if (place == Place.LAST) {
-            String all = "nothing can be read from here on: " + detail;
-            throw findings.refusal(RecoveryTable.LAST_SEGMENT_MISSING, reader.name(), offset, all);
+            String message = "nothing can be read from here on: " + detail;
+            throw findings.refusal(RecoveryTable.LAST_SEGMENT_MISSING, reader.name(), offset, message);
         }
         findings.report(row, reader.name(), offset, null, "the remainder of the segment is unreadable: " + detail);
         return false;

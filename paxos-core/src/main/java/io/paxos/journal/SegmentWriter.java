@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
  */
 final class SegmentWriter implements Closeable {
 
-    private static final int LENGTHENED_BYTES = 1 << 20;
+    private static final int EXTENSION_BYTES = 1 << 20;
 
     private final StorageFile file;
     private final SegmentHeader header;
@@ -79,14 +79,14 @@ final class SegmentWriter implements Closeable {
                 payload.length(),
                 payload.checksum()));
         byte[] bytes = payload.bytes();
-        int taken = 0;
-        while (taken < bytes.length) {
+        int copiedBytes = 0;
+        while (copiedBytes < bytes.length) {
             if (!buffer.hasRemaining()) {
                 spill();
             }
-            int part = Math.min(buffer.remaining(), bytes.length - taken);
-            buffer.put(bytes, taken, part);
-            taken += part;
+            int part = Math.min(buffer.remaining(), bytes.length - copiedBytes);
+            buffer.put(bytes, copiedBytes, part);
+            copiedBytes += part;
         }
         return offset;
     }
@@ -120,11 +120,11 @@ final class SegmentWriter implements Closeable {
      * Extends the file with zeros if the records are near its end. A force within the file's length changes no
      * metadata, and takes about half as long. A crash may undo the zeros without harm.
      *
-     * @param most maximum length of the file
+     * @param fileBytesMax maximum length of the file
      * @throws IOException if the zeros cannot be written; all records remain intact
      */
-    void lengthenTo(long most) throws IOException {
-        preallocate(Math.min(most & -blockBytes, size() + LENGTHENED_BYTES / 2), most);
+    void extendIfNearEnd(long fileBytesMax) throws IOException {
+        preallocate(Math.min(fileBytesMax & -blockBytes, size() + EXTENSION_BYTES / 2), fileBytesMax);
     }
 
     /** Returns whether the file already has space up to this offset. */
@@ -135,13 +135,13 @@ final class SegmentWriter implements Closeable {
     /**
      * Fills the file with zeros up to at least {@code needed}. A failure leaves all records intact.
      *
-     * @param most offset beyond which the file grows only as far as needed
+     * @param fileBytesMax offset beyond which the file grows only as far as needed
      */
-    void preallocate(long needed, long most) throws IOException {
+    void preallocate(long needed, long fileBytesMax) throws IOException {
         fileBytes = StorageIo.wholeBlocks(Math.max(fileBytes, size()), blockBytes);
-        long limit = Math.max(most & -blockBytes, StorageIo.wholeBlocks(needed, blockBytes));
+        long limit = Math.max(fileBytesMax & -blockBytes, StorageIo.wholeBlocks(needed, blockBytes));
         while (fileBytes < needed) {
-            long end = Math.min(limit, (fileBytes / LENGTHENED_BYTES + 1) * LENGTHENED_BYTES);
+            long end = Math.min(limit, (fileBytes / EXTENSION_BYTES + 1) * EXTENSION_BYTES);
             StorageIo.writeFully(file, StorageIo.zeros((int) (end - fileBytes)), fileBytes);
             fileBytes = end;
         }

@@ -44,8 +44,11 @@ public final class SegmentedJournal implements Journal {
     private final UnknownSlots unknownSlots;
     private final SegmentAllocator allocator;
     private final SlotIndex index;
-    private final JournalReadView chosen;
+    private final JournalReadView readView;
+
+    /** Maps the sequence of each segment to the sequence of its first record. */
     private final NavigableMap<Long, Long> segments;
+
     private final ByteBuffer buffer = StorageIo.blocks(BUFFER_BYTES);
     private final UnforcedRecords unforced;
     private final DurableState recovered;
@@ -53,7 +56,10 @@ public final class SegmentedJournal implements Journal {
     private long lastSegment;
     private long lastRecord;
     private long forcedRecord;
+
+    /** The last record that a header on disk confirms as forced. See {@link #markIdle}. */
     private long provenRecord;
+
     private boolean isTrimDeferred;
     private volatile @Nullable Throwable failure;
     private volatile boolean isClosed;
@@ -72,7 +78,7 @@ public final class SegmentedJournal implements Journal {
         segments = log.segments();
         ChosenValueReader reader =
                 new ChosenValueReader(directory.storage(), identity.self().incarnation(), index);
-        chosen = new JournalReadView(reader, unknownSlots, log.damage());
+        readView = new JournalReadView(reader, unknownSlots, log.damage());
         lastSegment = log.lastSegment();
         lastRecord = log.lastRecord() - log.tail().size();
         forcedRecord = lastRecord;
@@ -83,12 +89,12 @@ public final class SegmentedJournal implements Journal {
                         allocator.take(nextSegmentName()),
                         log.beforeTail(),
                         log.tail().size() + 1,
-                        newSegment -> restart(newSegment, log));
+                        newSegment -> writeStartupRecords(newSegment, log));
             }
             directory.deleteSegments(log.superseded());
             log.superseded().forEach(segments::remove);
             long knownChosen = log.stateBuilder().knownChosen();
-            chosen.raiseTo(summary);
+            readView.raiseTo(summary);
             recovered = log.stateBuilder()
                     .toState(
                             directory.identity(),
@@ -165,8 +171,11 @@ public final class SegmentedJournal implements Journal {
         }
     }
 
-    /** Writes the first batch of a start: a copy of the tail, and the boot record. */
-    private void restart(SegmentWriter newSegment, Recovery.Log log) throws IOException {
+    /**
+     * Writes the first batch after a start. It holds copies of the last records, which may not have been forced yet
+     * (see {@link Recovery}), and a record with the new boot number.
+     */
+    private void writeStartupRecords(SegmentWriter newSegment, Recovery.Log log) throws IOException {
         if (!log.tail().isEmpty()) {
             try (SegmentReader old = SegmentReader.open(
                     directory.storage(),
@@ -174,13 +183,13 @@ public final class SegmentedJournal implements Journal {
                     log.tailSegment(),
                     Long.MAX_VALUE,
                     null)) {
-                for (RecoveredLog.Located located : log.tail()) {
-                    RecordHeader header = old.headerAt(located.offset());
+                for (RecoveredLog.RecordLocation location : log.tail()) {
+                    RecordHeader header = old.headerAt(location.offset());
                     if (header == null) {
                         throw JournalException.damaged(
-                                old.name(), located.offset(), "the record changed during startup");
+                                old.name(), location.offset(), "the record changed during startup");
                     }
-                    EncodedRecord record = old.recordAt(located.offset(), header);
+                    EncodedRecord record = old.recordAt(location.offset(), header);
                     add(newSegment, record, header.promised(), header.highestSlot());
                 }
             }
@@ -198,7 +207,7 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public List<JournalDamage> damage() {
-        return chosen.damage();
+        return readView.damage();
     }
 
     @Override
@@ -255,14 +264,14 @@ public final class SegmentedJournal implements Journal {
         runOrFail(directory::checkOwnership);
     }
 
-    private interface Writing {
+    private interface WriteOperation {
         void run() throws IOException;
     }
 
-    private void runOrFail(Writing writing) throws IOException {
+    private void runOrFail(WriteOperation operation) throws IOException {
         requireUsable();
         try {
-            writing.run();
+            operation.run();
         } catch (IOException failed) {
             throw fail(failed);
         } catch (RuntimeException | Error failed) {
@@ -308,8 +317,9 @@ public final class SegmentedJournal implements Journal {
     }
 
     /**
-     * Releases the oldest segments that hold no slot above the floor. The identity file records this first. All
-     * segments stay while a slot is unknown, because the damage is the only trace of its vote.
+     * Releases the oldest segments that hold only trimmed slots. The identity file records this first. All segments
+     * stay while any slot is {@linkplain UnknownSlots unknown}. Otherwise the next start would not see the damage, and
+     * would assume that the node never voted in that slot.
      */
     private void trim() throws IOException {
         isTrimDeferred = false;
@@ -317,23 +327,23 @@ public final class SegmentedJournal implements Journal {
         if (!unknownSlots.isEmpty()) {
             return;
         }
-        List<Long> gone = new ArrayList<>();
+        List<Long> obsolete = new ArrayList<>();
         long keptFrom = 1;
         for (Map.Entry<Long, Long> each : segments.entrySet()) {
             keptFrom = each.getValue();
             if (each.getKey() == lastSegment || !index.isAtOrBelow(each.getKey(), summary.floor())) {
                 break;
             }
-            gone.add(each.getKey());
+            obsolete.add(each.getKey());
         }
-        isTrimDeferred = !gone.isEmpty() && !allocator.tryReserveIdentity();
-        if (!gone.isEmpty() && !isTrimDeferred) {
+        isTrimDeferred = !obsolete.isEmpty() && !allocator.tryReserveIdentity();
+        if (!obsolete.isEmpty() && !isTrimDeferred) {
             directory.writeIdentity(directory.identity().withKeptFrom(keptFrom));
-            for (long segment : gone) {
+            for (long segment : obsolete) {
                 segments.remove(segment);
                 index.remove(segment);
             }
-            allocator.recycle(gone.stream().map(SegmentHeader::fileName).toList());
+            allocator.recycle(obsolete.stream().map(SegmentHeader::fileName).toList());
         }
     }
 
@@ -359,23 +369,23 @@ public final class SegmentedJournal implements Journal {
     }
 
     private boolean adopt(Founding founding) throws IOException {
-        Founding known = directory.identity().founding();
-        if (known == null) {
+        Founding stored = directory.identity().founding();
+        if (stored == null) {
             if (!allocator.tryReserveIdentity()) {
                 return false;
             }
             directory.writeIdentity(directory.identity().withFounding(founding));
-        } else if (!known.equals(founding)) {
+        } else if (!stored.equals(founding)) {
             throw new IllegalStateException(
-                    "journal: founding " + founding.id() + " after founding " + known.id() + " was adopted");
+                    "journal: founding " + founding.id() + " after founding " + stored.id() + " was adopted");
         }
         return true;
     }
 
     /** Writes the segment first, because recovery treats an activated identity without segments as data loss. */
     private boolean activate(FoundingId id) throws IOException {
-        Founding known = directory.identity().founding();
-        if (known == null || !known.id().equals(id)) {
+        Founding stored = directory.identity().founding();
+        if (stored == null || !stored.id().equals(id)) {
             throw new IllegalStateException("journal: activation of founding " + id + ", which was not adopted");
         }
         if (!directory.identity().activated()) {
@@ -390,11 +400,11 @@ public final class SegmentedJournal implements Journal {
     /** Returns the segment with space for the record, which may be a new one. Returns null if a resource is missing. */
     private @Nullable SegmentWriter writerFor(EncodedRecord record) throws IOException {
         SegmentWriter current = Objects.requireNonNull(writer);
-        // Records without a value may use the reserve, because a trim can end the shortage.
-        boolean isReserved = allocator.space().isShort() && !record.type().holdsValue();
-        long most = options.segmentBytesMax() + (isReserved ? SegmentAllocator.RESERVE_BYTES : 0L);
+        // During a shortage, records without a value may exceed the segment's size limit, because a trim frees space.
+        boolean mayUseReserve = allocator.space().isShort() && !record.type().holdsValue();
+        long sizeLimit = options.segmentBytesMax() + (mayUseReserve ? SegmentAllocator.RESERVE_BYTES : 0L);
         long bytesWithIdleMark = record.length() + RecordHeader.BYTES;
-        if (current.size() + record.length() <= most || current.size() == SegmentHeader.BYTES) {
+        if (current.size() + record.length() <= sizeLimit || current.size() == SegmentHeader.BYTES) {
             if (allocator.tryReserve(current, bytesWithIdleMark)) {
                 return current;
             }
@@ -403,14 +413,14 @@ public final class SegmentedJournal implements Journal {
             }
         }
         commit();
-        SegmentWriter begun = tryBeginSegment(summary.checkpoint());
-        return begun != null && allocator.tryReserve(begun, bytesWithIdleMark) ? begun : null;
+        SegmentWriter newWriter = tryBeginSegment(summary.checkpoint());
+        return newWriter != null && allocator.tryReserve(newWriter, bytesWithIdleMark) ? newWriter : null;
     }
 
     private @Nullable SegmentWriter tryBeginSegment(Checkpoint before) throws IOException {
         directory.checkOwnership(); // another process may have written a segment of the same name
-        SegmentAllocator.Taken taken = allocator.tryTake(nextSegmentName());
-        return taken == null ? null : beginSegment(taken, before, 0, newSegment -> {});
+        SegmentAllocator.AllocatedFile allocated = allocator.tryTake(nextSegmentName());
+        return allocated == null ? null : beginSegment(allocated, before, 0, newSegment -> {});
     }
 
     private String nextSegmentName() {
@@ -430,7 +440,8 @@ public final class SegmentedJournal implements Journal {
         void addTo(SegmentWriter newSegment) throws IOException;
     }
 
-    private SegmentWriter beginSegment(SegmentAllocator.Taken taken, Checkpoint before, int count, FirstRecords records)
+    private SegmentWriter beginSegment(
+            SegmentAllocator.AllocatedFile allocated, Checkpoint before, int count, FirstRecords records)
             throws IOException {
         Identity identity = directory.identity();
         FoundingId founding = Objects.requireNonNull(identity.founding()).id();
@@ -440,26 +451,26 @@ public final class SegmentedJournal implements Journal {
                 identity.cluster(),
                 identity.self(),
                 lastSegment + 1,
-                taken.generation(),
+                allocated.generation(),
                 lastRecord + 1,
                 summary.forcedUpTo(lastRecord + count),
                 before);
         segments.put(header.sequence(), header.firstRecord());
-        SegmentWriter begun = directory.publish(name, taken.file(), file -> {
+        SegmentWriter newWriter = directory.publish(name, allocated.file(), file -> {
             closeWriter();
             SegmentWriter first = new SegmentWriter(file, header, buffer);
             records.addTo(first);
             first.flush();
             return first;
         });
-        writer = begun;
+        writer = newWriter;
         lastSegment++;
-        publishForced(begun);
+        publishForced(newWriter);
         provenRecord = forcedRecord;
         if (identity.activated()) {
             directory.writeIdentity(directory.identity().withSegment(lastSegment, summary.forcedUpTo(forcedRecord)));
         }
-        return begun;
+        return newWriter;
     }
 
     /** Writes and forces the records that were added since the last commit. */
@@ -475,7 +486,7 @@ public final class SegmentedJournal implements Journal {
     private void publishForced(SegmentWriter segment) throws IOException {
         boolean trimmed = unforced.forced(segment.header().sequence());
         forcedRecord = lastRecord;
-        chosen.raiseTo(summary);
+        readView.raiseTo(summary);
         if (trimmed) {
             trim();
         }
@@ -484,7 +495,7 @@ public final class SegmentedJournal implements Journal {
     @Override
     public List<Proposal> readChosen(SlotRange slots, int bytesMax) throws IOException {
         requireUsable();
-        return chosen.read(slots, bytesMax);
+        return readView.read(slots, bytesMax);
     }
 
     private void requireUsable() throws JournalException {

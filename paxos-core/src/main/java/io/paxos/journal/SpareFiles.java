@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of future segments: new ones filled with zeros, and trimmed segments. Their content is irrelevant, because
- * record checksums are salted per segment. Used by the appending thread only.
+ * The files of future segments: new ones filled with zeros, and trimmed segments. Old records in a reused file do no
+ * harm, because a record's checksum is valid only in its own segment. Used by the appending thread only.
  */
 final class SpareFiles implements Closeable {
 
@@ -111,7 +111,9 @@ final class SpareFiles implements Closeable {
         }
     }
 
-    /** An operator may delete spare files to free space. */
+    /**
+     * Drops files that no longer exist from the head of the queue. An operator may delete spare files to free space.
+     */
     private void forgetDeleted() throws IOException {
         while (!complete.isEmpty() && storage.status(complete.element()) == null) {
             complete.remove();
@@ -158,7 +160,7 @@ final class SpareFiles implements Closeable {
             }
         }
         if (complete.size() > before) {
-            // Otherwise a crash could show the header of a later segment under the old name.
+            // Make the renames durable. Otherwise a crash could give a reused file its old segment name back.
             storage.force();
         }
     }
@@ -175,7 +177,7 @@ final class SpareFiles implements Closeable {
     }
 
     /** Renames a spare file and returns it, or returns null if none exists. After a failure the caller may retry. */
-    SegmentAllocator.@Nullable Taken take(String name) throws IOException {
+    SegmentAllocator.@Nullable AllocatedFile take(String name) throws IOException {
         forgetDeleted();
         openFirst();
         StorageFile file = first;
@@ -186,7 +188,7 @@ final class SpareFiles implements Closeable {
         storage.rename(complete.element(), name);
         complete.remove();
         first = null;
-        return new SegmentAllocator.Taken(file, generation);
+        return new SegmentAllocator.AllocatedFile(file, generation);
     }
 
     private void closeFirst() throws IOException {

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The records added since the last force. They enter the index and repair unknown slots only after the force, because a
- * crash can still undo them. Not thread-safe.
+ * The records added since the last force (fsync). They enter the {@link SlotIndex} and repair {@link UnknownSlots} only
+ * after the next force, because a crash can undo them until then. Not thread-safe.
  */
 final class UnforcedRecords {
 
@@ -20,7 +20,7 @@ final class UnforcedRecords {
     private int count;
     private long offset;
     private long knownChosen;
-    private boolean trims;
+    private boolean containsTrim;
 
     /**
      * Creates an empty batch.
@@ -55,12 +55,12 @@ final class UnforcedRecords {
     }
 
     /**
-     * Adds the content of the last record. Callers omit this for copies of the tail, which recovery has already
-     * applied.
+     * Adds the content of the record that was last passed to {@link #add}. Callers omit this for the records that
+     * startup writes again, because recovery has already applied them.
      */
     void record(DurableRecord record) {
         records.add(record);
-        trims |= record instanceof DurableRecord.Trimmed;
+        containsTrim |= record instanceof DurableRecord.Trimmed;
     }
 
     /**
@@ -73,15 +73,15 @@ final class UnforcedRecords {
         if (count > 0) {
             index.add(segment, offset, lengths, valueSlots, count);
         }
-        boolean settles = !unknownSlots.isEmpty();
+        boolean hasUnknownSlots = !unknownSlots.isEmpty();
         for (DurableRecord record : records) {
             if (record instanceof DurableRecord.KnownChosen mark) {
                 knownChosen = Math.max(knownChosen, mark.slot());
-            } else if (settles) {
-                apply(record);
+            } else if (hasUnknownSlots) {
+                repairUnknownSlot(record);
             }
         }
-        boolean trimmed = trims;
+        boolean trimmed = containsTrim;
         clear();
         return trimmed;
     }
@@ -89,10 +89,10 @@ final class UnforcedRecords {
     void clear() {
         count = 0;
         records.clear();
-        trims = false;
+        containsTrim = false;
     }
 
-    private void apply(DurableRecord record) {
+    private void repairUnknownSlot(DurableRecord record) {
         if (record instanceof DurableRecord.Accepted accepted) {
             unknownSlots.voted(accepted.proposal(), knownChosen);
         } else if (record instanceof DurableRecord.Chosen chosen) {

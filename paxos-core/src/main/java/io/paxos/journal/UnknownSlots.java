@@ -11,14 +11,17 @@ import java.util.TreeMap;
 /**
  * The slots whose vote or chosen value is unknown because of damage. Callers report records in log order, during
  * recovery and afterwards. Thread-safe.
+ *
+ * <p>In this diagram, the known-chosen mark is the commit index, and the floor is the last trimmed slot.
  * <pre>
  * unknown ── a chosen record of the slot ──▶ known
  *         ── a vote above the known-chosen mark, at or above the damaged ballot ──▶ known
  *         ── the floor reaches the slot ──▶ forgotten
  * </pre>
  *
- * <p>At or below the mark, a vote is not enough. Suppose B and C chose x at ballot 5, and A fetched x and lost it. A
- * late accept at ballot 3 can still get A's vote for y. The mark would then present y as chosen.
+ * <p>At or below the mark, a new vote does not repair a slot. Suppose B and C chose x at ballot 5, and A fetched x and
+ * lost it. A delayed accept message of ballot 3 can still make A vote for y. Because the mark covers the slot, A would
+ * then serve y as the chosen value.
  */
 final class UnknownSlots {
 

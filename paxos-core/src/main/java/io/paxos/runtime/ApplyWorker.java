@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * one thread at a time use the state machine.
  *
  * <p>The apply thread normally does this work, because a state machine may be slow. For a fast one, two thread switches
- * cost more than {@code apply}. With {@link io.paxos.StateMachine#appliesQuickly}, the thread that ran the core
- * therefore applies small batches itself, after the iteration.
- *
+ * cost more than {@code apply}. With {@link io.paxos.StateMachine#appliesQuickly}, the thread that has just run an
+ * iteration of the {@link CoreLoop} therefore applies small batches itself. This class calls it a <i>borrowed</i>
+ * thread.
  * <pre>
  *   iteration ── fast state machine, small batch, only slots ──▶ applied by the same (borrowed) thread
  *       └─────── otherwise ──▶ queued ─────────────────────────▶ applied by the apply thread
@@ -45,13 +45,13 @@ final class ApplyWorker {
     private static final int INLINE_ROUNDS_MAX = 4;
 
     /** If a batch takes this long, the borrowed thread applies no further batch. */
-    private static final long LONG_ENOUGH_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long INLINE_BATCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Maximum duration of a fast batch. It allows for a few hundred commands or a short garbage collection. */
     static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private final BatchQueue<ApplyTask> task = new BatchQueue<>();
-    private final ReentrantLock applying = new ReentrantLock();
+    private final BatchQueue<ApplyTask> tasks = new BatchQueue<>();
+    private final ReentrantLock applyLock = new ReentrantLock();
     private final String node;
     private final LogApplier logApplier;
     private final SnapshotWorker snapshotWorker;
@@ -68,7 +68,7 @@ final class ApplyWorker {
     /** Guarded by the apply lock. */
     private final LatencyTracker latency = LatencyTracker.assumedFast(FAST_NANOS);
 
-    private boolean warned;
+    private boolean warnedAboutSlowApply;
 
     /** The agreed time of the last applied slot. */
     private volatile long agreedTimeMillis;
@@ -98,7 +98,7 @@ final class ApplyWorker {
 
     /** Queues a task after all waiting work. */
     void put(ApplyTask next) {
-        task.put(next);
+        tasks.put(next);
     }
 
     long agreedTimeMillis() {
@@ -111,12 +111,12 @@ final class ApplyWorker {
 
     /** Returns whether the calling thread holds the apply lock. Such a thread must not wait for a result. */
     boolean isHeldByCurrentThread() {
-        return applying.isHeldByCurrentThread();
+        return applyLock.isHeldByCurrentThread();
     }
 
     /** Closes the queue, so that the apply thread sees the stop signal. */
     void close() {
-        task.close();
+        tasks.close();
     }
 
     // ---- the thread that runs the core ------------------------------------------------------------------------------
@@ -124,42 +124,42 @@ final class ApplyWorker {
     /** Queues the output of an iteration. The caller must call {@link #tryApplyHere} afterwards. */
     void enqueue(List<ApplyTask> more) {
         if (appliesQuickly && isSmallBatch(more)) {
-            task.putAllWithoutWakeup(more);
+            tasks.putAllWithoutWakeup(more);
         } else {
-            task.putAll(more);
+            tasks.putAll(more);
         }
     }
 
     /** Applies waiting slots on this thread, or wakes the apply thread. The caller must not hold the core lock. */
     void tryApplyHere() {
-        if (!appliesQuickly || applying.isHeldByCurrentThread()) {
+        if (!appliesQuickly || applyLock.isHeldByCurrentThread()) {
             return; // The apply thread was woken, or the outer call checks the queue again.
         }
         for (int i = 0; i < INLINE_ROUNDS_MAX && recentlyFast; i++) {
-            if (stop.isRequested() || task.isEmpty() || !applying.tryLock()) {
+            if (stop.isRequested() || tasks.isEmpty() || !applyLock.tryLock()) {
                 return;
             }
             if (!applyRound()) {
                 break;
             }
         }
-        if (!task.isEmpty()) {
-            task.wakeConsumer();
+        if (!tasks.isEmpty()) {
+            tasks.wakeConsumer();
         }
     }
 
     /** Applies one batch and releases the lock. Returns false if the apply thread should take over. */
     private boolean applyRound() {
         try {
-            List<ApplyTask> batch = task.pollIf(ApplyWorker::isSmallBatch);
-            long began = System.nanoTime();
+            List<ApplyTask> batch = tasks.pollIf(ApplyWorker::isSmallBatch);
+            long startNanos = System.nanoTime();
             run(batch, true);
-            return !batch.isEmpty() && System.nanoTime() - began < LONG_ENOUGH_NANOS;
+            return !batch.isEmpty() && System.nanoTime() - startNanos < INLINE_BATCH_NANOS_MAX;
         } catch (Throwable thrown) {
             stop.fail("apply of " + node, thrown); // Stop before unlocking, so that no later slot is applied.
             return false;
         } finally {
-            applying.unlock();
+            applyLock.unlock();
         }
     }
 
@@ -185,19 +185,19 @@ final class ApplyWorker {
     void run() throws IOException {
         try {
             while (!stop.isRequested()) {
-                task.await(Long.MAX_VALUE);
-                applying.lock();
+                tasks.await(Long.MAX_VALUE);
+                applyLock.lock();
                 try {
-                    run(task.poll(), false);
+                    run(tasks.poll(), false);
                 } catch (Throwable thrown) {
                     stop.fail("apply of " + node, thrown); // Stop before unlocking, so that no later slot is applied.
                     throw thrown;
                 } finally {
-                    applying.unlock();
+                    applyLock.unlock();
                 }
             }
         } finally {
-            applying.lock(); // The lock is never released.
+            applyLock.lock(); // Keep the lock, so that no borrowed thread can call the state machine again.
         }
     }
 
@@ -233,8 +233,8 @@ final class ApplyWorker {
             logApplier.detach(detach.session(), detach.receiver());
         } else if (next instanceof ApplyTask.StatusLookup lookup) {
             lookup.answer().accept(logApplier.statusOf(lookup.session(), lookup.boot(), lookup.sequence()));
-        } else if (next instanceof ApplyTask.Reads some && !stop.isRequested()) {
-            ReadBatchResult report = some.readAll(logApplier.applied(), clock::nowMillis);
+        } else if (next instanceof ApplyTask.Reads reads && !stop.isRequested()) {
+            ReadBatchResult report = reads.readAll(logApplier.applied(), clock::nowMillis);
             inbox.putAndRun(driver -> driver.readsDone(report));
         }
     }
@@ -242,11 +242,11 @@ final class ApplyWorker {
     private void apply(List<Proposal> slots, boolean measured, boolean borrowed) {
         for (int from = 0; from < slots.size() && !stop.isRequested(); from += SLOTS_PER_REPORT) {
             int to = Math.min(slots.size(), from + SLOTS_PER_REPORT);
-            long began = measured ? System.nanoTime() : 0;
+            long startNanos = measured ? System.nanoTime() : 0;
             AppliedReport report = logApplier.apply(slots.subList(from, to));
             NodeThreads.clearInterrupt();
             if (measured) {
-                recordDuration(System.nanoTime() - began);
+                recordDuration(System.nanoTime() - startNanos);
             }
             publishProgress();
             // A borrowed thread checks the inbox when it returns, so it need not run the core from here.
@@ -266,8 +266,8 @@ final class ApplyWorker {
     private void recordDuration(long nanos) {
         latency.record(nanos);
         recentlyFast = latency.isFast();
-        if (!recentlyFast && !warned) {
-            warned = true;
+        if (!recentlyFast && !warnedAboutSlowApply) {
+            warnedAboutSlowApply = true;
             LOG.warn(
                     "{}: the state machine declares appliesQuickly(), but took {} ms for a small batch; it runs on the"
                             + " apply thread until it is fast again",

@@ -14,10 +14,10 @@ import java.util.function.Predicate;
 final class BatchQueue<T> {
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition filled = lock.newCondition();
+    private final Condition notEmpty = lock.newCondition();
     private List<T> items = new ArrayList<>();
-    private boolean waiting;
-    private boolean woken;
+    private boolean consumerWaiting;
+    private boolean wakeupRequested;
     private boolean closed;
 
     /** Adds an item and wakes the consumer. After {@link #close}, the consumer may never take it. */
@@ -32,13 +32,13 @@ final class BatchQueue<T> {
     }
 
     /** Adds the items in order and wakes the consumer. */
-    void putAll(List<T> more) {
-        if (more.isEmpty()) {
+    void putAll(List<T> newItems) {
+        if (newItems.isEmpty()) {
             return;
         }
         lock.lock();
         try {
-            items.addAll(more);
+            items.addAll(newItems);
             wake();
         } finally {
             lock.unlock();
@@ -46,10 +46,10 @@ final class BatchQueue<T> {
     }
 
     /** Adds the items in order without waking the consumer. The caller must ensure that they are processed. */
-    void putAllWithoutWakeup(List<T> more) {
+    void putAllWithoutWakeup(List<T> newItems) {
         lock.lock();
         try {
-            items.addAll(more);
+            items.addAll(newItems);
         } finally {
             lock.unlock();
         }
@@ -69,7 +69,7 @@ final class BatchQueue<T> {
     void wakeConsumer() {
         lock.lock();
         try {
-            woken = true;
+            wakeupRequested = true;
             wake();
         } finally {
             lock.unlock();
@@ -77,9 +77,9 @@ final class BatchQueue<T> {
     }
 
     private void wake() {
-        if (waiting) {
-            waiting = false;
-            filled.signal();
+        if (consumerWaiting) {
+            consumerWaiting = false;
+            notEmpty.signal();
         }
     }
 
@@ -87,16 +87,16 @@ final class BatchQueue<T> {
     void await(long nanosMax) {
         lock.lock();
         try {
-            long left = nanosMax;
-            while (items.isEmpty() && !woken && !closed && left > 0) {
-                waiting = true;
-                left = filled.awaitNanos(left);
+            long remainingNanos = nanosMax;
+            while (items.isEmpty() && !wakeupRequested && !closed && remainingNanos > 0) {
+                consumerWaiting = true;
+                remainingNanos = notEmpty.awaitNanos(remainingNanos);
             }
         } catch (InterruptedException ignored) {
             // Leave the status cleared, because file operations on an interrupted thread close the file.
         } finally {
-            waiting = false;
-            woken = false;
+            consumerWaiting = false;
+            wakeupRequested = false;
             lock.unlock();
         }
     }
@@ -112,10 +112,10 @@ final class BatchQueue<T> {
     }
 
     /** Takes all items if they satisfy the condition together, and otherwise none. Does not wait. */
-    List<T> pollIf(Predicate<List<T>> wanted) {
+    List<T> pollIf(Predicate<List<T>> condition) {
         lock.lock();
         try {
-            return items.isEmpty() || !wanted.test(items) ? List.of() : swap();
+            return items.isEmpty() || !condition.test(items) ? List.of() : swap();
         } finally {
             lock.unlock();
         }
@@ -126,10 +126,10 @@ final class BatchQueue<T> {
         lock.lock();
         try {
             while (items.isEmpty() && !closed) {
-                waiting = true;
-                filled.awaitUninterruptibly();
+                consumerWaiting = true;
+                notEmpty.awaitUninterruptibly();
             }
-            waiting = false;
+            consumerWaiting = false;
             return closed ? List.of() : swap();
         } finally {
             lock.unlock();
@@ -156,7 +156,7 @@ final class BatchQueue<T> {
         lock.lock();
         try {
             closed = true;
-            filled.signalAll();
+            notEmpty.signalAll();
         } finally {
             lock.unlock();
         }

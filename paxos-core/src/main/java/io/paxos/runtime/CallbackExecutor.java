@@ -35,7 +35,7 @@ final class CallbackExecutor {
     private final ThreadPoolExecutor events;
     private final Queue<Runnable> awaitingStatus = new ConcurrentLinkedQueue<>();
 
-    /** @param backlogMax number of undelivered results from which the node {@link #isOverloaded} */
+    /** @param backlogMax when this many results wait for delivery, {@link #isOverloaded} returns true */
     CallbackExecutor(
             String node, @Nullable Executor executor, int backlogMax, RuntimeListener listener, StopSignal stop) {
         this.node = node;

@@ -33,11 +33,11 @@ public final class ClientSessions {
     private final StopSignal stop;
     private final long waitingBytesMax;
 
-    private final Map<SessionId, Attached> attached = new ConcurrentHashMap<>();
+    private final Map<SessionId, AttachedReceiver> attached = new ConcurrentHashMap<>();
     private final List<Consumer<NodeId>> watchers = new CopyOnWriteArrayList<>();
 
     /** Ensures that the apply thread sees attachments in the same order as the map. */
-    private final ReentrantLock order = new ReentrantLock();
+    private final ReentrantLock attachLock = new ReentrantLock();
 
     /** Total size of the commands that wait for the core. */
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -55,34 +55,34 @@ public final class ClientSessions {
 
     /** Attaches a receiver to a session and ends the previous one. */
     public void attach(SessionId session, long boot, SessionReceiver receiver) {
-        Attached fresh = new Attached(session, receiver);
-        order.lock();
+        AttachedReceiver attachment = new AttachedReceiver(session, receiver);
+        attachLock.lock();
         try {
-            Attached before = attached.put(session, fresh);
-            applyWorker.put(new ApplyTask.Attach(session, boot, fresh));
-            if (before != null) {
-                before.ended("the session was attached again on this node");
+            AttachedReceiver previous = attached.put(session, attachment);
+            applyWorker.put(new ApplyTask.Attach(session, boot, attachment));
+            if (previous != null) {
+                previous.ended("the session was attached again on this node");
             }
         } finally {
-            order.unlock();
+            attachLock.unlock();
         }
-        if (ended && attached.remove(session, fresh)) {
-            fresh.ended("the node has stopped");
+        if (ended && attached.remove(session, attachment)) {
+            attachment.ended("the node has stopped");
         }
     }
 
     /** Detaches the receiver if it is the current one. */
     public void detach(SessionId session, SessionReceiver receiver) {
-        order.lock();
+        attachLock.lock();
         try {
-            Attached current = attached.get(session);
+            AttachedReceiver current = attached.get(session);
             if (current != null && current.receiver == receiver) {
                 current.detached = true;
                 attached.remove(session);
                 applyWorker.put(new ApplyTask.Detach(session, current));
             }
         } finally {
-            order.unlock();
+            attachLock.unlock();
         }
     }
 
@@ -131,7 +131,7 @@ public final class ClientSessions {
     // ---- the thread that runs the core ------------------------------------------------------------------------------
 
     void refused(Notice.CommandsRefused refused) {
-        Attached target = attached.get(refused.session());
+        AttachedReceiver target = attached.get(refused.session());
         if (target != null) {
             target.refused(
                     refused.firstSequence(),
@@ -141,17 +141,17 @@ public final class ClientSessions {
         }
     }
 
-    void leaderChanged(NodeId now) {
-        if (now.equals(leader)) {
+    void leaderChanged(NodeId newLeader) {
+        if (newLeader.equals(leader)) {
             return;
         }
-        leader = now;
-        watchers.removeIf(watcher -> !notifyReceiver(watcher, now));
+        leader = newLeader;
+        watchers.removeIf(watcher -> !notifyWatcher(watcher, newLeader));
     }
 
-    private boolean notifyReceiver(Consumer<NodeId> watcher, NodeId now) {
+    private boolean notifyWatcher(Consumer<NodeId> watcher, NodeId newLeader) {
         try {
-            watcher.accept(now);
+            watcher.accept(newLeader);
             return true;
         } catch (RuntimeException thrown) {
             LOG.warn("{}: removed a leader watcher, because it threw an exception", node, thrown);
@@ -162,7 +162,7 @@ public final class ClientSessions {
     /** Notifies all receivers that the node has stopped. */
     void end() {
         ended = true;
-        for (Attached each : List.copyOf(attached.values())) {
+        for (AttachedReceiver each : List.copyOf(attached.values())) {
             if (attached.remove(each.session, each)) {
                 each.ended("the node has stopped");
             }
@@ -170,12 +170,12 @@ public final class ClientSessions {
     }
 
     /** Protects the node from a receiver's exceptions. A receiver that throws is detached. */
-    private final class Attached implements SessionReceiver {
+    private final class AttachedReceiver implements SessionReceiver {
         private final SessionId session;
         private final SessionReceiver receiver;
         private volatile boolean detached;
 
-        Attached(SessionId session, SessionReceiver receiver) {
+        AttachedReceiver(SessionId session, SessionReceiver receiver) {
             this.session = session;
             this.receiver = receiver;
         }
@@ -193,8 +193,8 @@ public final class ClientSessions {
         }
 
         @Override
-        public void attached(long due, List<SessionResult> cached) {
-            deliver(target -> target.attached(due, cached));
+        public void attached(long nextSequence, List<SessionResult> cached) {
+            deliver(target -> target.attached(nextSequence, cached));
         }
 
         @Override
@@ -203,8 +203,8 @@ public final class ClientSessions {
         }
 
         @Override
-        public void gap(long due) {
-            deliver(target -> target.gap(due));
+        public void gap(long nextSequence) {
+            deliver(target -> target.gap(nextSequence));
         }
 
         @Override

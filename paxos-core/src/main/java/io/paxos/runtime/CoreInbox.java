@@ -11,21 +11,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of inputs for the core. Thread-safe.
+ * The queue of inputs for the core, which is the protocol logic that {@link CoreLoop} runs. Thread-safe.
  *
  * <p>Frames beyond a byte limit are dropped, because the protocol repeats important messages. Other inputs are never
- * dropped. Their producers limit them.
+ * dropped, so their producers must limit how many they queue.
  */
 final class CoreInbox implements Transport.Receiver {
 
     /** An action that runs on the driver during an iteration. */
     @FunctionalInterface
     interface Input {
-        void give(Driver driver);
+        void applyTo(Driver driver);
     }
 
     private final BatchQueue<Input> queue = new BatchQueue<>();
-    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong queuedFrameBytes = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
     private final long bytesMax;
     private final StopSignal stop;
@@ -47,8 +47,8 @@ final class CoreInbox implements Transport.Receiver {
     }
 
     /**
-     * Queues or drops a frame, and never throws. If no other frame waits, accepts even a frame above the limit. A full
-     * page with its headers can exceed the limit, and the node needs it to catch up.
+     * Queues or drops a frame, and never throws. If no other frame waits, it accepts even a frame above the limit. A
+     * catch-up message of maximum size can exceed the limit by its headers, and would otherwise never arrive.
      */
     @Override
     public void receive(Frame frame) {
@@ -76,14 +76,14 @@ final class CoreInbox implements Transport.Receiver {
                 return null;
             }
             int length = FrameCodec.encodedLength(frame);
-            long waiting = bytes.getAndAdd(length);
+            long waiting = queuedFrameBytes.getAndAdd(length);
             if (waiting > 0 && waiting + length > bytesMax) {
-                bytes.addAndGet(-length);
+                queuedFrameBytes.addAndGet(-length);
                 dropped.incrementAndGet();
                 return null;
             }
             return driver -> {
-                bytes.addAndGet(-length);
+                queuedFrameBytes.addAndGet(-length);
                 driver.receive(frame);
             };
         } catch (Throwable thrown) {
@@ -104,31 +104,34 @@ final class CoreInbox implements Transport.Receiver {
      * iteration wakes no thread, because it checks the queue again itself.
      */
     void put(Input input) {
-        CoreLock in = coreLock;
-        if (in != null && in.isHeldByCurrentThread()) {
+        CoreLock lock = coreLock;
+        if (lock != null && lock.isHeldByCurrentThread()) {
             queue.putWithoutWakeup(input);
         } else {
             queue.put(input);
         }
     }
 
-    /** Queues an input and runs the core if it is idle. Use it for the last input that a thread has. */
+    /**
+     * Queues an input, and runs the core on the calling thread unless another thread is running it. Use this method
+     * when the caller has no further input to queue.
+     */
     void putAndRun(Input input) {
         queue.putWithoutWakeup(input);
         runCore(false);
     }
 
-    /** Queues an input that can wait for the next tick. */
+    /** Queues an input that can wait until the core thread's next periodic wake-up. */
     void putWithoutWakeup(Input input) {
         queue.putWithoutWakeup(input);
     }
 
     private void runCore(boolean mayWait) {
-        CoreLock in = coreLock;
-        if (in == null) {
+        CoreLock lock = coreLock;
+        if (lock == null) {
             queue.wakeConsumer();
         } else {
-            in.tryRun(mayWait);
+            lock.tryRun(mayWait);
         }
     }
 

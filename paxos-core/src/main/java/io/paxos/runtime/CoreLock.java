@@ -4,14 +4,15 @@ package io.paxos.runtime;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets one thread at a time run the core. This is the core thread, or a borrowed thread that has just delivered an
- * input. Borrowing saves two thread switches per command and node. With few processors, these cost more than the work
- * itself.
+ * Lets one thread at a time run the core, which is the protocol logic in {@link CoreLoop}. Besides the dedicated core
+ * thread, a thread that has just queued an input may run it. Such a <i>borrowed</i> thread saves two thread switches
+ * per command and node. With few processors, these switches cost more than the work itself.
  *
  * <p>No input is missed, because a thread checks the inbox again after it releases the lock. After a few iterations, a
  * borrowed thread leaves the remaining work to the core thread.
  *
- * <p>Only the core thread runs the core on ticks. If any thread is stuck in the core, the whole node is stalled.
+ * <p>Only the core thread also runs the core periodically, without an input. If any thread is stuck in the core, the
+ * whole node is stalled.
  */
 final class CoreLock {
 
@@ -31,36 +32,36 @@ final class CoreLock {
 
     /** Runs after each iteration, without the lock. It may add inputs to the inbox. */
     @FunctionalInterface
-    interface After {
+    interface AfterIteration {
         void run() throws Exception;
     }
 
     private final CoreInbox inbox;
     private final StopSignal stop;
     private final Iteration iteration;
-    private final After after;
-    private final ReentrantLock running = new ReentrantLock();
+    private final AfterIteration afterIteration;
+    private final ReentrantLock lock = new ReentrantLock();
 
-    CoreLock(CoreInbox inbox, StopSignal stop, Iteration iteration, After after) {
+    CoreLock(CoreInbox inbox, StopSignal stop, Iteration iteration, AfterIteration afterIteration) {
         this.inbox = inbox;
         this.stop = stop;
         this.iteration = iteration;
-        this.after = after;
+        this.afterIteration = afterIteration;
     }
 
     /** Waits for the lock and runs one iteration. Only the core thread calls this method. */
     void runWhenFree() {
-        running.lock();
+        lock.lock();
         runAndUnlock(false);
     }
 
     /** Runs the core on the calling thread, unless another thread is running it. */
     void tryRun(boolean mayWait) {
-        if (running.isHeldByCurrentThread()) {
+        if (lock.isHeldByCurrentThread()) {
             return; // The outer call checks the inbox again.
         }
         for (int i = 0; i < BORROWED_ITERATIONS_MAX; i++) {
-            if (stop.isRequested() || inbox.isEmpty() || !running.tryLock()) {
+            if (stop.isRequested() || inbox.isEmpty() || !lock.tryLock()) {
                 return;
             }
             runAndUnlock(mayWait);
@@ -79,11 +80,11 @@ final class CoreLock {
         } catch (Throwable thrown) {
             stop.fail("core", thrown);
         } finally {
-            running.unlock();
+            lock.unlock();
         }
         NodeThreads.clearInterrupt();
         try {
-            after.run();
+            afterIteration.run();
         } catch (Throwable thrown) {
             stop.fail("after an iteration", thrown);
         }
@@ -91,11 +92,11 @@ final class CoreLock {
 
     /** Returns whether the calling thread runs the core. Such a thread must not wait for the core. */
     boolean isHeldByCurrentThread() {
-        return running.isHeldByCurrentThread();
+        return lock.isHeldByCurrentThread();
     }
 
     /** Waits for the current iteration and prevents other threads from starting another. */
     void closePermanently() {
-        running.lock();
+        lock.lock();
     }
 }

@@ -27,11 +27,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs the driver in iterations. An iteration processes all waiting inputs and flushes the transport once. It passes
- * records, chosen slots and reads to their threads.
+ * Runs the core in iterations. The core is the {@link Driver} with the protocol logic inside it, and does no I/O
+ * itself. An iteration processes all waiting inputs and flushes the transport once. It passes records, chosen slots and
+ * reads to the threads that handle them.
  *
- * <p>The core thread runs an iteration on every tick. Between ticks, a thread that delivers an input may run one
- * itself. See {@link CoreLock}.
+ * <p>The core thread runs at least one iteration per tick, which is a fixed interval. A thread that delivers an input
+ * may also run one itself. See {@link CoreLock}.
  */
 final class CoreLoop implements DriverPorts {
 
@@ -49,11 +50,11 @@ final class CoreLoop implements DriverPorts {
     private final NodeClock clock;
 
     private List<JournalWriter.Write> writes = new ArrayList<>();
-    private List<ApplyTask> task = new ArrayList<>();
+    private List<ApplyTask> applyTasks = new ArrayList<>();
     private List<Proposal> chosen = new ArrayList<>();
     private SnapshotId toInstall = SnapshotId.NONE;
     private final SnapshotPorts snapshots = new Snapshots();
-    private boolean unflushed;
+    private boolean hasUnflushedFrames;
     private final AtomicLong iterations = new AtomicLong();
 
     CoreLoop(
@@ -88,7 +89,7 @@ final class CoreLoop implements DriverPorts {
         return new CoreLock(inbox, stop, mayWait -> runIteration(driver, publisher, mayWait), this::afterIteration);
     }
 
-    /** Writes before it applies, because other members wait for the vote. */
+    /** Writes to the journal before it applies chosen slots, because other members wait for this node's vote. */
     private void afterIteration() throws IOException {
         journal.appendReserved();
         applyWorker.tryApplyHere();
@@ -120,7 +121,7 @@ final class CoreLoop implements DriverPorts {
             if (stop.isRequested()) {
                 return;
             }
-            input.give(driver);
+            input.applyTo(driver);
         }
         driver.endIteration();
         // Do not block a thread on the leader's own fsync, because the followers can form a quorum.
@@ -152,14 +153,14 @@ final class CoreLoop implements DriverPorts {
             journal.append(writes, mayWait);
             writes = new ArrayList<>(writes.size());
         }
-        if (unflushed && !stop.isRequested()) {
-            unflushed = false;
+        if (hasUnflushedFrames && !stop.isRequested()) {
+            hasUnflushedFrames = false;
             transport.flush();
         }
         flushChosen();
-        if (!task.isEmpty()) {
-            applyWorker.enqueue(task);
-            task = new ArrayList<>(task.size());
+        if (!applyTasks.isEmpty()) {
+            applyWorker.enqueue(applyTasks);
+            applyTasks = new ArrayList<>(applyTasks.size());
         }
         if (!toInstall.isNone()) {
             snapshotWorker.finish(toInstall, applyWorker::put); // The install must follow the slots of this iteration.
@@ -169,7 +170,7 @@ final class CoreLoop implements DriverPorts {
 
     private void flushChosen() {
         if (!chosen.isEmpty()) {
-            task.add(new ApplyTask.Slots(chosen));
+            applyTasks.add(new ApplyTask.Slots(chosen));
             chosen = new ArrayList<>(chosen.size());
         }
     }
@@ -184,7 +185,7 @@ final class CoreLoop implements DriverPorts {
         // A stopping node sends nothing, not even frames that it has already prepared.
         if (!stop.isRequested()) {
             transport.send(to, frame);
-            unflushed = true;
+            hasUnflushedFrames = true;
         }
     }
 
@@ -200,14 +201,14 @@ final class CoreLoop implements DriverPorts {
     }
 
     @Override
-    public void apply(List<Proposal> more) {
-        chosen.addAll(more);
+    public void apply(List<Proposal> proposals) {
+        chosen.addAll(proposals);
     }
 
     @Override
     public void read(ApplyTask.Reads reads) {
         flushChosen();
-        task.add(reads);
+        applyTasks.add(reads);
     }
 
     @Override
@@ -245,12 +246,12 @@ final class CoreLoop implements DriverPorts {
         stop.fail(reason);
     }
 
-    /** Forwards snapshot work to other threads. A capture keeps its place among the slots of the iteration. */
+    /** Forwards snapshot work to other threads. A request to take a snapshot is queued after all earlier slots. */
     private final class Snapshots implements SnapshotPorts {
         @Override
         public void take(Founding founding) {
             flushChosen();
-            task.add(new ApplyTask.Take(founding));
+            applyTasks.add(new ApplyTask.Take(founding));
         }
 
         @Override

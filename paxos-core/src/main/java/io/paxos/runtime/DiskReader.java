@@ -22,8 +22,8 @@ final class DiskReader {
     private final CoreInbox inbox;
     private final StopSignal stop;
 
-    /** The slot of the last warning. Read thread only. */
-    private long reportedUnknown;
+    /** The first unreadable slot that the last warning was about. Only the read thread uses it. */
+    private long lastWarnedSlot;
 
     DiskReader(Journal journal, SnapshotWorker snapshotWorker, CoreInbox inbox, StopSignal stop) {
         this.journal = journal;
@@ -60,8 +60,8 @@ final class DiskReader {
             List<Proposal> page = journal.readChosen(read.slots(), read.bytesMax());
             inbox.put(driver -> driver.chosenRead(read, page));
         } catch (UnknownSlotsException unknown) {
-            if (unknown.slots().first() != reportedUnknown) {
-                reportedUnknown = unknown.slots().first(); // warn once, although the driver repeats the read
+            if (unknown.slots().first() != lastWarnedSlot) {
+                lastWarnedSlot = unknown.slots().first(); // warn once, although the driver repeats the read
                 LOG.warn("{}; they are fetched from another member", unknown.getMessage());
             }
             inbox.put(driver -> driver.chosenUnknown(read, unknown.slots()));

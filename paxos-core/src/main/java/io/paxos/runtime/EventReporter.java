@@ -84,7 +84,10 @@ final class EventReporter {
         }
     }
 
-    /** Logs a slot that stays unknown. Its other copies are damaged or unreachable, so an operator must act. */
+    /**
+     * Logs a slot that was lost to log damage and is not getting repaired. The other members' copies are damaged or
+     * unreachable too, so an operator must act.
+     */
     private void checkStalledSlot(ReplicaStatus replica, long applied) {
         long slot = replica.unknownSlot() > applied ? replica.unknownSlot() : 0; // an applied slot blocks nothing
         if (slot != stalledSlot) {
@@ -109,7 +112,10 @@ final class EventReporter {
         }
     }
 
-    /** Reports only changes of the disk's health flags, because the ages in the reasons change constantly. */
+    /**
+     * Reports a change in whether the disk lets the node lead or vote. It ignores the reason texts, because they
+     * contain durations that change constantly.
+     */
     private void checkDisk(DiskStatus disk) {
         if (disk.fitToLead() == loggedDisk.fitToLead() && disk.mayVote() == loggedDisk.mayVote()) {
             return;
@@ -131,7 +137,7 @@ final class EventReporter {
         callbacks.notifyListener("diverged", () -> callbacks.listener().diverged(divergence));
     }
 
-    /** A connected peer reads only frame version 1. Logs one warning per peer. */
+    /** Warns once per peer that the peer reads only frame version 1, so the two nodes cannot compare their state. */
     void peerReadsOldFrames(NodeId peer) {
         if (uncomparedPeers.add(peer)) {
             LOG.warn(

@@ -12,25 +12,28 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends the core's writes to the journal in order, and reports them when they are forced.
+ * Appends the core's writes to the journal in order, and reports them when they are forced (fsync).
  *
  * <p>The journal thread commits all queued writes with one force. For small writes on a fast disk, the thread switches
- * cost more than the force. The thread that ran the core may then append directly, after it has left the core.
+ * cost more than the force. The thread that ran the core is then <i>borrowed</i>: it reserves the writes for itself,
+ * and appends them after it has released the {@link CoreLock}.
  * <pre>
  * write ── caller may wait, small, disk fast, none earlier ──▶ reserved ──▶ appended by the caller
  *   └──── otherwise ──▶ queued ──▶ appended by the journal thread
  * append lacks a resource ──▶ deferred ── shortage ends ──▶ appended by the journal thread
  * </pre>
  *
- * <p>The appending thread holds the lock. A reservation takes it while still inside the core, so no later write can
- * pass.
+ * <p>Every append needs the append lock. A borrowed thread takes it before it releases the core lock, so that no later
+ * write can overtake the reserved ones.
+ *
+ * <p>When no further writes arrive, the journal thread adds an <i>idle mark</i>. See {@link Journal#markIdle}.
  */
 final class JournalWriter {
 
     /** Maximum size of the values that a borrowed thread appends at once. */
     private static final long RESERVED_BYTES_MAX = 16 << 10;
 
-    /** Bytes that borrowed threads may append before the journal thread must run to reserve space. */
+    /** Bytes that borrowed threads may append before the journal thread must run to preallocate disk space. */
     private static final long RESERVED_BYTES_IN_A_ROW_MAX = 256 << 10;
 
     /** Longest typical force for which a borrowed thread may block. */
@@ -38,7 +41,7 @@ final class JournalWriter {
 
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.IDLE_MARK_MILLIS);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.SPACE_RETRY_MILLIS);
-    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.OWNERSHIP_CHECK_MILLIS);
+    private static final long OWNERSHIP_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.OWNERSHIP_CHECK_MILLIS);
 
     /** The records of one step, with the driver's sequence number for them. */
     record Write(long sequence, List<DurableRecord> records) {}
@@ -46,18 +49,20 @@ final class JournalWriter {
     private final Journal journal;
     private final CoreInbox inbox;
     private final StopSignal stop;
-    private final BatchQueue<Write> waiting = new BatchQueue<>();
-    private final ReentrantLock appending = new ReentrantLock();
+    private final BatchQueue<Write> queue = new BatchQueue<>();
+    private final ReentrantLock appendLock = new ReentrantLock();
 
     // Guarded by the append lock.
     private @Nullable List<Write> reserved;
     private long reservedBytesInARow;
     private final LatencyTracker latency = LatencyTracker.assumedSlow(FAST_NANOS);
-    private boolean marked = true;
+    private boolean idleMarkWritten = true;
     private long appendedNanos;
-    private long checkedNanos = System.nanoTime();
+    private long ownershipCheckedNanos = System.nanoTime();
 
-    /** The records of a batch that wait for space, with the batch's last sequence. No other write may pass them. */
+    /**
+     * The records that wait for disk space, with the sequence of their last write. No other write may overtake them.
+     */
     private @Nullable Write deferred;
 
     /** Whether the last report to the driver was a shortage. Journal thread only. */
@@ -77,24 +82,24 @@ final class JournalWriter {
      * @param mayWait whether the calling thread may append them afterwards, in {@link #appendReserved}
      */
     void append(List<Write> writes, boolean mayWait) {
-        if (!mayWait || bytesOf(writes) > RESERVED_BYTES_MAX || !appending.tryLock()) {
-            waiting.putAll(writes);
+        if (!mayWait || bytesOf(writes) > RESERVED_BYTES_MAX || !appendLock.tryLock()) {
+            queue.putAll(writes);
             return;
         }
         if (deferred == null
                 && latency.isFast()
                 && reservedBytesInARow <= RESERVED_BYTES_IN_A_ROW_MAX
-                && waiting.isEmpty()) {
+                && queue.isEmpty()) {
             reserved = writes; // appendReserved releases the lock
             return;
         }
-        appending.unlock();
-        waiting.putAll(writes);
+        appendLock.unlock();
+        queue.putAll(writes);
     }
 
     /** Appends any writes that the calling thread has reserved, and queues the report for the core. */
     void appendReserved() throws IOException {
-        if (!appending.isHeldByCurrentThread()) {
+        if (!appendLock.isHeldByCurrentThread()) {
             return;
         }
         try {
@@ -104,22 +109,22 @@ final class JournalWriter {
                 return;
             }
             reservedBytesInARow += bytesOf(writes);
-            if (marked) {
-                waiting.wakeConsumer(); // the journal thread must schedule the idle mark
+            if (idleMarkWritten) {
+                queue.wakeConsumer(); // the journal thread must schedule the idle mark
             }
             if (!inbox.isEmpty()) {
                 inbox.wakeCore(); // new input must not wait for this force
             }
             if (appendNow(writes)) {
-                inbox.putWithoutWakeup(forced(writes));
+                inbox.putWithoutWakeup(forcedReport(writes));
             } else {
-                waiting.wakeConsumer();
+                queue.wakeConsumer();
             }
         } catch (Throwable thrown) {
             stop.fail("journal", thrown); // before unlocking, so that no write follows the failed one
             throw thrown;
         } finally {
-            appending.unlock();
+            appendLock.unlock();
         }
     }
 
@@ -137,7 +142,7 @@ final class JournalWriter {
         return bytes;
     }
 
-    private static CoreInbox.Input forced(List<Write> writes) {
+    private static CoreInbox.Input forcedReport(List<Write> writes) {
         long last = writes.get(writes.size() - 1).sequence();
         return driver -> driver.forced(last);
     }
@@ -151,30 +156,33 @@ final class JournalWriter {
                 records.addAll(write.records());
             }
         }
-        long began = System.nanoTime();
-        checkOwnershipIfDue(began);
+        long startNanos = System.nanoTime();
+        checkOwnershipIfDue(startNanos);
         int count = journal.tryAppend(records);
         appendedNanos = System.nanoTime();
-        latency.record(appendedNanos - began);
-        marked &= count == 0;
+        latency.record(appendedNanos - startNanos);
+        idleMarkWritten &= count == 0;
         if (count < records.size()) {
             defer(writes, records.subList(count, records.size()));
         }
         return deferred == null;
     }
 
-    /** Adds records to the deferred write, which then completes all of these writes. */
+    /** Adds records to the deferred write. It takes the sequence of the last given write, so one report covers all. */
     private void defer(List<Write> writes, List<DurableRecord> records) {
         List<DurableRecord> all = deferred == null ? new ArrayList<>() : deferred.records();
         all.addAll(records);
         deferred = new Write(writes.get(writes.size() - 1).sequence(), all);
     }
 
-    /** Also runs before writes, because the process may have been suspended for a long time. */
+    /**
+     * Checks at intervals that no other process has taken over the directory. It also runs before a write, because this
+     * process may have been suspended for a long time.
+     */
     private void checkOwnershipIfDue(long nowNanos) throws IOException {
-        if (nowNanos - checkedNanos >= CHECK_NANOS) {
+        if (nowNanos - ownershipCheckedNanos >= OWNERSHIP_CHECK_NANOS) {
             journal.checkOwnership();
-            checkedNanos = nowNanos;
+            ownershipCheckedNanos = nowNanos;
         }
     }
 
@@ -185,21 +193,21 @@ final class JournalWriter {
      */
     void run() throws IOException {
         try {
-            long waitNanos = CHECK_NANOS;
+            long waitNanos = OWNERSHIP_CHECK_NANOS;
             while (!stop.isRequested()) {
-                waiting.await(waitNanos);
-                List<Write> appended = locked(this::appendWaiting);
+                queue.await(waitNanos);
+                List<Write> appended = withAppendLock(this::appendWaiting);
                 if (!appended.isEmpty()) {
-                    inbox.putAndRun(forced(appended));
+                    inbox.putAndRun(forcedReport(appended));
                 }
-                waitNanos = locked(this::markAndPreallocate);
+                waitNanos = withAppendLock(this::markAndPreallocate);
             }
-            locked(this::markEnd);
+            withAppendLock(this::writeFinalIdleMark);
         } catch (Throwable thrown) {
             stop.fail("journal", thrown); // before locking, which a hanging disk can block
             throw thrown;
         } finally {
-            appending.lock(); // never released: waits for a running append and prevents later ones
+            appendLock.lock(); // never released: waits for a running append and prevents later ones
         }
     }
 
@@ -207,21 +215,21 @@ final class JournalWriter {
         T run() throws IOException;
     }
 
-    private <T> T locked(Work<T> work) throws IOException {
-        appending.lock();
+    private <T> T withAppendLock(Work<T> work) throws IOException {
+        appendLock.lock();
         try {
             return work.run();
         } catch (Throwable thrown) {
             stop.fail("journal", thrown); // before unlocking, so that no write follows the failed one
             throw thrown;
         } finally {
-            appending.unlock();
+            appendLock.unlock();
         }
     }
 
     /** Appends all deferred and queued writes with one force. Returns them if they are all forced. */
     private List<Write> appendWaiting() throws IOException {
-        List<Write> writes = waiting.poll();
+        List<Write> writes = queue.poll();
         if (deferred != null) {
             for (Write write : writes) {
                 defer(writes, write.records());
@@ -246,9 +254,9 @@ final class JournalWriter {
         }
         long now = System.nanoTime();
         checkOwnershipIfDue(now);
-        if (!marked && now - appendedNanos >= IDLE_NANOS) {
+        if (!idleMarkWritten && now - appendedNanos >= IDLE_NANOS) {
             journal.markIdle();
-            marked = true;
+            idleMarkWritten = true;
         }
         if (deferred != null && journal.space().isShort()) {
             reportSpace(); // the node stays paused until the deferred records are written
@@ -257,20 +265,22 @@ final class JournalWriter {
         if (deferred == null) {
             reportSpace();
         }
-        long untilCheckNanos = checkedNanos + CHECK_NANOS - now;
-        return Math.min(untilCheckNanos, !marked ? IDLE_NANOS : reportedShortage ? RETRY_NANOS : CHECK_NANOS);
+        long untilCheckNanos = ownershipCheckedNanos + OWNERSHIP_CHECK_NANOS - now;
+        return Math.min(
+                untilCheckNanos,
+                !idleMarkWritten ? IDLE_NANOS : reportedShortage ? RETRY_NANOS : OWNERSHIP_CHECK_NANOS);
     }
 
     /**
      * Writes the idle mark at an orderly stop, so that recovery can recognize damage to the last batch. Queued writes
      * are dropped. They are unacknowledged, and an earlier write may have been dropped already.
      */
-    private boolean markEnd() throws IOException {
-        if (!marked && stop.isOrderly()) {
+    private boolean writeFinalIdleMark() throws IOException {
+        if (!idleMarkWritten && stop.isOrderly()) {
             journal.markIdle();
-            marked = true;
+            idleMarkWritten = true;
         }
-        return marked;
+        return idleMarkWritten;
     }
 
     private void reportSpace() {
@@ -283,7 +293,7 @@ final class JournalWriter {
 
     /** Wakes the journal thread so that it can end. */
     void close() {
-        waiting.close();
+        queue.close();
     }
 
     /** Runs {@link Journal#markAsCopy} on the calling thread. */

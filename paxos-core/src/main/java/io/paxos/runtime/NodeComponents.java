@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The components and settings of a node's runtime.
  *
  * @param cluster the cluster's name
- * @param plan the configured founding plan
+ * @param plan the members and quorums that are configured for the cluster's first start
  * @param journal an open journal, which the runtime closes
  * @param snapshots an open snapshot store
  * @param transport a transport that the runtime starts and closes

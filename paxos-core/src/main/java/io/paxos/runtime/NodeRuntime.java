@@ -99,8 +99,9 @@ public final class NodeRuntime {
                 inbox,
                 stop,
                 new DutyCycleThrottle(components.snapshotWritePercentMax(), stop));
-        StartupState found = StartupState.find(components.snapshots(), recovered);
-        RestorePoint restored = StartupRestore.restore(logApplier, node, found, snapshotWorker.files(), recovered);
+        StartupState startupState = StartupState.find(components.snapshots(), recovered);
+        RestorePoint restored =
+                StartupRestore.restore(logApplier, node, startupState, snapshotWorker.files(), recovered);
         NodeClock clock = new NodeClock();
         JournalWriter writer = new JournalWriter(components.journal(), inbox, stop);
         this.applyWorker = new ApplyWorker(
@@ -136,7 +137,7 @@ public final class NodeRuntime {
                 tickMillis);
         Driver driver =
                 new Driver(replica, recovered, restored, components.options(), limiter, loop, random.nextLong());
-        driver.snapshots().resumeFrom(found.partly());
+        driver.snapshots().resumeFrom(startupState.partly());
         this.publisher = new StatusPublisher(driver.status(), tickMillis);
         this.coreLock = loop.coreLock(driver, publisher);
         this.threads = new NodeThreads(node, stop);
@@ -178,13 +179,13 @@ public final class NodeRuntime {
             started = true;
         } finally {
             if (!started) {
-                endUnstarted();
+                shutDownAfterFailedStart();
             }
         }
     }
 
     /** Shuts down after a failed start. Uses the calling thread if the stop thread did not start. */
-    private void endUnstarted() {
+    private void shutDownAfterFailedStart() {
         stop.close();
         if (threads.get(ThreadRole.STOP).getState() == Thread.State.NEW) {
             shutdown.shutDown();
@@ -202,9 +203,9 @@ public final class NodeRuntime {
      * @return the refusal, or null if the node accepted the command
      */
     public @Nullable CommandOutcome submit(byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion) {
-        StopSignal.Stop before = stop.reason();
-        if (before != null) {
-            return before.outcome();
+        StopSignal.Stop earlierStop = stop.reason();
+        if (earlierStop != null) {
+            return earlierStop.outcome();
         }
         if (callbacks.isOverloaded() || !limiter.tryReserve(payload.length)) {
             return NodeOutcomes.OVERLOADED;
@@ -223,9 +224,9 @@ public final class NodeRuntime {
      * @param reader receives exactly one answer or failure
      */
     public void read(ReadTask.Kind kind, long slot, long timeoutMillis, boolean onExecutor, ReadTask.Reader reader) {
-        StopSignal.Stop before = stop.reason();
-        if (before != null) {
-            reader.failed(before.readFailure());
+        StopSignal.Stop earlierStop = stop.reason();
+        if (earlierStop != null) {
+            reader.failed(earlierStop.readFailure());
             return;
         }
         OpenReads.Ticket ticket = reads.open(reader, onExecutor);
@@ -236,15 +237,15 @@ public final class NodeRuntime {
             return;
         }
         inbox.put(driver -> driver.read(new ReadTask(kind, slot, timeoutMillis, ticket)));
-        StopSignal.Stop after = stop.reason();
-        if (after != null) { // A later shutdown finds the ticket by itself.
-            ticket.failed(after.readFailure());
+        StopSignal.Stop concurrentStop = stop.reason();
+        if (concurrentStop != null) { // The shutdown may have missed this ticket. One that starts later will fail it.
+            ticket.failed(concurrentStop.readFailure());
         }
     }
 
     /** Takes a snapshot, or joins the one in progress. The future holds its slot once it is durable. */
     public CompletableFuture<Long> snapshot() {
-        CompletableFuture<Long> taken = snapshotWorker.next();
+        CompletableFuture<Long> snapshotSlot = snapshotWorker.next();
         inbox.put(driver -> {
             if (!driver.snapshots().takeNow()) {
                 snapshotWorker.failWaiters();
@@ -253,7 +254,7 @@ public final class NodeRuntime {
         if (stop.isRequested()) {
             snapshotWorker.failWaiters();
         }
-        return taken;
+        return snapshotSlot;
     }
 
     /**
@@ -274,16 +275,16 @@ public final class NodeRuntime {
             SessionId session, long boot, long sequence, long timeoutMillis, SubmittedCommand.Completion completion) {
         OpenSubmissions.Ticket ticket = submissions.open(completion);
         CommandOutcome unknown = NodeOutcomes.timedOut(session, boot, sequence);
-        boolean own = session.equals(SessionId.ofNode(recovered.self())) && boot == recovered.boot();
+        boolean submittedHere = session.equals(SessionId.ofNode(recovered.self())) && boot == recovered.boot();
         inbox.put(driver -> {
-            if (!own || !driver.ask(sequence, timeoutMillis, ticket)) {
+            if (!submittedHere || !driver.ask(sequence, timeoutMillis, ticket)) {
                 long lookup = driver.lookUp(timeoutMillis, ticket, unknown);
                 applyWorker.put(new ApplyTask.StatusLookup(
                         session,
                         boot,
                         sequence,
-                        commandStatus ->
-                                inbox.put(again -> again.completeLookup(lookup, outcomeOf(commandStatus, unknown)))));
+                        commandStatus -> inbox.put(
+                                sameDriver -> sameDriver.completeLookup(lookup, outcomeOf(commandStatus, unknown)))));
             }
         });
         shutdown.completeIfMissed(ticket);
@@ -338,7 +339,10 @@ public final class NodeRuntime {
         return Objects.requireNonNull(end());
     }
 
-    /** Returns whether the calling thread runs the core. Not even a timeout can end a wait of that thread. */
+    /**
+     * Returns whether the calling thread runs the core. Such a thread must not wait for a result, because the core
+     * delivers both results and timeouts.
+     */
     public boolean isCoreHeldByCurrentThread() {
         return coreLock.isHeldByCurrentThread();
     }
@@ -365,22 +369,22 @@ public final class NodeRuntime {
     private void transferBeforeClose() {
         long deadline = System.nanoTime()
                 + MILLISECONDS.toNanos(components.options().timing().electionTimeoutMaxMillis());
-        boolean another = components.plan().voters().stream()
+        boolean canReachOtherVoter = components.plan().voters().stream()
                 .anyMatch(voter -> !voter.equals(recovered.self().node())
                         && components.transport().isReachable(voter));
-        if (stop.isRequested() || !isLedHere(publisher.status()) || !another) {
+        if (stop.isRequested() || !isSelfLeader(publisher.status()) || !canReachOtherVoter) {
             return;
         }
-        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> transferStarted = new CompletableFuture<>();
         inbox.put(driver -> {
             reporter.onClosing();
             driver.transferLeadership(null);
-            begun.complete(driver.status().replica().role() == ReplicaStatus.Role.HANDING_OVER);
+            transferStarted.complete(driver.status().replica().role() == ReplicaStatus.Role.HANDING_OVER);
         });
         try {
-            if (begun.get(deadline - System.nanoTime(), NANOSECONDS)) {
+            if (transferStarted.get(deadline - System.nanoTime(), NANOSECONDS)) {
                 publisher.await(
-                        status -> !status.replica().leader().isNone() && !isLedHere(status),
+                        status -> !status.replica().leader().isNone() && !isSelfLeader(status),
                         NANOSECONDS.toMillis(deadline - System.nanoTime()));
             }
         } catch (InterruptedException interrupted) {
@@ -390,7 +394,7 @@ public final class NodeRuntime {
         }
     }
 
-    private static boolean isLedHere(DriverStatus status) {
+    private static boolean isSelfLeader(DriverStatus status) {
         return status.replica().leader().owner().equals(status.self());
     }
 }

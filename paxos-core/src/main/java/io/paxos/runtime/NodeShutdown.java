@@ -21,7 +21,7 @@ final class NodeShutdown {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
 
     /** Maximum wait for all threads. The shutdown abandons a thread that is stuck in application code or on disk. */
-    private static final long END_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long JOIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long CHECK_MILLIS = 500;
 
@@ -107,12 +107,12 @@ final class NodeShutdown {
         }
         attempt(components.transport()::close);
         queueClosers.forEach(this::attempt);
-        long deadline = System.nanoTime() + END_NANOS;
+        long deadline = System.nanoTime() + JOIN_TIMEOUT_NANOS;
         coreEnded = threads.awaitEnd(ThreadRole.CORE, deadline);
         CommandOutcome remaining = coreEnded
                 ? NodeOutcomes.CLOSED
                 : new CommandOutcome.Failed(
-                        "the core thread did not end within " + END_NANOS / 1_000_000 + " ms", null);
+                        "the core thread did not end within " + JOIN_TIMEOUT_NANOS / 1_000_000 + " ms", null);
         attempt(() -> requests.submissions().completeAll(remaining));
         attempt(requests.transfers()::end);
         attempt(() -> requests.reads().failAll(StopSignal.CLOSED.readFailure()));
@@ -145,8 +145,8 @@ final class NodeShutdown {
     }
 
     /**
-     * Completes a new ticket if the shutdown may have missed it. After a regular close, the core completes tickets
-     * while it runs, because only the core knows whether a command was sent.
+     * Completes a newly submitted command if the shutdown may have missed it. After a regular close, this method leaves
+     * the command to the core while the core still runs. Only the core knows whether the command was sent.
      */
     void completeIfMissed(OpenSubmissions.Ticket ticket) {
         StopSignal.Stop reason = stop.reason();
@@ -155,10 +155,13 @@ final class NodeShutdown {
         }
     }
 
-    /** Waits at most ten seconds for the shutdown. An interrupt does not end the wait, and the caller keeps it. */
+    /**
+     * Waits at most ten seconds for the shutdown. An interrupt does not end the wait, but the interrupt status stays
+     * set.
+     */
     void awaitCompletion() {
         boolean interrupted = false;
-        long deadline = System.nanoTime() + 2 * END_NANOS;
+        long deadline = System.nanoTime() + 2 * JOIN_TIMEOUT_NANOS;
         while (true) {
             try {
                 boolean unused = stop.ended().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);

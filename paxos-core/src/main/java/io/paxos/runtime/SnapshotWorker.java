@@ -36,26 +36,26 @@ final class SnapshotWorker {
     private final WaitingCallers<Long> callers;
     private final CoreInbox inbox;
     private final StopSignal stop;
-    private final DutyCycleThrottle pace;
+    private final DutyCycleThrottle throttle;
     private final BatchQueue<Task> tasks = new BatchQueue<>();
 
     /** The last {@link UnsupportedOperationException} that was logged, as text. Only the apply thread uses it. */
     private String loggedUnsupported = "";
 
-    /** @param pace throttles this node's own snapshots. The fetch rate limits received ones */
+    /** @param throttle slows the writing of this node's own snapshots. Received ones have a separate rate limit */
     SnapshotWorker(
             String node,
             SnapshotStore store,
             CallbackExecutor callbacks,
             CoreInbox inbox,
             StopSignal stop,
-            DutyCycleThrottle pace) {
+            DutyCycleThrottle throttle) {
         this.node = node;
         this.files = new SnapshotFiles(store);
         this.callers = new WaitingCallers<>(callbacks);
         this.inbox = inbox;
         this.stop = stop;
-        this.pace = pace;
+        this.throttle = throttle;
     }
 
     /** The body of the snapshot thread. */
@@ -99,7 +99,10 @@ final class SnapshotWorker {
                 "cannot take a snapshot: the node " + (stop.isRequested() ? "has stopped" : "has applied nothing yet"));
     }
 
-    /** Ends the attempt and returns true if no slot was applied after the newest snapshot. */
+    /**
+     * Returns true if a new snapshot is pointless, because no slot was applied after the newest one. The waiting
+     * callers then get that snapshot's slot, or a failure if there is none.
+     */
     boolean completeIfCurrent(long applied) {
         long newest = files.newest().slot();
         if (applied > newest) {
@@ -167,8 +170,8 @@ final class SnapshotWorker {
 
     private void writeNow(Founding founding, SnapshotContent capture) throws IOException {
         long startNanos = System.nanoTime();
-        pace.begin();
-        SnapshotId id = files.write(founding, capture, pace);
+        throttle.begin();
+        SnapshotId id = files.write(founding, capture, throttle);
         long floor = files.store().floor();
         long millis = (System.nanoTime() - startNanos) / 1_000_000;
         LOG.info("{}: snapshot of slot {}, {} bytes, in {} ms", node, id.slot(), id.bytes(), millis);
@@ -180,7 +183,7 @@ final class SnapshotWorker {
 
     // ---- serving --------------------------------------------------------------------------------------------
 
-    /** Reads a piece for another member on the calling thread. */
+    /** Reads a part of a snapshot file that another member has requested. Runs on the calling thread. */
     void serve(SnapshotReadRequest read) {
         SnapshotFiles.Piece piece = SnapshotFiles.Piece.NONE;
         try {
@@ -200,7 +203,7 @@ final class SnapshotWorker {
     // ---- receiving ------------------------------------------------------------------------------------------
 
     void receive(SnapshotId id) {
-        storing(id, () -> {
+        enqueueReceiveStep(id, () -> {
             long offset = files.receive(id);
             LOG.info("{}: receives snapshot {}, starting at byte {}", node, id, offset);
             inbox.put(driver -> driver.snapshots().stored(id, offset));
@@ -208,7 +211,7 @@ final class SnapshotWorker {
     }
 
     void store(SnapshotId id, long offset, Value piece) {
-        storing(id, () -> {
+        enqueueReceiveStep(id, () -> {
             if (files.store(id, offset, piece)) {
                 inbox.put(driver -> driver.snapshots().stored(id, offset + piece.length()));
             }
@@ -222,14 +225,14 @@ final class SnapshotWorker {
 
     /** Verifies the received snapshot, makes it durable, and queues its installation for the apply thread. */
     void finish(SnapshotId id, Consumer<ApplyTask> apply) {
-        storing(id, () -> {
+        enqueueReceiveStep(id, () -> {
             if (files.finish(id)) {
                 apply.accept(new ApplyTask.Install(id));
             }
         });
     }
 
-    private void storing(SnapshotId id, Task task) {
+    private void enqueueReceiveStep(SnapshotId id, Task task) {
         tasks.put(() -> {
             try {
                 task.run();

@@ -18,22 +18,24 @@ final class StartupRestore {
     private StartupRestore() {}
 
     static RestorePoint restore(
-            LogApplier logApplier, String node, StartupState found, SnapshotFiles files, DurableState remembered)
+            LogApplier logApplier, String node, StartupState startupState, SnapshotFiles files, DurableState recovered)
             throws IOException {
-        found.damaged().forEach(damaged -> LOG.warn("{}: ignoring a damaged snapshot: {}", node, damaged.reason()));
-        if (found.isLost()) {
+        startupState
+                .damaged()
+                .forEach(damaged -> LOG.warn("{}: ignoring a damaged snapshot: {}", node, damaged.reason()));
+        if (startupState.isLost()) {
             LOG.warn(
                     "{}: no snapshot covers the trimmed log up to slot {}; fetching the state from another member",
                     node,
-                    remembered.floor());
+                    recovered.floor());
         }
-        if (found.snapshot().isNone()) {
+        if (startupState.snapshot().isNone()) {
             return RestorePoint.NOTHING;
         }
-        long begun = System.nanoTime();
-        LOG.info("{}: restores snapshot {}", node, found.snapshot());
-        RestorePoint restored = found.restore(logApplier, files, remembered);
-        LOG.info("{}: restored in {} ms", node, (System.nanoTime() - begun) / 1_000_000);
+        long startNanos = System.nanoTime();
+        LOG.info("{}: restores snapshot {}", node, startupState.snapshot());
+        RestorePoint restored = startupState.restore(logApplier, files, recovered);
+        LOG.info("{}: restored in {} ms", node, (System.nanoTime() - startNanos) / 1_000_000);
         return restored;
     }
 }

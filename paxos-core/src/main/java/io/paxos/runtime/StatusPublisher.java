@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /** Publishes the core's latest status to all threads, and lets them wait for a particular status. */
 final class StatusPublisher {
 
-    private final long everyMillis;
+    private final long intervalMillis;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private volatile DriverStatus status;
@@ -21,15 +21,15 @@ final class StatusPublisher {
     /** The number of waiting threads. While it is 0, publishing needs no lock. */
     private final AtomicInteger waiting = new AtomicInteger();
 
-    StatusPublisher(DriverStatus first, long everyMillis) {
+    StatusPublisher(DriverStatus first, long intervalMillis) {
         this.status = first;
-        this.everyMillis = everyMillis;
+        this.intervalMillis = intervalMillis;
     }
 
-    /** Returns whether a tick has passed or readiness has changed since the last status. */
+    /** Returns whether the publishing interval has passed, or readiness has changed, since the last status. */
     boolean isDue(long nowMillis, boolean ready) {
         return publishedMillis == Long.MIN_VALUE
-                || nowMillis - publishedMillis >= everyMillis
+                || nowMillis - publishedMillis >= intervalMillis
                 || ready != status.ready();
     }
 
@@ -71,15 +71,15 @@ final class StatusPublisher {
     }
 
     /** Waits for a matching status. Returns false after a stop or the timeout. */
-    boolean await(Predicate<DriverStatus> wanted, long millis) throws InterruptedException {
-        long left = TimeUnit.MILLISECONDS.toNanos(millis);
+    boolean await(Predicate<DriverStatus> condition, long millis) throws InterruptedException {
+        long remainingNanos = TimeUnit.MILLISECONDS.toNanos(millis);
         lock.lockInterruptibly();
         try {
             waiting.incrementAndGet();
-            while (!wanted.test(status) && !ended && left > 0) {
-                left = changed.awaitNanos(left);
+            while (!condition.test(status) && !ended && remainingNanos > 0) {
+                remainingNanos = changed.awaitNanos(remainingNanos);
             }
-            return wanted.test(status) && !ended;
+            return condition.test(status) && !ended;
         } finally {
             waiting.decrementAndGet();
             lock.unlock();

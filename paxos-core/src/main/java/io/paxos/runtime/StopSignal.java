@@ -51,13 +51,13 @@ final class StopSignal {
         request(CLOSED);
     }
 
-    /** Stops the node because of an exception in the given role. Never throws. */
-    void fail(String role, Throwable cause) {
+    /** Stops the node because of an exception. The activity, such as "journal", begins the message. Never throws. */
+    void fail(String activity, Throwable cause) {
         Stop failure;
         try {
             failure = cause instanceof ApplyFailedException thrown
                     ? new Stop(Kind.FAILED, String.valueOf(thrown.getMessage()), thrown.getCause())
-                    : new Stop(Kind.FAILED, role + ": " + cause, cause);
+                    : new Stop(Kind.FAILED, activity + ": " + cause, cause);
         } catch (Throwable noMemory) {
             failure = OUT_OF_MEMORY;
         }

@@ -22,8 +22,8 @@ final class TransferRequests {
     private final long timeoutMillis;
     private final WaitingCallers<NodeId> callers;
 
-    private boolean taken;
-    private long takenMillis;
+    private boolean awaitingNewLeader;
+    private long resignedAtMillis;
 
     /** @param timeoutMillis the maximum wait for the new leader after this node has resigned */
     TransferRequests(CallbackExecutor callbacks, long timeoutMillis) {
@@ -42,32 +42,32 @@ final class TransferRequests {
     }
 
     void notice(Notice notice, long nowMillis) {
-        if (notice instanceof Notice.TransferFinished ended) {
-            ended(ended, nowMillis);
-        } else if (notice instanceof Notice.LeaderChanged changed && taken) {
+        if (notice instanceof Notice.TransferFinished finished) {
+            onTransferFinished(finished, nowMillis);
+        } else if (notice instanceof Notice.LeaderChanged changed && awaitingNewLeader) {
             Ballot leader = changed.leader();
             if (!leader.isNone() && !changed.leadsHere()) {
-                taken = false;
+                awaitingNewLeader = false;
                 callers.complete(leader.owner().node());
             }
         }
     }
 
-    private void ended(Notice.TransferFinished ended, long nowMillis) {
-        switch (ended.result()) {
+    private void onTransferFinished(Notice.TransferFinished finished, long nowMillis) {
+        switch (finished.result()) {
             case TAKEN -> {
-                taken = true;
-                takenMillis = nowMillis;
+                awaitingNewLeader = true;
+                resignedAtMillis = nowMillis;
             }
-            case NOT_TAKEN -> refuse(ended.target() + " did not take over in time; this node has resigned");
+            case NOT_TAKEN -> failCallers(finished.target() + " did not take over in time; this node has resigned");
             case NO_SUCCESSOR ->
-                refuse(
-                        ended.target().equals(NodeId.NONE)
+                failCallers(
+                        finished.target().equals(NodeId.NONE)
                                 ? "no other member is reachable and able to lead"
-                                : ended.target() + " is unreachable, lags behind, or reports an unhealthy disk");
+                                : finished.target() + " is unreachable, lags behind, or reports an unhealthy disk");
             case NOT_LEADING -> {
-                if (!taken) { // Otherwise an earlier transfer is about to complete this request too.
-                    refuse("this node does not lead");
+                if (!awaitingNewLeader) { // Otherwise an earlier transfer is about to complete this request too.
+                    failCallers("this node does not lead");
                 }
             }
         }
@@ -75,9 +75,9 @@ final class TransferRequests {
 
     /** Fails the requests if the new leader is overdue. */
     void onIteration(long nowMillis) {
-        if (taken && nowMillis - takenMillis > timeoutMillis) {
-            taken = false;
-            refuse("this node resigned, but no new leader appeared within " + timeoutMillis + " ms");
+        if (awaitingNewLeader && nowMillis - resignedAtMillis > timeoutMillis) {
+            awaitingNewLeader = false;
+            failCallers("this node resigned, but no new leader appeared within " + timeoutMillis + " ms");
         }
     }
 
@@ -86,7 +86,7 @@ final class TransferRequests {
         callers.abort(new IllegalStateException("no transfer: the node has ended"));
     }
 
-    private void refuse(String why) {
-        callers.fail(new IllegalStateException("no transfer: " + why));
+    private void failCallers(String reason) {
+        callers.fail(new IllegalStateException("no transfer: " + reason));
     }
 }

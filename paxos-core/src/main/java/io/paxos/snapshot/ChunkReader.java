@@ -44,63 +44,64 @@ final class ChunkReader {
         }
         buffer.clear().position(SnapshotLayout.BUFFER_HEAD).limit(SnapshotLayout.BUFFER_PAYLOAD);
         file.read(buffer, position);
-        int claimed = buffer.getInt(SnapshotLayout.BUFFER_HEAD + 4);
-        byte next = requireHead(buffer.getInt(SnapshotLayout.BUFFER_HEAD), claimed);
-        int bytes = SnapshotLayout.HEAD_BYTES + claimed + SnapshotLayout.CRC_BYTES;
+        int payloadBytes = buffer.getInt(SnapshotLayout.BUFFER_HEAD + 4);
+        byte nextKind = requireHead(buffer.getInt(SnapshotLayout.BUFFER_HEAD), payloadBytes);
+        int bytes = SnapshotLayout.HEAD_BYTES + payloadBytes + SnapshotLayout.CRC_BYTES;
         if (limit - position < bytes) {
             return false;
         }
         buffer.limit(SnapshotLayout.BUFFER_HEAD + bytes);
         file.read(buffer, position + SnapshotLayout.HEAD_BYTES);
         buffer.putInt(0, checksum);
-        int crcAt = SnapshotLayout.BUFFER_PAYLOAD + claimed;
+        int crcAt = SnapshotLayout.BUFFER_PAYLOAD + payloadBytes;
         int expected = Crc32c.of(buffer, 0, crcAt);
         if (buffer.getInt(crcAt) != expected) {
             throw damaged("the chunk does not match its checksum, or does not follow the previous chunk");
         }
-        take(next, claimed, bytes);
+        acceptChunk(nextKind, payloadBytes, bytes);
         checksum = expected;
         return true;
     }
 
     /** Checks kind and length before the length is used for a read. */
-    private byte requireHead(int head, int claimed) throws SnapshotException {
-        byte next = (byte) (head >>> 24);
-        boolean isKnown =
-                next >= SnapshotLayout.KIND_SESSIONS && next <= SnapshotLayout.KIND_END && (head & 0xffffff) == 0;
-        boolean isFitting = next == SnapshotLayout.KIND_END
-                ? claimed == SnapshotLayout.END_PAYLOAD_BYTES
-                : claimed >= 1 && claimed <= SnapshotLayout.PAYLOAD_BYTES_MAX;
-        if (!isKnown || !isFitting || next < kind) {
+    private byte requireHead(int head, int payloadBytes) throws SnapshotException {
+        byte nextKind = (byte) (head >>> 24);
+        boolean isKnown = nextKind >= SnapshotLayout.KIND_SESSIONS
+                && nextKind <= SnapshotLayout.KIND_END
+                && (head & 0xffffff) == 0;
+        boolean isValidLength = nextKind == SnapshotLayout.KIND_END
+                ? payloadBytes == SnapshotLayout.END_PAYLOAD_BYTES
+                : payloadBytes >= 1 && payloadBytes <= SnapshotLayout.PAYLOAD_BYTES_MAX;
+        if (!isKnown || !isValidLength || nextKind < kind) {
             throw damaged("the chunk has an invalid kind or length");
         }
-        return next;
+        return nextKind;
     }
 
-    private void take(byte next, int claimed, int bytes) throws SnapshotException {
-        if (next == SnapshotLayout.KIND_END) {
+    private void acceptChunk(byte nextKind, int payloadBytes, int bytes) throws SnapshotException {
+        if (nextKind == SnapshotLayout.KIND_END) {
             buffer.position(SnapshotLayout.BUFFER_PAYLOAD);
-            boolean agrees = buffer.getLong() == chunks
+            boolean totalsMatch = buffer.getLong() == chunks
                     && buffer.getLong() == sessionsBytes
                     && buffer.getLong() == stateBytes
                     && buffer.getLong() == position + bytes;
-            if (!agrees) {
+            if (!totalsMatch) {
                 throw damaged("the totals in the end chunk do not match the file");
             }
         } else {
             chunks++;
         }
-        sessionsBytes += next == SnapshotLayout.KIND_SESSIONS ? claimed : 0;
-        stateBytes += next == SnapshotLayout.KIND_STATE ? claimed : 0;
+        sessionsBytes += nextKind == SnapshotLayout.KIND_SESSIONS ? payloadBytes : 0;
+        stateBytes += nextKind == SnapshotLayout.KIND_STATE ? payloadBytes : 0;
         if (sessionsBytes > SnapshotStore.SESSIONS_BYTES_MAX) {
             throw damaged("there are more than " + SnapshotStore.SESSIONS_BYTES_MAX + " bytes of sessions");
         }
-        kind = next;
-        length = claimed;
+        kind = nextKind;
+        length = payloadBytes;
         position += bytes;
     }
 
-    /** Like {@link #next}, but a missing chunk is damage. */
+    /** Reads the next chunk like {@link #next}, but reports the file as damaged if there is none. */
     void requireNext(long limit) throws SnapshotException {
         if (!next(limit)) {
             throw damaged("it is cut short, at " + limit + " bytes");

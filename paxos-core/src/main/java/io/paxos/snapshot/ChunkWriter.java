@@ -50,10 +50,10 @@ final class ChunkWriter {
         int end = from + length;
         while (at < end) {
             int space = SnapshotLayout.BUFFER_PAYLOAD + SnapshotLayout.PAYLOAD_BYTES_MAX - buffer.position();
-            int some = Math.min(space, end - at);
-            buffer.put(bytes, at, some);
-            at += some;
-            if (some == space) {
+            int count = Math.min(space, end - at);
+            buffer.put(bytes, at, count);
+            at += count;
+            if (count == space) {
                 flush();
             }
         }

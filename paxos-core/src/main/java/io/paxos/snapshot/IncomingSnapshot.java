@@ -22,7 +22,7 @@ public final class IncomingSnapshot implements Closeable {
 
     private final SnapshotStore store;
     private final SnapshotId id;
-    private final String part;
+    private final String partFileName;
     private final SnapshotFile file;
     private final ChunkReader chunks;
     private @Nullable SnapshotMeta meta;
@@ -32,7 +32,7 @@ public final class IncomingSnapshot implements Closeable {
     private IncomingSnapshot(SnapshotStore store, SnapshotId id, SnapshotFile file) {
         this.store = store;
         this.id = id;
-        this.part = SnapshotFileNames.part(id);
+        this.partFileName = SnapshotFileNames.part(id);
         this.file = file;
         this.chunks = new ChunkReader(file);
     }
@@ -78,7 +78,7 @@ public final class IncomingSnapshot implements Closeable {
             return;
         }
         try {
-            SnapshotMeta found = requireOurs(chunks.readHeader());
+            SnapshotMeta found = requireExpectedSlot(chunks.readHeader());
             file.write(SnapshotHeader.encode(found), 0);
             meta = found;
             offset = chunks.position();
@@ -86,7 +86,7 @@ public final class IncomingSnapshot implements Closeable {
                 ByteBuffer chunk = chunks.chunk();
                 file.write(chunk, chunks.position() - chunk.remaining());
                 offset = chunks.position();
-                requireEndAtTheEnd(found);
+                requireExpectedIdIfComplete(found);
             }
         } catch (SnapshotException stopped) {
             if (stopped.kind() != SnapshotException.Kind.DAMAGED) {
@@ -135,7 +135,7 @@ public final class IncomingSnapshot implements Closeable {
         try {
             file.write(bytes, at);
             offset += length;
-            check();
+            verifyReceivedChunks();
         } catch (SnapshotException failed) {
             if (failed.kind() == SnapshotException.Kind.DAMAGED) {
                 offset = chunks.position();
@@ -146,27 +146,27 @@ public final class IncomingSnapshot implements Closeable {
         }
     }
 
-    private void check() throws SnapshotException {
+    private void verifyReceivedChunks() throws SnapshotException {
         if (meta == null && offset >= SnapshotLayout.HEADER_BYTES) {
-            meta = requireOurs(chunks.readHeader());
+            meta = requireExpectedSlot(chunks.readHeader());
         }
         if (meta != null) {
             while (chunks.next(offset)) {
-                requireEndAtTheEnd(meta);
+                requireExpectedIdIfComplete(meta);
             }
         }
     }
 
-    private SnapshotMeta requireOurs(SnapshotMeta found) throws SnapshotException {
+    private SnapshotMeta requireExpectedSlot(SnapshotMeta found) throws SnapshotException {
         if (found.slot() != id.slot()) {
             throw mismatch("its header names slot " + found.slot());
         }
         return found;
     }
 
-    private void requireEndAtTheEnd(SnapshotMeta of) throws SnapshotException {
-        if (chunks.isAtEnd() && !chunks.id(of).equals(id)) {
-            throw mismatch("it is " + chunks.id(of) + ", not " + id);
+    private void requireExpectedIdIfComplete(SnapshotMeta header) throws SnapshotException {
+        if (chunks.isAtEnd() && !chunks.id(header).equals(id)) {
+            throw mismatch("it is " + chunks.id(header) + ", not " + id);
         }
     }
 
@@ -202,7 +202,7 @@ public final class IncomingSnapshot implements Closeable {
         }
         isOpen = false;
         file.close();
-        store.publish(id, part, WriteThrottle.NONE);
+        store.publish(id, partFileName, WriteThrottle.NONE);
         return id;
     }
 
@@ -210,7 +210,7 @@ public final class IncomingSnapshot implements Closeable {
     public void abandon() {
         if (isOpen) {
             close();
-            store.deleteLeftover(part);
+            store.deleteLeftover(partFileName);
         }
     }
 

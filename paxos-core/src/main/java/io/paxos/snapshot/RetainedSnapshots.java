@@ -12,16 +12,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which snapshots to keep: the two newest, and at most one more that a transfer holds. Thread-safe, and does no
- * I/O.
+ * Decides which snapshots to keep: the two newest, and at most one older one that is <i>held</i> because another member
+ * is fetching it. Thread-safe, and does no I/O.
  */
 final class RetainedSnapshots {
 
-    private static final int KEPT = 2;
+    private static final int NEWEST_KEPT_COUNT = 2;
 
     private final TreeMap<Long, SnapshotId> kept = new TreeMap<>();
-    private final TreeSet<Long> doubtful = new TreeSet<>();
+    private final TreeSet<Long> uncertain = new TreeSet<>();
+
+    /** The slots of the snapshots that were read completely and passed verification. */
     private final TreeSet<Long> readWhole = new TreeSet<>();
+
     private final SortedMap<Long, Integer> holds = new TreeMap<>();
 
     /** Adds a snapshot that has not been verified yet. */
@@ -31,7 +34,7 @@ final class RetainedSnapshots {
 
     /** Adds or updates a snapshot that has passed verification. */
     synchronized void confirm(SnapshotId id) {
-        doubtful.remove(id.slot());
+        uncertain.remove(id.slot());
         readWhole.add(id.slot());
         kept.put(id.slot(), id);
     }
@@ -39,12 +42,12 @@ final class RetainedSnapshots {
     /** Notes a file that may or may not be a usable snapshot. */
     synchronized void markUncertain(long slot) {
         remove(slot);
-        doubtful.add(slot);
+        uncertain.add(slot);
     }
 
     synchronized void remove(long slot) {
         kept.remove(slot);
-        doubtful.remove(slot);
+        uncertain.remove(slot);
         readWhole.remove(slot);
     }
 
@@ -55,7 +58,7 @@ final class RetainedSnapshots {
 
     /** Returns the slots of all files that may be snapshots, newest first. */
     synchronized List<Long> candidates() {
-        NavigableSet<Long> slots = new TreeSet<>(doubtful);
+        NavigableSet<Long> slots = new TreeSet<>(uncertain);
         slots.addAll(kept.keySet());
         return List.copyOf(slots.descendingSet());
     }
@@ -68,6 +71,7 @@ final class RetainedSnapshots {
         return kept.isEmpty() ? 0 : kept.lastKey();
     }
 
+    /** Returns the slot of the second newest snapshot, or 0. The log may be trimmed up to that slot. */
     synchronized long floor() {
         Long older = kept.isEmpty() ? null : kept.lowerKey(kept.lastKey());
         return older == null ? 0 : older;
@@ -97,7 +101,8 @@ final class RetainedSnapshots {
             return List.of();
         }
         List<SnapshotId> older = new ArrayList<>(kept.values());
-        older.subList(Math.max(0, older.size() - KEPT), older.size()).clear();
+        older.subList(Math.max(0, older.size() - NEWEST_KEPT_COUNT), older.size())
+                .clear();
         SnapshotId held = oldestHeld(older);
         older.remove(held);
         for (SnapshotId each : older) {
@@ -120,7 +125,7 @@ final class RetainedSnapshots {
     public synchronized String toString() {
         Map<String, Object> parts = new TreeMap<>();
         parts.put("kept", kept.keySet());
-        parts.put("doubtful", doubtful);
+        parts.put("doubtful", uncertain);
         parts.put("held", holds.keySet());
         return parts.toString();
     }

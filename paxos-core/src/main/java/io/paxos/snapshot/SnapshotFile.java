@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An open snapshot file with complete reads and writes, whose errors name the path. It forces at intervals, so the
- * journal's forces never wait for a whole snapshot. Not thread-safe.
+ * An open snapshot file. Reads and writes transfer the whole buffer, and errors name the path. It forces written bytes
+ * to disk at intervals, so that an fsync of the journal never waits for a whole snapshot. Not thread-safe.
  */
 final class SnapshotFile implements Closeable {
 

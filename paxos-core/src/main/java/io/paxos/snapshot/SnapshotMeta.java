@@ -8,10 +8,10 @@ import io.paxos.model.Slots;
 /**
  * The metadata of a snapshot. Internal: applications must not depend on this class.
  *
- * @param founding the founding of the cluster; never none
+ * @param founding the id that the cluster received at its first start; never {@link FoundingId#NONE}
  * @param membership the membership in force after the slot
  * @param slot the last included slot, 1..{@link Slots#MAX}
- * @param agreedTimeMillis the agreed time at that slot
+ * @param agreedTimeMillis the cluster's clock, as recorded in that slot
  * @param chain the hash of all applied slots and their results
  */
 public record SnapshotMeta(FoundingId founding, Membership membership, long slot, long agreedTimeMillis, long chain) {

@@ -24,7 +24,7 @@ public final class SnapshotReader implements Closeable {
     private final SnapshotMeta meta;
     private final byte[] sessions;
     private final DataInputStream state = new DataInputStream(new StateStream());
-    private int taken;
+    private int consumedPayloadBytes;
 
     /** Reads the header and the session table. If this fails, the caller closes the file. */
     SnapshotReader(SnapshotFile file, SnapshotId id) throws SnapshotException {
@@ -55,11 +55,11 @@ public final class SnapshotReader implements Closeable {
         }
         ChunkReader chunks = new ChunkReader(file);
         SnapshotMeta meta = readHeader(file, chunks, slot);
-        long paced = 0;
+        long lastThrottledOffset = 0;
         while (!chunks.isAtEnd()) {
             chunks.requireNext(size);
-            if (chunks.position() - paced >= SnapshotStore.PACED_BYTES) {
-                paced = chunks.position();
+            if (chunks.position() - lastThrottledOffset >= SnapshotStore.THROTTLE_STEP_BYTES) {
+                lastThrottledOffset = chunks.position();
                 throttle.stepDone();
             }
         }
@@ -85,7 +85,7 @@ public final class SnapshotReader implements Closeable {
 
     private void nextChunk() throws SnapshotException {
         chunks.requireNext(id.bytes());
-        taken = 0;
+        consumedPayloadBytes = 0;
         if (chunks.isAtEnd() && !chunks.id(meta).equals(id)) {
             throw SnapshotException.damaged(file.path(), chunks.position(), "it is " + chunks.id(meta) + ", not " + id);
         }
@@ -121,7 +121,7 @@ public final class SnapshotReader implements Closeable {
     public long readToEnd() throws SnapshotException {
         long left = 0;
         while (!chunks.isAtEnd()) {
-            left += chunks.payloadLength() - taken;
+            left += chunks.payloadLength() - consumedPayloadBytes;
             nextChunk();
         }
         return left;
@@ -139,7 +139,7 @@ public final class SnapshotReader implements Closeable {
             if (!hasBytes()) {
                 return -1;
             }
-            return chunks.array()[chunks.payloadOffset() + taken++] & 0xff;
+            return chunks.array()[chunks.payloadOffset() + consumedPayloadBytes++] & 0xff;
         }
 
         @Override
@@ -151,19 +151,19 @@ public final class SnapshotReader implements Closeable {
             if (!hasBytes()) {
                 return -1;
             }
-            int some = Math.min(length, chunks.payloadLength() - taken);
-            System.arraycopy(chunks.array(), chunks.payloadOffset() + taken, target, from, some);
-            taken += some;
-            return some;
+            int count = Math.min(length, chunks.payloadLength() - consumedPayloadBytes);
+            System.arraycopy(chunks.array(), chunks.payloadOffset() + consumedPayloadBytes, target, from, count);
+            consumedPayloadBytes += count;
+            return count;
         }
 
         @Override
         public int available() {
-            return chunks.isAtEnd() ? 0 : chunks.payloadLength() - taken;
+            return chunks.isAtEnd() ? 0 : chunks.payloadLength() - consumedPayloadBytes;
         }
 
         private boolean hasBytes() throws SnapshotException {
-            while (!chunks.isAtEnd() && taken == chunks.payloadLength()) {
+            while (!chunks.isAtEnd() && consumedPayloadBytes == chunks.payloadLength()) {
                 nextChunk();
             }
             return !chunks.isAtEnd();

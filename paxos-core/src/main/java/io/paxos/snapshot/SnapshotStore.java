@@ -32,7 +32,7 @@ public final class SnapshotStore {
     public static final int READ_BYTES_MAX = 1 << 20;
 
     /** Number of bytes written or read back between two calls of the throttle. */
-    static final int PACED_BYTES = 1 << 20;
+    static final int THROTTLE_STEP_BYTES = 1 << 20;
 
     /** Bytes between two forces of a received file. Each force can delay the journal by a few milliseconds. */
     private static final long FORCE_EVERY_BYTES = 4 << 20;
@@ -76,7 +76,8 @@ public final class SnapshotStore {
         SnapshotId partial = store.partial();
         store.deletePartsExcept(partial);
         if (!isEmpty) {
-            // The last process may have crashed right after a rename. The name must be durable before a trim.
+            // The last process may have crashed right after it renamed a snapshot. Make that rename durable before the
+            // node trims the log that the snapshot replaces.
             store.forceDirectory();
         }
         return store;
@@ -132,9 +133,9 @@ public final class SnapshotStore {
                 return new NewestSnapshot(id, damaged);
             } catch (SnapshotException unusable) {
                 boolean isDamaged = unusable.kind() == SnapshotException.Kind.DAMAGED;
-                String now = isDamaged ? quarantine(slot) : name;
-                damaged.add(new DamagedSnapshot(now, unusable.offset(), reasonOf(unusable)));
-                if (now.equals(name)) {
+                String currentName = isDamaged ? quarantine(slot) : name;
+                damaged.add(new DamagedSnapshot(currentName, unusable.offset(), reasonOf(unusable)));
+                if (currentName.equals(name)) {
                     kept.markUncertain(slot);
                 } else {
                     kept.remove(slot);
@@ -212,21 +213,22 @@ public final class SnapshotStore {
         if (writer != null && writer.isOpen()) {
             throw new IllegalStateException("snapshot store " + storage + ": a snapshot is being written");
         }
-        String damagedName = SnapshotFileNames.temporary(meta.slot());
-        requireNewer(meta.slot(), damagedName);
-        if (list().contains(damagedName)) {
-            deleteLeftover(damagedName); // left by a failed attempt
+        String temporaryName = SnapshotFileNames.temporary(meta.slot());
+        requireNewer(meta.slot(), temporaryName);
+        if (list().contains(temporaryName)) {
+            deleteLeftover(temporaryName); // left by a failed attempt
         }
-        SnapshotFile file = SnapshotFile.create(storage, damagedName, Math.min(forceEveryBytes, PACED_BYTES), throttle);
+        SnapshotFile file =
+                SnapshotFile.create(storage, temporaryName, Math.min(forceEveryBytes, THROTTLE_STEP_BYTES), throttle);
         SnapshotWriter created = null;
         try {
-            created = new SnapshotWriter(this, file, damagedName, meta, sessions, throttle);
+            created = new SnapshotWriter(this, file, temporaryName, meta, sessions, throttle);
             writer = created;
             return created;
         } finally {
             if (created == null) {
                 file.close();
-                deleteLeftover(damagedName);
+                deleteLeftover(temporaryName);
             }
         }
     }
@@ -289,7 +291,7 @@ public final class SnapshotStore {
     /** Publishes a complete, forced file as a snapshot. Deletes the file if that fails. */
     synchronized void publish(SnapshotId id, String from, WriteThrottle throttle) throws SnapshotException {
         String name = SnapshotFileNames.snap(id.slot());
-        String now = from;
+        String currentName = from;
         boolean isPublished = false;
         try {
             requireNewer(id.slot(), from);
@@ -298,7 +300,7 @@ public final class SnapshotStore {
             } catch (IOException failed) {
                 throw SnapshotException.failed(storage + "/" + from, "cannot be renamed to " + name, failed);
             }
-            now = name;
+            currentName = name;
             forceDirectory();
             SnapshotId found = verify(name, id.slot(), throttle);
             if (!found.equals(id)) {
@@ -307,7 +309,7 @@ public final class SnapshotStore {
             isPublished = true;
         } finally {
             if (!isPublished) {
-                deleteLeftover(now);
+                deleteLeftover(currentName);
             }
         }
         kept.confirm(id);

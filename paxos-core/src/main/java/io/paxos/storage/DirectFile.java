@@ -30,8 +30,8 @@ public final class DirectFile implements StorageFile {
     /** File systems whose direct writes are known to be durable, and visible to cached reads. */
     private static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
 
-    private final StorageFile reading;
-    private final StorageFile writing;
+    private final StorageFile reader;
+    private final StorageFile writer;
 
     /** Length of the file. */
     private long bytes;
@@ -39,10 +39,10 @@ public final class DirectFile implements StorageFile {
     /** Whether a write has extended the file since the last force. */
     private boolean isLonger;
 
-    public DirectFile(StorageFile reading, StorageFile writing) throws IOException {
-        this.reading = reading;
-        this.writing = writing;
-        this.bytes = reading.size();
+    public DirectFile(StorageFile reader, StorageFile writer) throws IOException {
+        this.reader = reader;
+        this.writer = writer;
+        this.bytes = reader.size();
     }
 
     /** Opens an existing file. Returns null if the file system, the device or the Java runtime lacks direct writes. */
@@ -61,19 +61,19 @@ public final class DirectFile implements StorageFile {
     private static DirectFile open(Path path) throws IOException {
         // Throws a LinkageError if the Java runtime lacks the module jdk.unsupported.
         OpenOption direct = ExtendedOpenOption.DIRECT;
-        FileChannel reading = FileChannel.open(path, StandardOpenOption.READ);
+        FileChannel reader = FileChannel.open(path, StandardOpenOption.READ);
         try {
-            FileChannel writing = FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, direct);
+            FileChannel writer = FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, direct);
             try {
-                DirectFile file = new DirectFile(new ChannelFile(reading), new ChannelFile(writing));
+                DirectFile file = new DirectFile(new ChannelFile(reader), new ChannelFile(writer));
                 file.rewriteFirstBlock();
                 return file;
             } catch (IOException | RuntimeException refused) {
-                writing.close();
+                writer.close();
                 throw refused;
             }
         } catch (IOException | RuntimeException refused) {
-            reading.close();
+            reader.close();
             throw refused;
         }
     }
@@ -92,7 +92,7 @@ public final class DirectFile implements StorageFile {
 
     @Override
     public int write(ByteBuffer source, long position) throws IOException {
-        int written = writing.write(source, position);
+        int written = writer.write(source, position);
         if (position + written > bytes) {
             bytes = position + written;
             isLonger = true;
@@ -104,12 +104,12 @@ public final class DirectFile implements StorageFile {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-        return reading.read(target, position);
+        return reader.read(target, position);
     }
 
     @Override
     public long size() throws IOException {
-        return reading.size();
+        return reader.size();
     }
 
     /**
@@ -119,15 +119,15 @@ public final class DirectFile implements StorageFile {
     @Override
     public void force() throws IOException {
         if (isLonger) {
-            writing.force();
+            writer.force();
             isLonger = false;
         }
     }
 
     @Override
     public void close() throws IOException {
-        try (reading) {
-            writing.close();
+        try (reader) {
+            writer.close();
         }
     }
 }

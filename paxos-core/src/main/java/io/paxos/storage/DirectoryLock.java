@@ -38,12 +38,15 @@ final class DirectoryLock implements Closeable {
     private static final String THIS_PROCESS = "this process has it open already";
     private static final String OTHER_PROCESS = "another process has it open";
 
-    /** An inspection in another process holds a free lock for a moment, so a refused region is tried again. */
+    /** Attempts to lock a region. One attempt can fail because {@link #isHeld} in another process locks it briefly. */
     private static final int ATTEMPTS_MAX = 10;
 
     private static final long ATTEMPT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Channels of files that this JVM has locked without a guard. Closing one would release that lock. */
+    /**
+     * Channels of lock files that other code in this JVM has locked without taking the guard. They stay open, because
+     * closing one would release that code's lock.
+     */
     private static final Map<Path, FileChannel> KEPT_OPEN = new HashMap<>();
 
     private final Path directory;
@@ -110,7 +113,10 @@ final class DirectoryLock implements Closeable {
         lockRegions(opened);
     }
 
-    /** Tests the whole file at once, so that a contender never takes a region that the holder is renewing. */
+    /**
+     * Opens the lock file, and throws if any part of it is locked. Testing the whole file keeps a second process from
+     * taking the region that the holder has just released for renewal.
+     */
     private static FileChannel openIfUnlocked(Path file, boolean readOnly) throws IOException {
         synchronized (KEPT_OPEN) {
             FileChannel kept = KEPT_OPEN.remove(file);
@@ -127,7 +133,7 @@ final class DirectoryLock implements Closeable {
         }
     }
 
-    /** If this method throws, it has closed the channel or keeps it. */
+    /** Throws if the file is locked. In that case, it closes the channel or moves it to {@link #KEPT_OPEN}. */
     private static void requireUnlocked(Path file, FileChannel opened, boolean shared) throws IOException {
         try (FileLock whole = opened.tryLock(0, Long.MAX_VALUE, shared)) {
             if (whole == null) {

@@ -90,7 +90,7 @@ public class FileStorage implements Storage {
 
     @Override
     public StorageFile openInBlocks(String name) throws IOException {
-        // A file that cannot be opened at all is an error, and no reason to give up direct writes.
+        // Open the file normally first, so that a general failure is not mistaken for a lack of direct writes.
         StorageFile buffered = openToWrite(name);
         DirectFile direct = directWrites ? DirectFile.openIfPossible(directory.resolve(name)) : null;
         if (direct == null) {

@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
 public final class ReadOnlyStorage implements Storage {
 
     private final Storage storage;
-    private final LongConsumer reachedBytes;
-    private final TreeMap<String, Long> reached = new TreeMap<>();
-    private long reachedSum;
+    private final LongConsumer onProgress;
+    private final TreeMap<String, Long> highestOffsets = new TreeMap<>();
+    private long highestOffsetsSum;
 
     /**
      * Wraps a storage.
      *
-     * @param reachedBytes receives the sum of the highest offsets read in all files
+     * @param onProgress receives the sum of the highest offsets read in all files
      */
-    public ReadOnlyStorage(Storage storage, LongConsumer reachedBytes) {
+    public ReadOnlyStorage(Storage storage, LongConsumer onProgress) {
         this.storage = storage;
-        this.reachedBytes = reachedBytes;
+        this.onProgress = onProgress;
     }
 
     @Override
@@ -49,50 +49,50 @@ public final class ReadOnlyStorage implements Storage {
 
     @Override
     public StorageFile create(String name) {
-        throw changes("create " + name);
+        throw readOnlyViolation("create " + name);
     }
 
     @Override
     public StorageFile openToWrite(String name) {
-        throw changes("write to " + name);
+        throw readOnlyViolation("write to " + name);
     }
 
     @Override
     public StorageFile openInBlocks(String name) {
-        throw changes("write to " + name);
+        throw readOnlyViolation("write to " + name);
     }
 
     @Override
     public void rename(String from, String to) {
-        throw changes("rename " + from);
+        throw readOnlyViolation("rename " + from);
     }
 
     @Override
     public void delete(String name) {
-        throw changes("delete " + name);
+        throw readOnlyViolation("delete " + name);
     }
 
     @Override
     public void force() {
-        throw changes("force");
+        throw readOnlyViolation("force");
     }
 
     @Override
     public Closeable lock(String name) {
-        throw changes("lock " + name);
+        throw readOnlyViolation("lock " + name);
     }
 
-    private UnsupportedOperationException changes(String what) {
+    private UnsupportedOperationException readOnlyViolation(String operation) {
         return new UnsupportedOperationException(
-                "journal directory " + storage + " is open for reading only; refused: " + what);
+                "journal directory " + storage + " is open for reading only; refused: " + operation);
     }
 
-    private void reach(String name, long offset) {
-        long before = reached.getOrDefault(name, 0L);
+    private void recordProgress(String name, long offset) {
+        long before = highestOffsets.getOrDefault(name, 0L);
         if (offset > before) {
-            reached.put(name, offset);
-            reachedSum += offset - before;
-            reachedBytes.accept(reachedSum);
+            highestOffsets.put(name, offset);
+            highestOffsetsSum += offset - before;
+            onProgress.accept(highestOffsetsSum);
         }
     }
 
@@ -115,14 +115,14 @@ public final class ReadOnlyStorage implements Storage {
         public int read(ByteBuffer target, long position) throws IOException {
             int read = file.read(target, position);
             if (read > 0) {
-                reach(name, position + read);
+                recordProgress(name, position + read);
             }
             return read;
         }
 
         @Override
         public int write(ByteBuffer source, long position) {
-            throw changes("write " + name);
+            throw readOnlyViolation("write " + name);
         }
 
         @Override
@@ -132,7 +132,7 @@ public final class ReadOnlyStorage implements Storage {
 
         @Override
         public void force() {
-            throw changes("force " + name);
+            throw readOnlyViolation("force " + name);
         }
 
         @Override

@@ -49,8 +49,8 @@ public final class StorageIo {
      * Reads until the buffer is full or the file ends.
      *
      * @param name the file's name, for messages
-     * @throws IOException if a read fails. Callers must not treat this as a torn tail, because the bytes may have been
-     *     forced
+     * @throws IOException if a read fails. Callers must not treat this as the end of the log, because the unreadable
+     *     bytes may hold acknowledged records
      */
     public static void readFully(StorageFile file, String name, ByteBuffer target, long position) throws IOException {
         long at = position;

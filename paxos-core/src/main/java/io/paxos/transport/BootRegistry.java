@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the latest start of each peer of one {@link InProcessTransport}, to detect copied and restored directories.
- * A node never repeats or lowers its boot number. Thread-safe.
+ * Remembers the latest start of each peer of one {@link InProcessTransport}. The boot number counts the starts on a
+ * node's directory. A repeated or lower number therefore reveals a copied or restored directory. Thread-safe.
  */
 final class BootRegistry {
 
@@ -18,7 +18,7 @@ final class BootRegistry {
      *
      * @param run distinguishes two starts with the same boot number; unique within the network
      */
-    record TransportStart(Introduction self, long run) {}
+    record TransportStart(Introduction introduction, long run) {}
 
     private final NodeId owner;
     private final Map<NodeId, TransportStart> latest = new ConcurrentHashMap<>();
@@ -30,16 +30,16 @@ final class BootRegistry {
     /** Remembers the peer and returns null, or returns why it is a copy. */
     @Nullable
     CopyRefusal admit(TransportStart peer) {
-        TransportStart known = latest.get(peer.self().self().node());
+        TransportStart known = latest.get(peer.introduction().self().node());
         return known != null && known.run() == peer.run() ? null : admitNew(peer);
     }
 
     private synchronized @Nullable CopyRefusal admitNew(TransportStart peer) {
-        MemberId member = peer.self().self();
-        long boot = peer.self().boot();
+        MemberId member = peer.introduction().self();
+        long boot = peer.introduction().boot();
         TransportStart known = latest.getOrDefault(member.node(), peer);
-        long knownBoot = known.self().boot();
-        if (known.run() == peer.run() || !known.self().self().equals(member) || boot > knownBoot) {
+        long knownBoot = known.introduction().boot();
+        if (known.run() == peer.run() || !known.introduction().self().equals(member) || boot > knownBoot) {
             latest.put(member.node(), peer);
             return null;
         }

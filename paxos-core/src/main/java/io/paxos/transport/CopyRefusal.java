@@ -15,7 +15,7 @@ public record CopyRefusal(NodeId by, Why why, String detail) {
 
     /** The peer's evidence of the other process. */
     public enum Why {
-        /** The other process had a higher boot number. */
+        /** The other process had a higher boot number, which counts the starts on a directory. */
         NEWER_BOOT,
         /** The other process connected first with the same boot number. It may have ended since. */
         SAME_BOOT

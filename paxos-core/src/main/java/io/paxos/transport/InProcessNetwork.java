@@ -23,8 +23,8 @@ public final class InProcessNetwork {
     /** Default limit of the bytes queued from one node to another between two flushes. */
     public static final long LINK_BYTES_MAX_DEFAULT = 16L << 20;
 
-    private static final long LINK_BYTES_MAX_LEAST = 1_024;
-    private static final long LINK_BYTES_MAX_MOST = 1L << 40;
+    private static final long LINK_BYTES_LOWER_BOUND = 1_024;
+    private static final long LINK_BYTES_UPPER_BOUND = 1L << 40;
 
     private final long linkBytesMax;
     private final Map<NodeId, InProcessTransport> started = new ConcurrentHashMap<>();
@@ -45,9 +45,9 @@ public final class InProcessNetwork {
      * @throws IllegalArgumentException if the limit is outside 1 KiB..1 TiB
      */
     public InProcessNetwork(long linkBytesMax) {
-        if (linkBytesMax < LINK_BYTES_MAX_LEAST || linkBytesMax > LINK_BYTES_MAX_MOST) {
+        if (linkBytesMax < LINK_BYTES_LOWER_BOUND || linkBytesMax > LINK_BYTES_UPPER_BOUND) {
             throw new IllegalArgumentException("linkBytesMax: " + linkBytesMax + " is outside the allowed range "
-                    + LINK_BYTES_MAX_LEAST + ".." + LINK_BYTES_MAX_MOST);
+                    + LINK_BYTES_LOWER_BOUND + ".." + LINK_BYTES_UPPER_BOUND);
         }
         this.linkBytesMax = linkBytesMax;
     }

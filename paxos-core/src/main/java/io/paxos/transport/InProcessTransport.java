@@ -41,7 +41,7 @@ public final class InProcessTransport implements Transport {
     private final LongAdder received = new LongAdder();
 
     /** Deliveries hold the read lock. Closing takes the write lock to wait for them. */
-    private final ReentrantReadWriteLock receiving = new ReentrantReadWriteLock();
+    private final ReentrantReadWriteLock deliveryLock = new ReentrantReadWriteLock();
 
     /** Frames queued since the last flush. Belongs to the thread that runs the core. */
     private final Map<NodeId, UnflushedFrames> queues = new TreeMap<>();
@@ -50,7 +50,7 @@ public final class InProcessTransport implements Transport {
 
     private record Member(BootRegistry.TransportStart start, Receiver receiver) {
         Introduction self() {
-            return start.self();
+            return start.introduction();
         }
     }
 
@@ -93,19 +93,19 @@ public final class InProcessTransport implements Transport {
 
     /** Returns whether both nodes belong to one cluster, and neither is a copy. Notifies this node if it is one. */
     private boolean handshake(InProcessTransport peer) {
-        Member here = member.get();
-        Member there = peer.member.get();
-        if (here == null
-                || there == null
-                || !here.self().cluster().equals(there.self().cluster())) {
+        Member local = member.get();
+        Member remote = peer.member.get();
+        if (local == null
+                || remote == null
+                || !local.self().cluster().equals(remote.self().cluster())) {
             return false;
         }
-        CopyRefusal refusal = peer.boots.admit(here.start());
+        CopyRefusal refusal = peer.boots.admit(local.start());
         if (refusal != null) {
-            here.receiver().refusedAsCopy(refusal);
+            local.receiver().refusedAsCopy(refusal);
             return false;
         }
-        return boots.admit(there.start()) == null;
+        return boots.admit(remote.start()) == null;
     }
 
     @Override
@@ -142,7 +142,7 @@ public final class InProcessTransport implements Transport {
             UnflushedFrames queue = entry.getValue();
             for (Frame frame : queue.frames) {
                 InProcessTransport target = closed ? null : network.route(node, entry.getKey());
-                if (target == null || !handshake(target) || !target.take(self.self(), frame)) {
+                if (target == null || !handshake(target) || !target.deliver(self.self(), frame)) {
                     dropped.increment();
                 }
             }
@@ -152,12 +152,12 @@ public final class InProcessTransport implements Transport {
     }
 
     /** Delivers the frame, unless this transport is closed or the frame names another sender. */
-    private boolean take(Introduction from, Frame frame) {
+    private boolean deliver(Introduction from, Frame frame) {
         Member self = member.get();
         if (self == null
                 || !frame.sender().equals(from.self())
                 || frame.boot() != from.boot()
-                || !receiving.readLock().tryLock()) {
+                || !deliveryLock.readLock().tryLock()) {
             return false;
         }
         try {
@@ -174,7 +174,7 @@ public final class InProcessTransport implements Transport {
                     from.self(),
                     thrown);
         } finally {
-            receiving.readLock().unlock();
+            deliveryLock.readLock().unlock();
         }
         return true;
     }
@@ -183,11 +183,11 @@ public final class InProcessTransport implements Transport {
     public boolean isReachable(NodeId other) {
         Member self = member.get();
         InProcessTransport target = network.route(node, other);
-        Member there = target == null ? null : target.member.get();
+        Member remote = target == null ? null : target.member.get();
         return !closed
                 && self != null
-                && there != null
-                && there.self().cluster().equals(self.self().cluster());
+                && remote != null
+                && remote.self().cluster().equals(self.self().cluster());
     }
 
     @Override
@@ -209,13 +209,13 @@ public final class InProcessTransport implements Transport {
     public void close() {
         closed = true;
         network.leave(node, this);
-        if (receiving.getReadHoldCount() > 0) {
+        if (deliveryLock.getReadHoldCount() > 0) {
             return; // the receiver itself is closing the transport
         }
         try {
             // Wait for deliveries in progress, with a limit in case a receiver blocks.
-            if (receiving.writeLock().tryLock(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
-                receiving.writeLock().unlock();
+            if (deliveryLock.writeLock().tryLock(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+                deliveryLock.writeLock().unlock();
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -8,8 +8,8 @@ import io.paxos.model.MemberId;
  * The identity that a node presents to its peers.
  *
  * @param cluster the cluster's name; peers of another cluster are refused
- * @param self node id and incarnation
- * @param boot number of this start, from 1; a higher number replaces the member's earlier connection
+ * @param self the node id, and the random id (incarnation) that its directory received when it was formatted
+ * @param boot number of this start, from 1. A connection with a higher number replaces the member's earlier one
  */
 public record Introduction(ClusterId cluster, MemberId self, long boot) {
 

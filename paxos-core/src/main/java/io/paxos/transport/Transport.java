@@ -26,7 +26,7 @@ public interface Transport extends AutoCloseable {
     void start(Introduction self, Receiver receiver) throws IOException;
 
     /**
-     * Queues a frame. Never blocks or throws. If the peer's budget is used up, the peer is not connected, or the
+     * Queues a frame. Never blocks or throws. If the peer's send queue is full, the peer is not connected, or the
      * transport is closed, it drops and counts the frame.
      *
      * <p>One thread at a time calls this method. That can be a transport thread inside {@link Receiver#receive(List)}.

@@ -33,18 +33,19 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
         /** Progress events per printed line. Events arrive twice a second. */
         private static final int CALLS_PER_LINE = 4;
 
-        private final DirectoryInspection look;
+        private final DirectoryInspection inspection;
         private int calls;
 
-        Progress(DirectoryInspection look) {
-            this.look = look;
+        Progress(DirectoryInspection inspection) {
+            this.inspection = inspection;
         }
 
         @Override
         public final void progress(long bytesRead, long bytesTotal) {
             if (++calls % CALLS_PER_LINE == 0) {
-                look.err.printf(Locale.ROOT, "%.0f of %.0f MiB read%n", bytesRead / MEBIBYTE, bytesTotal / MEBIBYTE);
-                look.err.flush();
+                inspection.err.printf(
+                        Locale.ROOT, "%.0f of %.0f MiB read%n", bytesRead / MEBIBYTE, bytesTotal / MEBIBYTE);
+                inspection.err.flush();
             }
         }
     }
@@ -74,8 +75,8 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
         }
     }
 
-    private @Nullable JournalInspection fail(String why) {
-        err.println(command + ": " + directory + " " + why);
+    private @Nullable JournalInspection fail(String reason) {
+        err.println(command + ": " + directory + " " + reason);
         err.flush();
         return null;
     }

@@ -54,18 +54,18 @@ final class InspectCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--segment: " + segment + " is outside the allowed range 1.." + Long.MAX_VALUE);
         }
-        DirectoryInspection look = new DirectoryInspection(
+        DirectoryInspection directoryInspection = new DirectoryInspection(
                 directory, spec.commandLine().getOut(), spec.commandLine().getErr(), spec.qualifiedName());
-        JournalInspection found = look.read(new Listing(look));
-        if (found == null) {
+        JournalInspection result = directoryInspection.read(new Listing(directoryInspection));
+        if (result == null) {
             return DirectoryInspection.NOT_JUDGED;
         }
-        if (segment != null && found.segments().stream().map(Segment::sequence).noneMatch(segment::equals)) {
+        if (segment != null && result.segments().stream().map(Segment::sequence).noneMatch(segment::equals)) {
             throw new ParameterException(
                     spec.commandLine(), "--segment: there is no segment " + segment + " in " + directory);
         }
-        new Report(look, found, segment == null ? null : JournalInspection.fileOf(segment)).print();
-        Verdict verdict = found.verdict();
+        new Report(directoryInspection, result, segment == null ? null : JournalInspection.fileOf(segment)).print();
+        Verdict verdict = result.verdict();
         return verdict == Verdict.RUNNING || verdict == Verdict.NO_JOURNAL ? DirectoryInspection.NOT_JUDGED : 0;
     }
 
@@ -83,7 +83,7 @@ final class InspectCommand implements Callable<Integer> {
         @Override
         public void record(Line line) {
             if (isWanted(line.file())) {
-                head(line.file());
+                printFileHeading(line.file());
                 inspection.print(
                         "  %12d  record %-9d %-12s %-30s promise %s, forced up to %d, %d bytes",
                         line.offset(),
@@ -101,16 +101,16 @@ final class InspectCommand implements Callable<Integer> {
         @Override
         public void damage(Damage damage) {
             if (isWanted(damage.place().file())) {
-                head(damage.place().file());
+                printFileHeading(damage.place().file());
                 inspection.print("  %12d  %s: %s", damage.place().offset(), damage.label(), Report.reason(damage));
             }
         }
 
-        private boolean isWanted(String wanted) {
-            return records && (segment == null || wanted.equals(JournalInspection.fileOf(segment)));
+        private boolean isWanted(String fileName) {
+            return records && (segment == null || fileName.equals(JournalInspection.fileOf(segment)));
         }
 
-        private void head(String next) {
+        private void printFileHeading(String next) {
             if (!next.equals(file)) {
                 file = next;
                 inspection.print("%s", next);

@@ -23,7 +23,7 @@ final class Report {
     private static final int RANGES_SHOWN_MAX = 10;
 
     private final DirectoryInspection inspection;
-    private final JournalInspection found;
+    private final JournalInspection result;
     private final List<SnapshotInspection> snapshots;
     private final @Nullable String onlyFile;
 
@@ -32,22 +32,22 @@ final class Report {
      *
      * @param onlyFile the only segment to list, or null for all
      */
-    Report(DirectoryInspection inspection, JournalInspection found, @Nullable String onlyFile) {
+    Report(DirectoryInspection inspection, JournalInspection result, @Nullable String onlyFile) {
         this.inspection = inspection;
-        this.found = found;
-        boolean isJudged = found.verdict() != JournalInspection.Verdict.RUNNING
-                && found.verdict() != JournalInspection.Verdict.NO_JOURNAL;
-        this.snapshots = isJudged && onlyFile == null ? inspection.readSnapshots() : List.of();
+        this.result = result;
+        boolean wasChecked = result.verdict() != JournalInspection.Verdict.RUNNING
+                && result.verdict() != JournalInspection.Verdict.NO_JOURNAL;
+        this.snapshots = wasChecked && onlyFile == null ? inspection.readSnapshots() : List.of();
         this.onlyFile = onlyFile;
     }
 
     void print() {
-        inspection.print("journal   %s", found.directory());
-        Owner owner = found.owner();
+        inspection.print("journal   %s", result.directory());
+        Owner owner = result.owner();
         if (owner != null) {
             printOwner(owner);
         }
-        Summary summary = found.summary();
+        Summary summary = result.summary();
         if (summary != null) {
             printSummary(summary);
         }
@@ -110,7 +110,7 @@ final class Report {
                 state.chosen().size(),
                 ranges(state.unknown()));
         inspection.print("records   to %d, known forced to %d", summary.lastRecord(), summary.provenRecord());
-        End end = found.end();
+        End end = result.end();
         if (end != null) {
             inspection.print(
                     "end       %s at offset %d, %s: %s; %d bytes %s",
@@ -134,14 +134,14 @@ final class Report {
     }
 
     private void printSegments() {
-        if (found.segments().isEmpty()) {
+        if (result.segments().isEmpty()) {
             return;
         }
         inspection.print("");
         inspection.print(
                 "%-28s  %10s  %9s  %9s  %9s  %10s  %s",
                 "segment", "generation", "first", "last", "records", "bytes", "header");
-        for (Segment each : found.segments()) {
+        for (Segment each : result.segments()) {
             if (isWanted(each.file())) {
                 inspection.print(
                         "%-28s  %10s  %9s  %9s  %9d  %10d  %s, %s",
@@ -168,7 +168,7 @@ final class Report {
 
     /** Prints each damaged location, and what startup does about it. */
     void printDamage() {
-        for (Damage each : found.damage()) {
+        for (Damage each : result.damage()) {
             if (isWanted(each.place().file())) {
                 inspection.print(
                         "damage    %s at offset %d, %s: %s",
@@ -186,7 +186,7 @@ final class Report {
                 inspection.print("          a start: ignores it");
             }
         }
-        long more = found.damageCount() - found.damage().size();
+        long more = result.damageCount() - result.damage().size();
         if (more > 0) {
             inspection.print("damage    at %d more places", more);
         }
@@ -204,21 +204,21 @@ final class Report {
     }
 
     private String verdict() {
-        Refusal refusal = found.refusal();
-        String why = refusal == null ? "" : refusal.message();
-        return switch (found.verdict()) {
+        Refusal refusal = result.refusal();
+        String refusalMessage = refusal == null ? "" : refusal.message();
+        return switch (result.verdict()) {
             case SOUND -> hasDamagedSnapshot() ? "damaged; a start skips the damaged snapshot" : "sound";
             case DAMAGED -> {
-                Summary summary = found.summary();
+                Summary summary = result.summary();
                 boolean isComplete =
                         summary == null || summary.state().unknown().isEmpty();
                 yield isComplete
                         ? "damaged; a start repairs it, no slot is unknown"
                         : "damaged; a start fetches the unknown slots from the other members";
             }
-            case REFUSED -> "a start would be refused: " + why;
-            case RUNNING -> "not judged: " + why;
-            case NO_JOURNAL -> "not judged: " + why;
+            case REFUSED -> "a start would be refused: " + refusalMessage;
+            case RUNNING -> "not judged: " + refusalMessage;
+            case NO_JOURNAL -> "not judged: " + refusalMessage;
         };
     }
 }

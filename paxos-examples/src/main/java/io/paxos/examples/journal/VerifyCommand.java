@@ -45,16 +45,16 @@ final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        DirectoryInspection look = new DirectoryInspection(
+        DirectoryInspection inspection = new DirectoryInspection(
                 directory, spec.commandLine().getOut(), spec.commandLine().getErr(), spec.qualifiedName());
-        JournalInspection found = look.read(new DirectoryInspection.Progress(look));
-        if (found == null) {
+        JournalInspection result = inspection.read(new DirectoryInspection.Progress(inspection));
+        if (result == null) {
             return DirectoryInspection.NOT_JUDGED;
         }
-        Report report = new Report(look, found, null);
+        Report report = new Report(inspection, result, null);
         report.printDamage();
         report.printVerdict();
-        return switch (found.verdict()) {
+        return switch (result.verdict()) {
             case SOUND -> report.hasDamagedSnapshot() ? DAMAGED : SOUND;
             case DAMAGED -> DAMAGED;
             case REFUSED -> REFUSED;
