@@ -15,7 +15,7 @@ record Axis(double min, double max, boolean isLog) {
 
     private static final double[] STEPS = {1, 2, 5};
     private static final int LINEAR_TICKS = 5;
-    private static final double DENSE_BELOW = 150;
+    private static final double MINOR_TICKS_RATIO_MAX = 150;
 
     Axis {
         if (!(min < max) || (isLog && min <= 0)) {
@@ -55,12 +55,12 @@ record Axis(double min, double max, boolean isLog) {
             }
             return ticks;
         }
-        boolean dense = max / min < DENSE_BELOW;
+        boolean hasMinorTicks = max / min < MINOR_TICKS_RATIO_MAX;
         for (int power = (int) Math.floor(Math.log10(min) - 1e-9); power <= Math.log10(max) + 1e-9; power++) {
             for (double step : STEPS) {
                 double tick = step * Math.pow(10, power);
                 boolean isInside = tick >= min * (1 - 1e-9) && tick <= max * (1 + 1e-9);
-                if (isInside && (step == 1 || dense)) {
+                if (isInside && (step == 1 || hasMinorTicks)) {
                     ticks.add(tick);
                 }
             }
@@ -72,12 +72,12 @@ record Axis(double min, double max, boolean isLog) {
     static String label(double value) {
         double size = Math.abs(value);
         if (size >= 1e6) {
-            return trimmed(value / 1e6) + "M";
+            return withoutTrailingZeros(value / 1e6) + "M";
         }
-        return size >= 1e4 ? trimmed(value / 1e3) + "k" : trimmed(value);
+        return size >= 1e4 ? withoutTrailingZeros(value / 1e3) + "k" : withoutTrailingZeros(value);
     }
 
-    private static String trimmed(double value) {
+    private static String withoutTrailingZeros(double value) {
         String text = Figure.text(value, 2, false);
         return text.replaceAll("\\.?0+$", "").isEmpty()
                 ? "0"

@@ -41,11 +41,14 @@ import picocli.CommandLine.Spec;
         })
 public final class BenchCommand implements Callable<Integer> {
 
-    private static final long LIMIT_MILLIS_MAX = 1_000;
-    private static final double LIMIT_SPANS = 8.5;
-    private static final long START_MILLIS = 4_000;
-    private static final long KILL_MILLIS = 5_000;
-    private static final int INTERRUPTED = 130;
+    /** Maximum duration of one measurement of {@link RawLimits}. */
+    private static final long RAW_SPAN_MILLIS_MAX = 1_000;
+
+    // These three values only serve to estimate the duration of a run.
+    private static final double RAW_SPAN_COUNT = 8.5;
+    private static final long CLUSTER_START_MILLIS = 4_000;
+    private static final long MILLIS_PER_KILL = 5_000;
+    private static final int EXIT_CODE_INTERRUPTED = 130;
 
     @Mixin
     private BenchFlags flags = new BenchFlags();
@@ -67,7 +70,7 @@ public final class BenchCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         // Hides the expected warnings about killed leaders. It must be set before the first logger exists.
         System.setProperty("paxos.log.level", "ERROR");
-        BenchOptions options = checked();
+        BenchOptions options = checkedOptions();
         Progress progress = new Progress(spec.commandLine().getErr(), Progress.errorStreamIsTerminal());
         Path data = options.data() == null ? Path.of(System.getProperty("java.io.tmpdir")) : options.data();
         Leftovers leftovers = new Leftovers(data);
@@ -81,7 +84,7 @@ public final class BenchCommand implements Callable<Integer> {
             return CommandLine.ExitCode.OK;
         } catch (IOException | RuntimeException e) {
             if (leftovers.isInterrupted()) {
-                return INTERRUPTED;
+                return EXIT_CODE_INTERRUPTED;
             }
             leftovers.deleteCreatedParents();
             if (e instanceof FileSystemException) {
@@ -93,7 +96,7 @@ public final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    private BenchOptions checked() {
+    private BenchOptions checkedOptions() {
         try {
             return flags.check();
         } catch (BenchFlags.BadFlagException e) {
@@ -104,12 +107,12 @@ public final class BenchCommand implements Callable<Integer> {
     private void run(BenchOptions options, Leftovers leftovers, Progress progress, TsvFile tsv)
             throws IOException, InterruptedException {
         LoadPlan plan = LoadPlan.of(options);
-        long limitMillis = Math.min(LIMIT_MILLIS_MAX, TimeUnit.SECONDS.toMillis(options.seconds()) / 4);
-        progress.printLine(announcement(options, plan, limitMillis));
+        long rawSpanMillis = Math.min(RAW_SPAN_MILLIS_MAX, TimeUnit.SECONDS.toMillis(options.seconds()) / 4);
+        progress.printLine(announcement(options, plan, rawSpanMillis));
         List<String> facts = new ArrayList<>(options.facts());
         facts.addAll(Machine.facts(leftovers.home()));
         progress.begin("raw limits");
-        RawLimits raw = RawLimits.measure(leftovers.home(), options.nodes(), limitMillis);
+        RawLimits raw = RawLimits.measure(leftovers.home(), options.nodes(), rawSpanMillis);
         for (String line : facts) {
             tsv.comment(line);
         }
@@ -150,29 +153,29 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     /** Describes the planned run and its maximum duration. */
-    static String announcement(BenchOptions options, LoadPlan plan, long limitMillis) {
-        long millis = Math.round(LIMIT_SPANS * limitMillis)
-                + START_MILLIS * options.rounds() * options.memberTls().size();
-        String what;
+    static String announcement(BenchOptions options, LoadPlan plan, long rawSpanMillis) {
+        long millis = Math.round(RAW_SPAN_COUNT * rawSpanMillis)
+                + CLUSTER_START_MILLIS * options.rounds() * options.memberTls().size();
+        String summary;
         if (options.kills() > 0) {
-            millis += plan.warmUpMillis() + options.kills() * KILL_MILLIS;
-            what = options.kills() + (options.kills() == 1 ? " kill" : " kills") + " of the leader";
+            millis += plan.warmUpMillis() + options.kills() * MILLIS_PER_KILL;
+            summary = options.kills() + (options.kills() == 1 ? " kill" : " kills") + " of the leader";
         } else if (options.soakMinutes() > 0) {
             millis += plan.warmUpMillis() + TimeUnit.MINUTES.toMillis(options.soakMinutes());
-            what = "steady load for " + options.soakMinutes() + " min";
+            summary = "steady load for " + options.soakMinutes() + " min";
         } else {
             millis += plan.millisMax() * options.memberTls().size();
             int loads = plan.loads().size()
                     * Math.max(1, plan.prefills().size())
                     * options.memberTls().size();
-            what = loads + (loads == 1 ? " load of " : " loads of ") + options.seconds() + " s"
+            summary = loads + (loads == 1 ? " load of " : " loads of ") + options.seconds() + " s"
                     + (plan.rounds() == 1 ? "" : " in " + plan.rounds() + " rounds");
         }
         String prefill = plan.prefillMax() == 0
                 ? ""
                 : ", and the time to write " + plan.prefillMax() + " commands" + (plan.rounds() == 1 ? "" : " a round");
-        return what + ", after a warm-up of at most " + options.warmUpSeconds() + " s: " + duration(millis) + " at most"
-                + prefill;
+        return summary + ", after a warm-up of at most " + options.warmUpSeconds() + " s: " + duration(millis)
+                + " at most" + prefill;
     }
 
     private static String duration(long millis) {

@@ -16,8 +16,8 @@ final class BenchFlags {
     private static final int NODES_MAX = 7;
     private static final int KILL_NODES_MIN = 3;
     private static final int KILL_OUTSTANDING = 16;
-    private static final int STEADY_OUTSTANDING = 256;
-    private static final int STEADY_BYTES = 256;
+    private static final int SOAK_OUTSTANDING = 256;
+    private static final int SINGLE_LOAD_BYTES = 256;
     private static final int LIST_MAX = 100;
     private static final long BYTES_LIMIT = 1L << 50;
 
@@ -155,32 +155,32 @@ final class BenchFlags {
         require("--nodes", nodes, 1, NODES_MAX);
         require("--seconds", seconds, 1, 3_600);
         require("--warm-up", warmUp, 0, 600);
-        exclude();
-        boolean steady = kills != null || soak != null;
-        List<Integer> pressures = outstanding != null
+        rejectConflictingFlags();
+        boolean singleLoad = kills != null || soak != null;
+        List<Integer> concurrencies = outstanding != null
                 ? outstanding
                 : kills != null
                         ? List.of(KILL_OUTSTANDING)
-                        : soak != null ? List.of(STEADY_OUTSTANDING) : List.of(1, 16, 256, 4_096);
-        List<Integer> bytes = sizes != null ? sizes : steady ? List.of(STEADY_BYTES) : List.of(16, 256, 4_096);
-        requireEach("--outstanding", pressures, LoadPlan.OUTSTANDING_MAX);
+                        : soak != null ? List.of(SOAK_OUTSTANDING) : List.of(1, 16, 256, 4_096);
+        List<Integer> bytes = sizes != null ? sizes : singleLoad ? List.of(SINGLE_LOAD_BYTES) : List.of(16, 256, 4_096);
+        requireEach("--outstanding", concurrencies, LoadPlan.OUTSTANDING_MAX);
         requireEach("--size", bytes, LoadPlan.SIZE_MAX);
         requireEach("--rate", rates, 10_000_000);
         requireEach("--prefill", prefills, 1_000_000_000);
-        requireWithinByteLimit(pressures, bytes);
+        requireWithinByteLimit(concurrencies, bytes);
         for (int i = 1; i < prefills.size(); i++) {
             if (prefills.get(i) <= prefills.get(i - 1)) {
                 throw new BadFlagException(
                         "--prefill: " + prefills.get(i) + " is not above " + prefills.get(i - 1) + " before it");
             }
         }
-        if (steady && (pressures.size() > 1 || bytes.size() > 1 || rates.size() > 1)) {
+        if (singleLoad && (concurrencies.size() > 1 || bytes.size() > 1 || rates.size() > 1)) {
             throw new BadFlagException(
                     (kills != null ? "--kills" : "--soak") + ": use one --size, and one --outstanding or --rate");
         }
         return new BenchOptions(
                 nodes,
-                pressures,
+                concurrencies,
                 bytes,
                 seconds,
                 warmUp,
@@ -199,38 +199,38 @@ final class BenchFlags {
     }
 
     /** Refuses flags that exclude each other. */
-    private void exclude() throws BadFlagException {
-        exclusive("--outstanding", outstanding != null, "--rate", !rates.isEmpty());
-        exclusive("--kills", kills != null, "--soak", soak != null);
+    private void rejectConflictingFlags() throws BadFlagException {
+        rejectIfBoth("--outstanding", outstanding != null, "--rate", !rates.isEmpty());
+        rejectIfBoth("--kills", kills != null, "--soak", soak != null);
         for (String flag : List.of("--kills", "--soak")) {
             boolean given = flag.equals("--kills") ? kills != null : soak != null;
-            exclusive(flag, given, "--reads", reads);
-            exclusive(flag, given, "--member-tls both", memberTls.equals("both"));
-            exclusive(flag, given, "--rounds", rounds != null);
-            exclusive(flag, given, "--prefill", !prefills.isEmpty());
+            rejectIfBoth(flag, given, "--reads", reads);
+            rejectIfBoth(flag, given, "--member-tls both", memberTls.equals("both"));
+            rejectIfBoth(flag, given, "--rounds", rounds != null);
+            rejectIfBoth(flag, given, "--prefill", !prefills.isEmpty());
         }
-        exclusive("--kills", kills != null, "--in-process", inProcess != null);
-        exclusive("--kills", kills != null, "--rate", !rates.isEmpty());
-        exclusive("--prefill", !prefills.isEmpty(), "--snapshot-every", snapshotEvery != null && snapshotEvery > 0);
+        rejectIfBoth("--kills", kills != null, "--in-process", inProcess != null);
+        rejectIfBoth("--kills", kills != null, "--rate", !rates.isEmpty());
+        rejectIfBoth("--prefill", !prefills.isEmpty(), "--snapshot-every", snapshotEvery != null && snapshotEvery > 0);
         if (kills != null && nodes < KILL_NODES_MIN) {
             throw new BadFlagException("--kills: with --nodes " + nodes + " no quorum survives a kill; at least "
                     + KILL_NODES_MIN + " are needed");
         }
     }
 
-    private static void exclusive(String one, boolean isOne, String other, boolean isOther) throws BadFlagException {
+    private static void rejectIfBoth(String one, boolean isOne, String other, boolean isOther) throws BadFlagException {
         if (isOne && isOther) {
             throw new BadFlagException(one + " and " + other + ": use only one of them");
         }
     }
 
-    private void requireWithinByteLimit(List<Integer> pressures, List<Integer> bytes) throws BadFlagException {
-        for (int pressure : rates.isEmpty() ? pressures : List.<Integer>of()) {
+    private void requireWithinByteLimit(List<Integer> concurrencies, List<Integer> bytes) throws BadFlagException {
+        for (int concurrency : rates.isEmpty() ? concurrencies : List.<Integer>of()) {
             for (int size : bytes) {
-                long together = (long) pressure * size;
-                if (together > LoadPlan.IN_FLIGHT_BYTES_MAX) {
-                    throw new BadFlagException("--outstanding: " + pressure + " commands of " + size + " bytes are "
-                            + together + " bytes in flight, more than " + LoadPlan.IN_FLIGHT_BYTES_MAX);
+                long totalBytes = (long) concurrency * size;
+                if (totalBytes > LoadPlan.IN_FLIGHT_BYTES_MAX) {
+                    throw new BadFlagException("--outstanding: " + concurrency + " commands of " + size + " bytes are "
+                            + totalBytes + " bytes in flight, more than " + LoadPlan.IN_FLIGHT_BYTES_MAX);
                 }
             }
         }

@@ -150,7 +150,7 @@ final class BenchNode implements Callable<Integer> {
         switch (words[0]) {
             case STATUS -> printLine(status(node.status()).encode());
             case HEAP -> printLine(Long.toString(usedAfterFullCollection()));
-            case COMPILED -> printLine(Long.toString(compiled()));
+            case COMPILED -> printLine(Long.toString(compilationMillis()));
             case LOAD -> {
                 Thread thread = new Thread(() -> load(node, words[1]), "bench-load");
                 thread.setDaemon(true);
@@ -181,7 +181,7 @@ final class BenchNode implements Callable<Integer> {
     }
 
     /** Returns this JVM's compilation time in milliseconds, or 0 if it is unavailable. */
-    static long compiled() {
+    static long compilationMillis() {
         CompilationMXBean compilers = HAS_MANAGEMENT ? ManagementFactory.getCompilationMXBean() : null;
         return compilers != null && compilers.isCompilationTimeMonitoringSupported()
                 ? compilers.getTotalCompilationTime()

@@ -13,7 +13,7 @@ final class Chart {
     private static final double RIGHT = WIDTH - 16;
     private static final double TOP = 26;
     private static final double BOTTOM = HEIGHT - 44;
-    private static final double MARK = 4;
+    private static final double MARKER_RADIUS = 4;
     private static final int COLOURS = 6;
     private static final double LABEL_WIDTH = 42;
 
@@ -64,12 +64,12 @@ final class Chart {
         Axis y = Axis.of(values(false), isLogY);
         out.open("figure");
         out.element("figcaption", title);
-        legend(out);
+        drawLegend(out);
         String box = "0 0 " + Markup.number(WIDTH) + " " + Markup.number(HEIGHT);
         out.open("svg", "xmlns", "http://www.w3.org/2000/svg", "viewBox", box, "role", "img", "aria-label", title);
-        frame(out, x, y);
+        drawGrid(out, x, y);
         for (int i = 0; i < lines.size(); i++) {
-            line(out, lines.get(i), i, x, y);
+            drawLine(out, lines.get(i), i, x, y);
         }
         out.close().close().newLine();
     }
@@ -84,7 +84,7 @@ final class Chart {
         return values;
     }
 
-    private void legend(Markup out) {
+    private void drawLegend(Markup out) {
         if (lines.size() < 2) {
             return;
         }
@@ -94,7 +94,7 @@ final class Chart {
             out.open("svg", "xmlns", "http://www.w3.org/2000/svg", "width", "22", "height", "12", "class", colour(i));
             out.leaf("path", "class", "line", "d", "M0 6 H22");
             if (lines.get(i).isMarked) {
-                mark(out, i, 11, 6);
+                drawMarker(out, i, 11, 6);
             }
             out.close().text(" " + lines.get(i).name).close();
         }
@@ -105,67 +105,92 @@ final class Chart {
         return "c" + index % COLOURS;
     }
 
-    private void frame(Markup out, Axis x, Axis y) {
-        for (double mark : y.ticks()) {
-            double at = height(y, mark);
-            out.leaf("path", "class", "grid", "d", "M" + n(LEFT) + " " + n(at) + " H" + n(RIGHT));
-            out.element("text", Axis.label(mark), "class", "left", "x", n(LEFT - 7), "y", n(at + 4));
+    private void drawGrid(Markup out, Axis x, Axis y) {
+        for (double tick : y.ticks()) {
+            double at = pixelY(y, tick);
+            out.leaf(
+                    "path",
+                    "class",
+                    "grid",
+                    "d",
+                    "M" + coordinate(LEFT) + " " + coordinate(at) + " H" + coordinate(RIGHT));
+            out.element("text", Axis.label(tick), "class", "left", "x", coordinate(LEFT - 7), "y", coordinate(at + 4));
         }
         double previous = Double.NEGATIVE_INFINITY;
-        for (double mark : x.ticks()) {
-            double at = width(x, mark);
-            out.leaf("path", "class", "grid", "d", "M" + n(at) + " " + n(TOP) + " V" + n(BOTTOM));
+        for (double tick : x.ticks()) {
+            double at = pixelX(x, tick);
+            out.leaf(
+                    "path",
+                    "class",
+                    "grid",
+                    "d",
+                    "M" + coordinate(at) + " " + coordinate(TOP) + " V" + coordinate(BOTTOM));
             if (at - previous >= LABEL_WIDTH) {
-                out.element("text", Axis.label(mark), "class", "below", "x", n(at), "y", n(BOTTOM + 17));
+                out.element(
+                        "text", Axis.label(tick), "class", "below", "x", coordinate(at), "y", coordinate(BOTTOM + 17));
                 previous = at;
             }
         }
-        out.element("text", xName, "class", "below", "x", n((LEFT + RIGHT) / 2), "y", n(HEIGHT - 8));
+        out.element("text", xName, "class", "below", "x", coordinate((LEFT + RIGHT) / 2), "y", coordinate(HEIGHT - 8));
     }
 
-    private static void line(Markup out, Line line, int index, Axis x, Axis y) {
+    private static void drawLine(Markup out, Line line, int index, Axis x, Axis y) {
         StringBuilder path = new StringBuilder();
         for (Point point : line.points) {
             path.append(path.isEmpty() ? "M" : " L");
-            path.append(n(width(x, point.x))).append(' ').append(n(height(y, point.y)));
+            path.append(coordinate(pixelX(x, point.x))).append(' ').append(coordinate(pixelY(y, point.y)));
         }
         out.open("g", "class", colour(index));
         out.leaf("path", "class", "line", "d", path.toString());
         for (Point point : line.isMarked ? line.points : List.<Point>of()) {
             out.open("g").element("title", point.title);
-            mark(out, index, width(x, point.x), height(y, point.y));
+            drawMarker(out, index, pixelX(x, point.x), pixelY(y, point.y));
             out.close();
         }
         out.close();
     }
 
-    private static double width(Axis x, double value) {
+    private static double pixelX(Axis x, double value) {
         return LEFT + (RIGHT - LEFT) * x.positionOf(value);
     }
 
-    private static double height(Axis y, double value) {
+    private static double pixelY(Axis y, double value) {
         return BOTTOM - (BOTTOM - TOP) * y.positionOf(value);
     }
 
-    private static void mark(Markup out, int index, double x, double y) {
-        String from = "M" + n(x - MARK) + " ";
+    private static void drawMarker(Markup out, int index, double x, double y) {
+        String from = "M" + coordinate(x - MARKER_RADIUS) + " ";
         String d =
                 switch (index % 4) {
                     case 0 -> "";
-                    case 1 -> from + n(y - MARK) + " h" + 2 * MARK + " v" + 2 * MARK + " h-" + 2 * MARK + " z";
-                    case 2 -> from + n(y + MARK) + " h" + 2 * MARK + " L" + n(x) + " " + n(y - MARK) + " z";
+                    case 1 ->
+                        from + coordinate(y - MARKER_RADIUS) + " h" + 2 * MARKER_RADIUS + " v" + 2 * MARKER_RADIUS
+                                + " h-" + 2 * MARKER_RADIUS + " z";
+                    case 2 ->
+                        from + coordinate(y + MARKER_RADIUS) + " h" + 2 * MARKER_RADIUS + " L" + coordinate(x) + " "
+                                + coordinate(y - MARKER_RADIUS) + " z";
                     default ->
-                        from + n(y) + " L" + n(x) + " " + n(y - MARK) + " L" + n(x + MARK) + " " + n(y) + " L" + n(x)
-                                + " " + n(y + MARK) + " z";
+                        from + coordinate(y) + " L" + coordinate(x) + " " + coordinate(y - MARKER_RADIUS) + " L"
+                                + coordinate(x + MARKER_RADIUS) + " " + coordinate(y) + " L" + coordinate(x) + " "
+                                + coordinate(y + MARKER_RADIUS) + " z";
                 };
         if (d.isEmpty()) {
-            out.leaf("circle", "class", "mark", "cx", n(x), "cy", n(y), "r", n(MARK));
+            out.leaf(
+                    "circle",
+                    "class",
+                    "mark",
+                    "cx",
+                    coordinate(x),
+                    "cy",
+                    coordinate(y),
+                    "r",
+                    coordinate(MARKER_RADIUS));
         } else {
             out.leaf("path", "class", "mark", "d", d);
         }
     }
 
-    private static String n(double value) {
+    private static String coordinate(double value) {
         return Markup.number(value);
     }
 }

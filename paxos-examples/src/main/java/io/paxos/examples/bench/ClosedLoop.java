@@ -42,7 +42,7 @@ final class ClosedLoop implements Loop {
     public void start() {
         running.set(outstanding);
         for (int i = 0; i < outstanding; i++) {
-            new Place().next();
+            new Caller().next();
         }
     }
 
@@ -60,19 +60,19 @@ final class ClosedLoop implements Loop {
         return left;
     }
 
-    /** One of the operations in flight. */
-    private final class Place implements Target.Completion {
+    /** A simulated caller, which always has one operation in flight. */
+    private final class Caller implements Target.Completion {
 
-        private final byte[] command = commands.fresh();
-        private final AtomicInteger due = new AtomicInteger();
+        private final byte[] command = commands.newCommand();
+        private final AtomicInteger pendingSends = new AtomicInteger();
         private long sentNanos;
 
         /** Sends the next operation. The loop prevents deep recursion when answers are synchronous. */
         void next() {
-            if (due.getAndIncrement() == 0) {
+            if (pendingSends.getAndIncrement() == 0) {
                 do {
                     send();
-                } while (due.decrementAndGet() != 0);
+                } while (pendingSends.decrementAndGet() != 0);
             }
         }
 
@@ -85,7 +85,7 @@ final class ClosedLoop implements Loop {
             if (operation == Operation.READ) {
                 target.read(this);
             } else {
-                commands.number(command);
+                commands.writeSerialNumber(command);
                 target.write(command, this);
             }
         }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 final class Cluster implements AutoCloseable {
 
     private static final long READY_SECONDS = 60;
-    private static final long SAME_SECONDS = 30;
+    private static final long CONVERGENCE_SECONDS = 30;
     private static final long POLL_MILLIS = 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -99,7 +99,7 @@ final class Cluster implements AutoCloseable {
 
     /** Waits until one node leads and all are ready. Returns the leader's index. */
     int awaitLeader() throws IOException {
-        for (long waits = TimeUnit.SECONDS.toMillis(READY_SECONDS) / POLL_MILLIS; waits > 0; waits--) {
+        for (long pollsLeft = TimeUnit.SECONDS.toMillis(READY_SECONDS) / POLL_MILLIS; pollsLeft > 0; pollsLeft--) {
             int leader = -1;
             int ready = 0;
             for (int i = 0; i < nodes.size(); i++) {
@@ -181,9 +181,11 @@ final class Cluster implements AutoCloseable {
      *
      * @throws IOException after a timeout, or if the nodes' digests differ
      */
-    long awaitSame() throws IOException {
+    long awaitConvergence() throws IOException {
         List<NodeProcess.Status> all = new ArrayList<>();
-        for (long waits = TimeUnit.SECONDS.toMillis(SAME_SECONDS) / POLL_MILLIS; waits > 0; waits--) {
+        for (long pollsLeft = TimeUnit.SECONDS.toMillis(CONVERGENCE_SECONDS) / POLL_MILLIS;
+                pollsLeft > 0;
+                pollsLeft--) {
             all.clear();
             for (NodeProcess node : nodes) {
                 all.add(node.status());
@@ -200,12 +202,13 @@ final class Cluster implements AutoCloseable {
             }
             pause();
         }
-        throw new IOException("the nodes have not applied the same commands after " + SAME_SECONDS + " s: " + all);
+        throw new IOException(
+                "the nodes have not applied the same commands after " + CONVERGENCE_SECONDS + " s: " + all);
     }
 
     /** Kills the nodes and deletes their directories. */
     @Override
     public void close() throws IOException {
-        leftovers.clearNow(nodes, home);
+        leftovers.removeCluster(nodes, home);
     }
 }

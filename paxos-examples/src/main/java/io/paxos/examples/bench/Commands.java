@@ -15,12 +15,12 @@ final class Commands {
         new SplittableRandom().nextBytes(filler);
     }
 
-    byte[] fresh() {
+    byte[] newCommand() {
         return filler.clone();
     }
 
     /** Writes the next serial number into a command. */
-    void number(byte[] command) {
+    void writeSerialNumber(byte[] command) {
         long number = numbers.getAndIncrement();
         for (int i = Math.min(Long.BYTES, command.length) - 1; i >= 0; i--) {
             command[i] = (byte) number;

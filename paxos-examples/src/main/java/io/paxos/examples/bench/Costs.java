@@ -28,10 +28,10 @@ record Costs(
     private static final double PERCENT = 100;
 
     /**
-     * The usage counters at one time.
+     * The cumulative resource usage of all processes and of the machine at one moment.
      *
      * @param nanos a reading of {@link System#nanoTime}
-     * @param nodes ordered by node id
+     * @param nodes the usage of each node, ordered by node id
      * @param own the usage of this process
      */
     record Sample(long nanos, List<ProcessUsage> nodes, ProcessUsage own, MachineUsage machine) {}
@@ -40,12 +40,12 @@ record Costs(
      * Computes the costs between two samples.
      *
      * @param leader the leader's index among the nodes
-     * @param madeHere whether this process generated the load
+     * @param hasRemoteClient whether this process generated the load
      * @param operations the number of answered operations
      * @param payloadBytes their total size; 0 for reads
      */
     static Costs between(
-            Sample before, Sample after, int leader, boolean madeHere, long operations, long payloadBytes) {
+            Sample before, Sample after, int leader, boolean hasRemoteClient, long operations, long payloadBytes) {
         int nodes = before.nodes.size();
         double nodesCpu = 0;
         double written = 0;
@@ -55,17 +55,17 @@ record Costs(
         }
         double leaderCpu = cpu(before.nodes.get(leader), after.nodes.get(leader));
         double ownCpu = cpu(before.own, after.own);
-        double all = nodesCpu + (madeHere ? ownCpu : 0);
+        double totalCpu = nodesCpu + (hasRemoteClient ? ownCpu : 0);
         double machineMicros =
                 (after.nanos - before.nanos) / 1e3 * Runtime.getRuntime().availableProcessors();
         double busy = after.machine.busyMicros() - before.machine.busyMicros();
         double payload = payloadBytes == 0 ? Double.NaN : (double) payloadBytes * nodes;
-        double each = operations == 0 ? Double.NaN : operations;
+        double operationCount = operations == 0 ? Double.NaN : operations;
         return new Costs(
-                leaderCpu / each,
-                nodes == 1 ? Double.NaN : (nodesCpu - leaderCpu) / (nodes - 1) / each,
-                madeHere ? ownCpu / each : Double.NaN,
-                all / each,
+                leaderCpu / operationCount,
+                nodes == 1 ? Double.NaN : (nodesCpu - leaderCpu) / (nodes - 1) / operationCount,
+                hasRemoteClient ? ownCpu / operationCount : Double.NaN,
+                totalCpu / operationCount,
                 Math.max(0, busy - nodesCpu - ownCpu) / machineMicros * PERCENT,
                 (after.machine.deviceBytes() - before.machine.deviceBytes()) / payload,
                 written / payload,

@@ -16,8 +16,11 @@ final class FailOverRun {
 
     static final List<String> HEADER = List.of("kill", "leader", "successor", "first_answer_ms");
 
-    /** The pause between kills. It is no multiple of the library's intervals, so kills hit its timers at all phases. */
-    private static final long STEADY_MILLIS = 1_037;
+    /**
+     * The pause before each kill. It is not a multiple of the heartbeat interval, so the kills happen at different
+     * points between two heartbeats.
+     */
+    private static final long PAUSE_BEFORE_KILL_MILLIS = 1_037;
 
     private static final long TIMEOUT_SECONDS = 60;
     private static final double NANOS_PER_MILLI = 1e6;
@@ -47,7 +50,8 @@ final class FailOverRun {
             }
             Gaps gaps = new Gaps();
             try (PaxosClient client = cluster.connect()) {
-                Loop loop = new ClosedLoop(watched(new RemoteTarget(client), gaps), spec, new LoadCounters(false));
+                Loop loop =
+                        new ClosedLoop(recordingAnswers(new RemoteTarget(client), gaps), spec, new LoadCounters(false));
                 loop.start();
                 try {
                     for (int i = 1; i <= options.kills(); i++) {
@@ -58,22 +62,22 @@ final class FailOverRun {
                 }
             }
             progress.printLine(
-                    "all nodes have applied the same " + cluster.awaitSame() + " commands in the same order");
+                    "all nodes have applied the same " + cluster.awaitConvergence() + " commands in the same order");
         }
         return all;
     }
 
     private FailOver kill(int number, Cluster cluster, Gaps gaps) throws IOException, InterruptedException {
         cluster.awaitLeader();
-        Thread.sleep(STEADY_MILLIS);
+        Thread.sleep(PAUSE_BEFORE_KILL_MILLIS);
         int leader = cluster.awaitLeader();
         NodeProcess victim = cluster.node(leader);
-        progress.now("kill " + number + " of " + options.kills() + ": " + victim.id());
+        progress.update("kill " + number + " of " + options.kills() + ": " + victim.id());
         gaps.watch(System.nanoTime());
         victim.kill();
-        long waits = TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS);
+        long pollsLeft = TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS);
         while (!gaps.isOver(System.nanoTime())) {
-            if (waits-- == 0) {
+            if (pollsLeft-- == 0) {
                 throw new IOException("kill " + number + ": no steady answers " + TIMEOUT_SECONDS
                         + " s after the leader " + victim.id() + " was killed");
             }
@@ -103,7 +107,7 @@ final class FailOverRun {
                 + Figure.text(Medians.of(millis), 0, true) + " ms, worst " + Figure.text(worst, 0, true) + " ms");
     }
 
-    private static Target watched(Target target, Gaps gaps) {
+    private static Target recordingAnswers(Target target, Gaps gaps) {
         return new Target() {
             @Override
             public void write(byte[] command, Completion completion) {

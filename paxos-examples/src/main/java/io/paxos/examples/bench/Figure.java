@@ -29,13 +29,13 @@ record Figure(String title, String key, ToDoubleFunction<Measurement> of, int di
     }
 
     /** Formats a value for the table, with grouping and fewer decimals for large values. */
-    String shown(double value) {
-        int kept = Math.abs(value) >= 1_000 ? 0 : Math.abs(value) >= 100 ? Math.min(1, digits) : digits;
-        return text(value, kept, true);
+    String formatForTable(double value) {
+        int decimals = Math.abs(value) >= 1_000 ? 0 : Math.abs(value) >= 100 ? Math.min(1, digits) : digits;
+        return text(value, decimals, true);
     }
 
     /** Formats a value for the TSV. */
-    String exact(double value) {
+    String formatForTsv(double value) {
         return text(value, digits + 1, false);
     }
 }

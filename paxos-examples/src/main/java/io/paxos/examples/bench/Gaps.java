@@ -3,44 +3,47 @@ package io.paxos.examples.bench;
 
 import java.util.concurrent.TimeUnit;
 
-/** Tracks the longest gap between answers. Thread-safe. */
+/**
+ * Measures the outage after a leader is killed, as the longest gap between two answers to the client. All times are
+ * readings of {@link System#nanoTime}. Thread-safe.
+ */
 final class Gaps {
 
-    private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long FLOWING_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long RECOVERED_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long ANSWER_AGE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private long since = Long.MAX_VALUE;
+    private long observationStart = Long.MAX_VALUE;
     private long lastAnswer;
-    private long longest;
-    private long longestEnd;
+    private long longestGap;
+    private long longestGapEnd;
     private boolean watching;
 
     /** Starts a new observation. */
     synchronized void watch(long now) {
-        since = now;
+        observationStart = now;
         lastAnswer = now;
-        longest = 0;
-        longestEnd = now;
+        longestGap = 0;
+        longestGapEnd = now;
         watching = true;
     }
 
     synchronized void answered(long now) {
         if (watching && now - lastAnswer > 0) {
-            if (now - lastAnswer > longest) {
-                longest = now - lastAnswer;
-                longestEnd = now;
+            if (now - lastAnswer > longestGap) {
+                longestGap = now - lastAnswer;
+                longestGapEnd = now;
             }
             lastAnswer = now;
         }
     }
 
-    /** Returns whether answers have been steady since the longest gap. */
+    /** Returns whether the outage is over: the longest gap ended at least 500 ms ago, and answers still arrive. */
     synchronized boolean isOver(long now) {
-        return watching && now - longestEnd >= CALM_NANOS && now - lastAnswer < FLOWING_NANOS;
+        return watching && now - longestGapEnd >= RECOVERED_AFTER_NANOS && now - lastAnswer < ANSWER_AGE_NANOS_MAX;
     }
 
     /** Returns the time from the start of the observation to the end of the longest gap. */
     synchronized long untilAnsweredNanos() {
-        return longestEnd - since;
+        return longestGapEnd - observationStart;
     }
 }

@@ -20,7 +20,7 @@ final class Leftovers implements AutoCloseable {
     private final Path home;
     private final CreatedDirectories parents = new CreatedDirectories();
     private final List<NodeProcess> processes = new ArrayList<>();
-    private final Thread hook = new Thread(this::interrupted, "bench-shutdown");
+    private final Thread hook = new Thread(this::onShutdown, "bench-shutdown");
     private volatile boolean interrupted;
 
     /**
@@ -56,7 +56,7 @@ final class Leftovers implements AutoCloseable {
         return interrupted;
     }
 
-    private void interrupted() {
+    private void onShutdown() {
         interrupted = true;
         try {
             clear();
@@ -84,9 +84,9 @@ final class Leftovers implements AutoCloseable {
     }
 
     /** Removes one cluster's processes, and its directory below {@link #home}. */
-    synchronized void clearNow(List<NodeProcess> some, Path directory) throws IOException {
-        clear(some, directory);
-        processes.removeAll(some);
+    synchronized void removeCluster(List<NodeProcess> clusterProcesses, Path directory) throws IOException {
+        clear(clusterProcesses, directory);
+        processes.removeAll(clusterProcesses);
     }
 
     private static void delete(Path directory) throws IOException {

@@ -9,10 +9,11 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the latencies and failures of a load. Thread-safe.
+ * Records the latencies and failures of a load during its measured time span. Thread-safe.
  *
- * <p>A closed loop measures throughput, so it counts the operations that were <em>answered</em> within the span. An
- * open loop measures latency, so it counts those that were <em>due</em> within the span, however late their answer is.
+ * <p>A {@link ClosedLoop} measures throughput, so it counts the operations that were <em>answered</em> within the span.
+ * An {@link OpenLoop} measures latency, so it counts those that were <em>scheduled</em> within the span, however late
+ * their answer is.
  */
 final class LoadCounters {
 
@@ -20,7 +21,7 @@ final class LoadCounters {
     private static final int DIGITS = 3;
 
     private final Recorder recorder = new Recorder(LATENCY_NANOS_MAX, DIGITS);
-    private final boolean countsByDue;
+    private final boolean countsBySendTime;
     private final LongAdder counted = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final AtomicLong lastAnswer = new AtomicLong(System.nanoTime());
@@ -28,15 +29,15 @@ final class LoadCounters {
     private volatile @Nullable Span span;
 
     private record Span(long begin, long nanos) {
-        boolean holds(long moment) {
-            long into = moment - begin;
-            return into >= 0 && into < nanos;
+        boolean contains(long moment) {
+            long elapsed = moment - begin;
+            return elapsed >= 0 && elapsed < nanos;
         }
     }
 
-    /** @param countsByDue true for an open loop */
-    LoadCounters(boolean countsByDue) {
-        this.countsByDue = countsByDue;
+    /** @param countsBySendTime true for an open loop */
+    LoadCounters(boolean countsBySendTime) {
+        this.countsBySendTime = countsBySendTime;
     }
 
     /** Resets the counters and sets the measured span. */
@@ -47,11 +48,11 @@ final class LoadCounters {
         span = new Span(begin, nanos);
     }
 
-    /** @param due the actual or scheduled time of sending */
-    void answered(long due, long now) {
+    /** @param sendTime the actual or scheduled time of sending */
+    void answered(long sendTime, long now) {
         Span current = span;
-        if (current != null && current.holds(countsByDue ? due : now)) {
-            recorder.recordValue(Math.min(LATENCY_NANOS_MAX, Math.max(1, now - due)));
+        if (current != null && current.contains(countsBySendTime ? sendTime : now)) {
+            recorder.recordValue(Math.min(LATENCY_NANOS_MAX, Math.max(1, now - sendTime)));
             counted.increment();
         }
         // A lost update only makes the time slightly less precise.

@@ -59,14 +59,14 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
         }
     }
 
-    /** Returns the load for one busy warm-up window. */
+    /** Returns a warm-up load that keeps 64 operations in flight for the given time. */
     static LoadSpec warmUp(Operation operation, long millis) {
         int size = operation == Operation.READ ? READ_BYTES : WARM_BYTES;
         return LoadSpec.closed(operation, size, WARM_OUTSTANDING, 0, millis);
     }
 
-    /** Returns a warm-up load with the lowest concurrency of this plan. An open loop counts as 1. */
-    LoadSpec quietWarmUp(Operation operation, long millis) {
+    /** Returns a warm-up load with the lowest concurrency of this plan. A fixed-rate load counts as concurrency 1. */
+    LoadSpec lowConcurrencyWarmUp(Operation operation, long millis) {
         LoadSpec busy = warmUp(operation, millis);
         int min = WARM_OUTSTANDING;
         for (LoadSpec load : loads) {

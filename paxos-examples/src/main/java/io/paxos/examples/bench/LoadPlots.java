@@ -22,38 +22,38 @@ final class LoadPlots {
     }
 
     void draw(Markup out) {
-        overPressure("Operations per second", Figures.RATE).draw(out);
-        overPressure("Median latency, µs", Figures.P50).draw(out);
-        overPressure("Latency at the 99th percentile, µs", Figures.P99).draw(out);
-        overPressure("CPU per operation, of all processes, µs", Figures.ALL_CPU).draw(out);
+        chartByLoad("Operations per second", Figures.RATE).draw(out);
+        chartByLoad("Median latency, µs", Figures.P50).draw(out);
+        chartByLoad("Latency at the 99th percentile, µs", Figures.P99).draw(out);
+        chartByLoad("CPU per operation, of all processes, µs", Figures.ALL_CPU).draw(out);
         cpu().draw(out);
-        families().forEach((name, members) -> percentiles(name, members).draw(out));
+        groupIntoSeries().forEach((name, loads) -> percentiles(name, loads).draw(out));
     }
 
     /** Groups the loads that differ only in concurrency or rate. */
-    private Map<String, List<List<Measurement>>> families() {
-        Map<String, List<List<Measurement>>> families = new LinkedHashMap<>();
+    private Map<String, List<List<Measurement>>> groupIntoSeries() {
+        Map<String, List<List<Measurement>>> series = new LinkedHashMap<>();
         for (List<Measurement> group : groups) {
             Measurement first = group.get(0);
             String name = first.operationLabel() + " " + first.spec().sizeBytes() + " B"
                     + (first.prefill() > 0 ? ", " + Axis.label((double) first.prefill()) + " in the log" : "");
-            families.computeIfAbsent(name, unused -> new ArrayList<>()).add(group);
+            series.computeIfAbsent(name, unused -> new ArrayList<>()).add(group);
         }
-        return families;
+        return series;
     }
 
-    private Chart overPressure(String title, Figure figure) {
+    private Chart chartByLoad(String title, Figure figure) {
         boolean isOpen = groups.get(0).get(0).spec().isOpen();
         Chart chart = new Chart(title, isOpen ? "requested operations per second" : "operations in flight", true, true);
-        families().forEach((name, members) -> {
+        groupIntoSeries().forEach((name, loads) -> {
             List<Chart.Point> points = new ArrayList<>();
-            for (List<Measurement> group : members) {
+            for (List<Measurement> group : loads) {
                 LoadSpec spec = group.get(0).spec();
                 double value = Medians.of(group, figure.of());
                 points.add(new Chart.Point(
                         isOpen ? spec.ratePerSecond() : spec.outstanding(),
                         value,
-                        group.get(0).title() + ": " + figure.shown(value)));
+                        group.get(0).title() + ": " + figure.formatForTable(value)));
             }
             points.sort((one, other) -> Double.compare(one.x(), other.x()));
             chart.add(new Chart.Line(name, points, true));
@@ -61,9 +61,9 @@ final class LoadPlots {
         return chart;
     }
 
-    private static Chart percentiles(String name, List<List<Measurement>> members) {
+    private static Chart percentiles(String name, List<List<Measurement>> loads) {
         Chart chart = new Chart("Latency of " + name + ", µs", "N, where 1 in N operations is slower", true, true);
-        for (List<Measurement> group : members) {
+        for (List<Measurement> group : loads) {
             Histogram all = group.get(0).result().latencies().copy();
             for (Measurement each : group.subList(1, group.size())) {
                 all.add(each.result().latencies());
@@ -76,7 +76,7 @@ final class LoadPlots {
                     points.add(new Chart.Point(oneIn, micros, percentile + " %: " + Figure.text(micros, 0, true)));
                 }
             }
-            chart.add(new Chart.Line(group.get(0).spec().pressure(), points, false));
+            chart.add(new Chart.Line(group.get(0).spec().loadLabel(), points, false));
         }
         return chart;
     }
@@ -91,7 +91,7 @@ final class LoadPlots {
             double all = Medians.of(group, Figures.ALL_CPU.of());
             double followers = Math.max(0, all - leader - (Double.isNaN(client) ? 0 : client));
             bars.add(
-                    group.get(0).operationLabel() + " " + spec.sizeBytes() + " B, " + spec.pressure(),
+                    group.get(0).operationLabel() + " " + spec.sizeBytes() + " B, " + spec.loadLabel(),
                     all,
                     100 * leader / all,
                     100 * followers / all,

@@ -3,7 +3,7 @@ package io.paxos.examples.bench;
 
 import java.util.concurrent.TimeUnit;
 
-/** Runs one load: lets it settle, measures it, and waits for the remaining answers. */
+/** Runs one load: first without measuring, then for the measured time. Finally it waits for the remaining answers. */
 final class LoadRun {
 
     private static final long TICK_MILLIS = 200;
@@ -28,7 +28,8 @@ final class LoadRun {
             watcher.ended();
             loop.stop();
             int lost = drain(loop);
-            // An overloaded open loop receives answers after its span, so the time counts until the last one.
+            // At a fixed rate, an overloaded cluster still answers after the measured time. The duration then extends
+            // to the last answer, so that the throughput is not overstated.
             long nanos = spec.isOpen() ? Math.max(span, counters.lastAnswerNanos() - begin) : span;
             String failure = lost > 0 ? lost + " operations without an answer" : counters.lastFailure();
             return new LoadResult(nanos, counters.failures() + lost, failure, counters.latencies());
@@ -40,7 +41,7 @@ final class LoadRun {
     /** Waits for the operations in flight. Returns the number that remain after the timeout. */
     private static int drain(Loop loop) throws InterruptedException {
         int left = loop.unanswered();
-        for (long waits = TimeUnit.SECONDS.toMillis(DRAIN_SECONDS); left > 0 && waits > 0; waits--) {
+        for (long pollsLeft = TimeUnit.SECONDS.toMillis(DRAIN_SECONDS); left > 0 && pollsLeft > 0; pollsLeft--) {
             Thread.sleep(1);
             left = loop.unanswered();
         }

@@ -42,7 +42,7 @@ final class LoadSource implements AutoCloseable {
 
             @Override
             public void onProgress(long operations, long nanos) {
-                progress.now(title, operations, nanos);
+                progress.update(title, operations, nanos);
             }
 
             @Override
@@ -59,7 +59,7 @@ final class LoadSource implements AutoCloseable {
 
     /** Returns the total compilation time of all JVMs that the load passes through. */
     long compiledMillis() throws IOException {
-        return cluster.compiledMillis() + (place == LoadPlace.CLIENT ? BenchNode.compiled() : 0);
+        return cluster.compiledMillis() + (place == LoadPlace.CLIENT ? BenchNode.compilationMillis() : 0);
     }
 
     @Override

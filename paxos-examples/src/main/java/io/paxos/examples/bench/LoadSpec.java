@@ -2,13 +2,14 @@
 package io.paxos.examples.bench;
 
 /**
- * The description of one load.
+ * The description of one load. A <em>closed loop</em> keeps a fixed number of operations in flight. An <em>open
+ * loop</em> sends at a fixed rate.
  *
  * @param operation writes or reads
  * @param sizeBytes the size of a command, or of the answer to a read
  * @param outstanding operations in flight for a closed loop; 0 for an open one
  * @param ratePerSecond operations per second for an open loop; 0 for a closed one
- * @param settleMillis the time before the measurement
+ * @param settleMillis how long the load runs before the measurement begins
  * @param spanMillis the measured time
  */
 record LoadSpec(
@@ -38,19 +39,19 @@ record LoadSpec(
     }
 
     /** Returns a copy with another measured time and no settling time. */
-    LoadSpec spanning(long millis) {
+    LoadSpec withSpan(long millis) {
         return new LoadSpec(operation, sizeBytes, outstanding, ratePerSecond, 0, millis);
     }
 
     /** Returns the concurrency or rate as text, such as {@code 16} or {@code 5000/s}. */
-    String pressure() {
+    String loadLabel() {
         return isOpen() ? ratePerSecond + "/s" : Integer.toString(outstanding);
     }
 
     /** Returns the name of the load for progress lines. */
     String title() {
         return operation.label() + " " + sizeBytes + " B "
-                + (isOpen() ? "at " + pressure() : outstanding + " outstanding");
+                + (isOpen() ? "at " + loadLabel() : outstanding + " outstanding");
     }
 
     /** Encodes the load without spaces, for a node's control channel. */

@@ -18,13 +18,13 @@ record MachineUsage(double busyMicros, double deviceBytes) {
     private static final double MICROS_PER_TICK = 10_000;
 
     private static final int SECTOR_BYTES = 512;
-    private static final int SECTORS_WRITTEN = 9;
+    private static final int SECTORS_WRITTEN_COLUMN = 9;
 
     static MachineUsage of(Path directory) {
-        return new MachineUsage(busy(), device(directory));
+        return new MachineUsage(readBusyMicros(), readDeviceBytes(directory));
     }
 
-    private static double busy() {
+    private static double readBusyMicros() {
         try {
             String[] fields =
                     Files.readAllLines(Path.of("/proc/stat")).get(0).trim().split("\\s+", -1);
@@ -39,7 +39,7 @@ record MachineUsage(double busyMicros, double deviceBytes) {
         }
     }
 
-    private static double device(Path directory) {
+    private static double readDeviceBytes(Path directory) {
         try {
             long device = ((Number) Files.getAttribute(directory, "unix:dev")).longValue();
             long major = device >> 8 & 0xfff;
@@ -48,7 +48,7 @@ record MachineUsage(double busyMicros, double deviceBytes) {
             for (String line : lines) {
                 String[] fields = line.trim().split("\\s+", -1);
                 if (Long.parseLong(fields[0]) == major && Long.parseLong(fields[1]) == minor) {
-                    return Double.parseDouble(fields[SECTORS_WRITTEN]) * SECTOR_BYTES;
+                    return Double.parseDouble(fields[SECTORS_WRITTEN_COLUMN]) * SECTOR_BYTES;
                 }
             }
             return Double.NaN;

@@ -15,7 +15,7 @@ package io.paxos.examples.bench;
  * @param costs the resource usage; the leader's share is that of the node that led at the end
  * @param leaderChanged whether another node led at the end
  * @param limitMicros the lower bound of the latency; NaN if there is none
- * @param rawForcesPerSecond the disk's forces per file, with one file per node
+ * @param rawForcesPerSecond the disk's fsync rate per file, measured with one file per node
  */
 record Measurement(
         int round,
@@ -36,7 +36,7 @@ record Measurement(
         return spec.outstanding() == 1 ? result.percentileMicros(50) / limitMicros : Double.NaN;
     }
 
-    /** Returns the commands answered in the time of one raw force; NaN for reads. */
+    /** Returns how many commands were answered in the time that the disk needs for one fsync; NaN for reads. */
     double perRawForce() {
         return spec.operation() == Operation.WRITE ? result.perSecond() / rawForcesPerSecond : Double.NaN;
     }

@@ -24,7 +24,7 @@ final class NodeProcess {
     private static final long ANSWER_SECONDS = 60;
     private static final long END_SECONDS = 20;
     private static final long WAIT_MILLIS = 50;
-    private static final int LAST_LINES = 3;
+    private static final int QUOTED_LOG_LINES = 3;
 
     /**
      * The status that a node reports.
@@ -75,18 +75,18 @@ final class NodeProcess {
                 .start();
         process = started;
         toNode = new OutputStreamWriter(started.getOutputStream(), StandardCharsets.UTF_8);
-        LinkedBlockingQueue<String> fresh = new LinkedBlockingQueue<>();
-        answers = fresh;
-        Thread reader = new Thread(() -> read(started, fresh), "bench-" + id);
+        LinkedBlockingQueue<String> newAnswers = new LinkedBlockingQueue<>();
+        answers = newAnswers;
+        Thread reader = new Thread(() -> read(started, newAnswers), "bench-" + id);
         reader.setDaemon(true);
         reader.start();
     }
 
-    private void read(Process from, LinkedBlockingQueue<String> into) {
+    private void read(Process from, LinkedBlockingQueue<String> answerQueue) {
         try (BufferedReader lines = from.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith(BenchNode.LINE_PREFIX)) {
-                    onLine(line.substring(BenchNode.LINE_PREFIX.length()), into);
+                    onLine(line.substring(BenchNode.LINE_PREFIX.length()), answerQueue);
                 } else {
                     appendToLog(line);
                 }
@@ -106,7 +106,7 @@ final class NodeProcess {
         }
     }
 
-    private void onLine(String line, LinkedBlockingQueue<String> into) {
+    private void onLine(String line, LinkedBlockingQueue<String> answerQueue) {
         LoadWatcher current = watcher;
         String[] words = line.split(" ", -1);
         switch (words[0]) {
@@ -125,7 +125,7 @@ final class NodeProcess {
                     current.ended();
                 }
             }
-            default -> into.add(line);
+            default -> answerQueue.add(line);
         }
     }
 
@@ -157,7 +157,7 @@ final class NodeProcess {
         }
     }
 
-    private String ask(String question, long seconds) throws IOException {
+    private String ask(String request, long seconds) throws IOException {
         Process current = running();
         Writer out = toNode;
         if (out == null) {
@@ -165,10 +165,10 @@ final class NodeProcess {
         }
         try {
             answers.clear();
-            out.write(question + "\n");
+            out.write(request + "\n");
             out.flush();
             // Count polls instead of time, so that a suspended machine causes no timeout.
-            for (long waits = TimeUnit.SECONDS.toMillis(seconds) / WAIT_MILLIS; waits > 0; waits--) {
+            for (long pollsLeft = TimeUnit.SECONDS.toMillis(seconds) / WAIT_MILLIS; pollsLeft > 0; pollsLeft--) {
                 String answer = answers.poll(WAIT_MILLIS, TimeUnit.MILLISECONDS);
                 if (answer != null) {
                     return answer;
@@ -177,7 +177,7 @@ final class NodeProcess {
                     throw new IOException(describeExit());
                 }
             }
-            throw new IOException(id + " does not answer '" + question + "' after " + seconds + " s");
+            throw new IOException(id + " does not answer '" + request + "' after " + seconds + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while waiting for " + id, e);
@@ -239,7 +239,7 @@ final class NodeProcess {
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("\t")) // stack frames would hide the reason
                     .toList();
-            last = String.join("; ", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
+            last = String.join("; ", lines.subList(Math.max(0, lines.size() - QUOTED_LOG_LINES), lines.size()));
         } catch (IOException e) {
             last = "its log cannot be read: " + e;
         }

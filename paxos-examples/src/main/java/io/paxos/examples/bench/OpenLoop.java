@@ -59,13 +59,15 @@ final class OpenLoop implements Loop {
     }
 
     private void send() {
-        byte[] command = commands.fresh();
+        byte[] command = commands.newCommand();
         long begin = System.nanoTime();
         try {
             for (long i = 0; !stopped; i++) {
                 long due = begin + dueNanos(i, ratePerSecond);
-                for (long early = due - System.nanoTime(); early > 0 && !stopped; early = due - System.nanoTime()) {
-                    LockSupport.parkNanos(early);
+                for (long waitNanos = due - System.nanoTime();
+                        waitNanos > 0 && !stopped;
+                        waitNanos = due - System.nanoTime()) {
+                    LockSupport.parkNanos(waitNanos);
                 }
                 permits.acquire();
                 sendOne(command, due);
@@ -86,7 +88,7 @@ final class OpenLoop implements Loop {
         if (operation == Operation.READ) {
             target.read(completion);
         } else {
-            commands.number(command);
+            commands.writeSerialNumber(command);
             target.write(command, completion);
         }
     }

@@ -2,13 +2,14 @@
 package io.paxos.examples.bench;
 
 /**
- * The lower bound of an operation's latency: its round trips and its force.
+ * The lower bound of an operation's latency: the network round trips and the force (fsync) that it must wait for.
  *
- * <p>A write needs one round trip to the leader, one from there to a follower, and the follower's force. The leader
- * forces concurrently. Only a load inside the leader saves the first round trip.
+ * <p>A write needs one round trip to the leader, one from there to a follower, and the follower's force. The leader's
+ * own force runs in parallel and adds no time. If the leader generates the load itself, the first round trip is not
+ * needed.
  *
- * @param roundTrips the sequential round trips
- * @param forces 0 or 1; measured with one file per node
+ * @param roundTrips the number of sequential round trips
+ * @param forces the number of sequential forces: 1 for a write, 0 for a read
  */
 record PathLimit(int roundTrips, int forces) {
 

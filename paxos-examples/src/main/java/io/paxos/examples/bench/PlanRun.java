@@ -14,7 +14,7 @@ final class PlanRun {
     private final RawLimits raw;
     private final Progress progress;
     private final TsvFile tsv;
-    private final List<Measurement> all = new ArrayList<>();
+    private final List<Measurement> measurements = new ArrayList<>();
 
     PlanRun(BenchOptions options, LoadPlan plan, Leftovers leftovers, RawLimits raw, Progress progress, TsvFile tsv) {
         this.options = options;
@@ -28,26 +28,26 @@ final class PlanRun {
     List<Measurement> run() throws IOException, InterruptedException {
         tsv.row(ResultTsv.header());
         for (int round = 1; round <= plan.rounds(); round++) {
-            // Plain and TLS clusters alternate, so that a drift of the machine affects both.
+            // Plain and TLS clusters alternate, so that gradual changes in the machine's speed affect both equally.
             for (boolean memberTls : options.memberTls()) {
                 measureCluster(round, memberTls);
             }
         }
-        return List.copyOf(all);
+        return List.copyOf(measurements);
     }
 
     private void measureCluster(int round, boolean memberTls) throws IOException, InterruptedException {
-        String which = (plan.rounds() == 1 ? "" : "round " + round + " of " + plan.rounds() + ", ")
+        String prefix = (plan.rounds() == 1 ? "" : "round " + round + " of " + plan.rounds() + ", ")
                 + (memberTls ? "TLS, " : "");
-        progress.begin(which + "starting " + options.nodes() + " nodes");
+        progress.begin(prefix + "starting " + options.nodes() + " nodes");
         try (Cluster cluster = Cluster.start(settings(options, plan, memberTls), leftovers);
                 LoadSource source = new LoadSource(cluster, options.place())) {
-            progress.begin(which + "warm-up, " + plan.warmUpMillis() / 1_000 + " s at most");
+            progress.begin(prefix + "warm-up, " + plan.warmUpMillis() / 1_000 + " s at most");
             new WarmUp(source, progress).run(plan);
-            measureLoads(round, memberTls, which, cluster, source);
-            progress.begin(which + "comparing the nodes");
-            progress.printLine(
-                    which + "all nodes have applied the same " + cluster.awaitSame() + " commands in the same order");
+            measureLoads(round, memberTls, prefix, cluster, source);
+            progress.begin(prefix + "comparing the nodes");
+            progress.printLine(prefix + "all nodes have applied the same " + cluster.awaitConvergence()
+                    + " commands in the same order");
         }
     }
 
@@ -66,7 +66,7 @@ final class PlanRun {
                 memberTls);
     }
 
-    private void measureLoads(int round, boolean memberTls, String which, Cluster cluster, LoadSource source)
+    private void measureLoads(int round, boolean memberTls, String prefix, Cluster cluster, LoadSource source)
             throws IOException, InterruptedException {
         int number = 0;
         for (long prefill : plan.prefills().isEmpty() ? List.of(0L) : plan.prefills()) {
@@ -75,9 +75,9 @@ final class PlanRun {
                         .run(prefill, options.sizes().get(0));
             }
             for (LoadSpec spec : plan.loads()) {
-                progress.begin(which + spec.title());
+                progress.begin(prefix + spec.title());
                 long inLog = cluster.applied();
-                LoadSource.Measured measured = source.measure(spec, which + spec.title(), progress);
+                LoadSource.Measured measured = source.measure(spec, prefix + spec.title(), progress);
                 Measurement measurement = new Measurement(
                         round,
                         number++,
@@ -92,7 +92,7 @@ final class PlanRun {
                         PathLimit.of(spec.operation(), options.place(), options.nodes())
                                 .micros(raw),
                         raw.forcesTogetherPerSecond());
-                all.add(measurement);
+                measurements.add(measurement);
                 tsv.row(ResultTsv.row(measurement));
             }
         }

@@ -11,7 +11,7 @@ final class Prefill {
     /** Fits within a node's default limits. */
     private static final int IN_FLIGHT_BYTES = 8 << 20;
 
-    private static final long FIRST_MILLIS = 200;
+    private static final long FIRST_SPAN_MILLIS = 200;
     private static final long SPAN_MILLIS_MAX = 5_000;
     private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -28,7 +28,7 @@ final class Prefill {
     void run(long commands, int sizeBytes) throws IOException, InterruptedException {
         int outstanding = Math.min(OUTSTANDING, IN_FLIGHT_BYTES / sizeBytes);
         progress.begin("prefill: " + commands + " commands of " + sizeBytes + " B");
-        long span = FIRST_MILLIS;
+        long span = FIRST_SPAN_MILLIS;
         for (long left = commands - cluster.applied(); left > 0; left = commands - cluster.applied()) {
             LoadSpec spec = LoadSpec.closed(Operation.WRITE, sizeBytes, outstanding, 0, span);
             long before = commands - left;
@@ -38,14 +38,14 @@ final class Prefill {
 
                 @Override
                 public void onProgress(long operations, long nanos) {
-                    progress.now("prefill: " + (before + operations) + " of " + commands, operations, nanos);
+                    progress.update("prefill: " + (before + operations) + " of " + commands, operations, nanos);
                 }
 
                 @Override
                 public void ended() {}
             });
-            double rest = (left - result.operations()) / Math.max(1, result.perSecond()) * MILLIS_PER_SECOND;
-            span = Math.round(Math.max(1, Math.min(SPAN_MILLIS_MAX, rest)));
+            double remainingMillis = (left - result.operations()) / Math.max(1, result.perSecond()) * MILLIS_PER_SECOND;
+            span = Math.round(Math.max(1, Math.min(SPAN_MILLIS_MAX, remainingMillis)));
         }
     }
 }

@@ -18,7 +18,7 @@ final class Progress {
 
     private final PrintWriter err;
     private final boolean terminal;
-    private boolean open;
+    private boolean lineVisible;
 
     Progress(PrintWriter err, boolean terminal) {
         this.err = err;
@@ -37,28 +37,28 @@ final class Progress {
     }
 
     /** Announces a step. */
-    synchronized void begin(String what) {
+    synchronized void begin(String step) {
         if (terminal) {
-            now(what);
+            update(step);
         } else {
-            err.println(what);
+            err.println(step);
             err.flush();
         }
     }
 
     /** Updates the progress line, on a terminal only. */
-    synchronized void now(String state) {
+    synchronized void update(String state) {
         if (terminal) {
             err.print(CLEAR_LINE + state);
             err.flush();
-            open = true;
+            lineVisible = true;
         }
     }
 
     /** Updates the progress line with the time and throughput of a load. */
-    void now(String title, long operations, long nanos) {
+    void update(String title, long operations, long nanos) {
         double seconds = nanos / NANOS_PER_SECOND;
-        now(String.format(
+        update(String.format(
                 Locale.ROOT, "%s: %.1f s, %,.0f ops/s", title, seconds, operations / Math.max(1e-3, seconds)));
     }
 
@@ -71,10 +71,10 @@ final class Progress {
 
     /** Erases the progress line. Call it before printing results. */
     synchronized void clear() {
-        if (open) {
+        if (lineVisible) {
             err.print(CLEAR_LINE);
             err.flush();
-            open = false;
+            lineVisible = false;
         }
     }
 }

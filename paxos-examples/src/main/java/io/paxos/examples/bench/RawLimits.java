@@ -18,7 +18,7 @@ import org.HdrHistogram.Histogram;
  * The speed of the machine without the library, which bounds any durable replicated log. Histograms are in nanoseconds.
  *
  * @param roundTrips TCP round trips of 256 bytes between two threads, over loopback
- * @param forces sequential forces of 256 bytes in one file; see {@link RawForces}
+ * @param forces sequential forces (fsync) of 256 bytes in one file; see {@link RawForces}
  * @param forcesTogether the same in several files concurrently
  * @param files the number of those files, one per node
  * @param spanMillis the duration of each measurement
@@ -33,7 +33,7 @@ record RawLimits(
         double crcBytesPerSecond) {
 
     static final int MESSAGE_BYTES = 256;
-    private static final int PAIRS = 4;
+    private static final int THREAD_PAIRS = 4;
     private static final int CRC_BYTES = 4_096;
     private static final int CRC_REPEATS = 16;
     static final long NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
@@ -42,19 +42,19 @@ record RawLimits(
     private static final double NANOS_PER_SECOND = 1e9;
 
     /**
-     * Measures all limits, which takes 8.5 times the span.
+     * Measures all limits one after another. This takes about 8.5 times {@code spanMillis}.
      *
      * @param directory receives temporary files
      */
     static RawLimits measure(Path directory, int files, long spanMillis) throws IOException {
-        long span = TimeUnit.MILLISECONDS.toNanos(spanMillis);
+        long spanNanos = TimeUnit.MILLISECONDS.toNanos(spanMillis);
         return new RawLimits(
-                pingPong(span),
-                RawForces.measure(directory, 1, span),
-                RawForces.measure(directory, files, span),
+                pingPong(spanNanos),
+                RawForces.measure(directory, 1, spanNanos),
+                RawForces.measure(directory, files, spanNanos),
                 files,
                 spanMillis,
-                crc(span));
+                crc(spanNanos));
     }
 
     double roundTripMicros() {
@@ -90,18 +90,19 @@ record RawLimits(
     // ---- network -------------------------------------------------------------------------------------------------
 
     /**
-     * Returns the fastest of several thread pairs, because processor placement and sleep states can triple the latency.
+     * Measures round trips with several pairs of threads, and returns the fastest result. A single pair can be three
+     * times slower, depending on its processors and their sleep states.
      */
-    private static Histogram pingPong(long span) throws IOException {
-        Histogram best = onePair(span / PAIRS);
-        for (int i = 1; i < PAIRS; i++) {
-            Histogram next = onePair(span / PAIRS);
+    private static Histogram pingPong(long spanNanos) throws IOException {
+        Histogram best = measureThreadPair(spanNanos / THREAD_PAIRS);
+        for (int i = 1; i < THREAD_PAIRS; i++) {
+            Histogram next = measureThreadPair(spanNanos / THREAD_PAIRS);
             best = micros(next, 50) < micros(best, 50) ? next : best;
         }
         return best;
     }
 
-    private static Histogram onePair(long span) throws IOException {
+    private static Histogram measureThreadPair(long spanNanos) throws IOException {
         try (ServerSocketChannel server = ServerSocketChannel.open()) {
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             Thread echo = new Thread(() -> echo(server), "bench-echo");
@@ -109,17 +110,17 @@ record RawLimits(
             echo.start();
             try (SocketChannel channel = SocketChannel.open(server.getLocalAddress())) {
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-                pingPong(channel, span / 2);
-                return pingPong(channel, span);
+                pingPong(channel, spanNanos / 2);
+                return pingPong(channel, spanNanos);
             }
         }
     }
 
-    private static Histogram pingPong(SocketChannel channel, long span) throws IOException {
+    private static Histogram pingPong(SocketChannel channel, long spanNanos) throws IOException {
         Histogram histogram = histogram();
         ByteBuffer buffer = ByteBuffer.allocateDirect(MESSAGE_BYTES);
         long begin = System.nanoTime();
-        for (long before = begin; before - begin < span; ) {
+        for (long before = begin; before - begin < spanNanos; ) {
             buffer.clear();
             while (buffer.hasRemaining()) {
                 channel.write(buffer);
@@ -156,7 +157,7 @@ record RawLimits(
 
     // ---- checksum ------------------------------------------------------------------------------------------------
 
-    private static double crc(long span) {
+    private static double crc(long spanNanos) {
         byte[] bytes = new byte[CRC_BYTES];
         CRC32C crc = new CRC32C();
         double best = 0;
@@ -165,7 +166,7 @@ record RawLimits(
             long count = 0;
             long begin = System.nanoTime();
             long now = begin;
-            while (now - begin < span / windows) {
+            while (now - begin < spanNanos / windows) {
                 for (int i = 0; i < CRC_REPEATS; i++) {
                     crc.update(bytes, 0, CRC_BYTES);
                     count += CRC_BYTES;

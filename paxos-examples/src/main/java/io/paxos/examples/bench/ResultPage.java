@@ -64,14 +64,14 @@ final class ResultPage {
             Chart resident = new Chart("Resident memory, MiB", "minute", false, false);
             int nodes = all.isEmpty() ? 0 : all.get(0).heapBytes().size();
             for (int i = 0; i < nodes; i++) {
-                List<Chart.Point> inUse = new ArrayList<>();
-                List<Chart.Point> held = new ArrayList<>();
+                List<Chart.Point> heapPoints = new ArrayList<>();
+                List<Chart.Point> residentPoints = new ArrayList<>();
                 for (SoakMinute each : all) {
-                    inUse.add(point(each.minute(), each.heapBytes().get(i) / Figure.MIB));
-                    held.add(point(each.minute(), each.residentBytes().get(i) / Figure.MIB));
+                    heapPoints.add(point(each.minute(), each.heapBytes().get(i) / Figure.MIB));
+                    residentPoints.add(point(each.minute(), each.residentBytes().get(i) / Figure.MIB));
                 }
-                heap.add(new Chart.Line("n" + (i + 1), inUse, all.size() < 60));
-                resident.add(new Chart.Line("n" + (i + 1), held, all.size() < 60));
+                heap.add(new Chart.Line("n" + (i + 1), heapPoints, all.size() < 60));
+                resident.add(new Chart.Line("n" + (i + 1), residentPoints, all.size() < 60));
             }
             List<Chart.Point> rate = new ArrayList<>();
             all.forEach(each -> rate.add(point(each.minute(), each.perSecond())));
@@ -140,9 +140,9 @@ final class ResultPage {
         for (List<Measurement> group : groups) {
             LoadSpec spec = group.get(0).spec();
             out.open("tr").element("th", group.get(0).operationLabel());
-            out.element("td", "" + spec.sizeBytes()).element("td", spec.pressure());
+            out.element("td", "" + spec.sizeBytes()).element("td", spec.loadLabel());
             for (Figure figure : figures) {
-                out.element("td", figure.shown(Medians.of(group, figure.of())));
+                out.element("td", figure.formatForTable(Medians.of(group, figure.of())));
             }
             out.close().newLine();
         }

@@ -31,12 +31,12 @@ final class ResultTable {
         for (List<Measurement> group : groups) {
             LoadSpec spec = group.get(0).spec();
             List<String> row =
-                    new ArrayList<>(List.of(group.get(0).operationLabel(), "" + spec.sizeBytes(), spec.pressure()));
+                    new ArrayList<>(List.of(group.get(0).operationLabel(), "" + spec.sizeBytes(), spec.loadLabel()));
             for (Figure figure : figures) {
-                row.add(figure.shown(Medians.of(group, figure.of())));
+                row.add(figure.formatForTable(Medians.of(group, figure.of())));
             }
             if (prefilled) {
-                row.add(whole(Medians.of(group, Measurement::inLog)));
+                row.add(formatInteger(Medians.of(group, Measurement::inLog)));
             }
             table.add(row);
         }
@@ -61,10 +61,11 @@ final class ResultTable {
                 "  TCP round trip of 256 B   " + micros(raw.roundTripMicros()) + " us ("
                         + micros(RawLimits.micros(raw.roundTrips(), 99)) + ")",
                 "  force of 256 B            " + micros(raw.forceMicros()) + " us ("
-                        + micros(RawLimits.micros(raw.forces(), 99)) + "), " + whole(raw.forcesPerSecond()) + "/s",
+                        + micros(RawLimits.micros(raw.forces(), 99)) + "), " + formatInteger(raw.forcesPerSecond())
+                        + "/s",
                 "  " + raw.files() + " files at once           " + micros(raw.forceTogetherMicros()) + " us ("
                         + micros(RawLimits.micros(raw.forcesTogether(), 99)) + "), "
-                        + whole(raw.forcesTogetherPerSecond()) + "/s each",
+                        + formatInteger(raw.forcesTogetherPerSecond()) + "/s each",
                 "  CRC32C of 4 KiB           " + Figure.text(raw.crcBytesPerSecond() / 1e9, 1, false) + " GB/s");
     }
 
@@ -72,7 +73,7 @@ final class ResultTable {
         return Figure.text(value, value < 100 ? 1 : 0, false);
     }
 
-    private static String whole(double value) {
+    private static String formatInteger(double value) {
         return Figure.text(value, 0, true);
     }
 
@@ -81,13 +82,13 @@ final class ResultTable {
         List<String> lines = new ArrayList<>();
         for (List<Measurement> group : groups) {
             Measurement first = group.get(0);
-            double times = Medians.of(group, Measurement::latencyToLimitRatio);
-            if (!Double.isNaN(times)) {
+            double multiple = Medians.of(group, Measurement::latencyToLimitRatio);
+            if (!Double.isNaN(multiple)) {
                 String formula = PathLimit.of(first.spec().operation(), first.place(), nodes)
                         .formula(nodes);
                 lines.add(first.title() + ": p50 "
                         + micros(Medians.of(group, Figures.P50.of())) + " us = "
-                        + Figure.text(times, 2, false) + " x (" + formula + " = "
+                        + Figure.text(multiple, 2, false) + " x (" + formula + " = "
                         + micros(Medians.of(group, Measurement::limitMicros)) + " us)");
             }
         }
@@ -99,17 +100,18 @@ final class ResultTable {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < groups.size(); i++) {
             for (int j = groups.size() - 1; j > i; j--) {
-                Measurement one = groups.get(i).get(0);
-                Measurement other = groups.get(j).get(0);
+                Measurement shortestLog = groups.get(i).get(0);
+                Measurement longestLog = groups.get(j).get(0);
                 boolean isFirst = groups.subList(0, i).stream()
-                        .noneMatch(each -> each.get(0).title().equals(one.title()));
-                if (isFirst && one.title().equals(other.title())) {
+                        .noneMatch(each -> each.get(0).title().equals(shortestLog.title()));
+                if (isFirst && shortestLog.title().equals(longestLog.title())) {
                     double ratio =
                             Medians.of(groups.get(j), Figures.RATE.of()) / Medians.of(groups.get(i), Figures.RATE.of());
-                    lines.add(one.title() + ": with " + whole(Medians.of(groups.get(j), Measurement::inLog))
+                    lines.add(shortestLog.title() + ": with "
+                            + formatInteger(Medians.of(groups.get(j), Measurement::inLog))
                             + " commands in the log "
                             + Figure.text(100 * ratio, 1, false) + " % of the throughput with "
-                            + whole(Medians.of(groups.get(i), Measurement::inLog)));
+                            + formatInteger(Medians.of(groups.get(i), Measurement::inLog)));
                     break;
                 }
             }
@@ -137,13 +139,13 @@ final class ResultTable {
     static List<String> warnings(List<Measurement> all) {
         List<String> lines = new ArrayList<>();
         for (Measurement each : all) {
-            String which = "round " + each.round() + ", " + each.title() + ": ";
+            String prefix = "round " + each.round() + ", " + each.title() + ": ";
             if (each.result().failures() > 0) {
-                lines.add(which + each.result().failures() + " operations failed, the last one: "
+                lines.add(prefix + each.result().failures() + " operations failed, the last one: "
                         + each.result().lastFailure());
             }
             if (each.leaderChanged()) {
-                lines.add(which + "the leader changed meanwhile");
+                lines.add(prefix + "the leader changed meanwhile");
             }
         }
         double others = all.stream()

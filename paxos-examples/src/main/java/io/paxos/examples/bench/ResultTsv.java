@@ -28,7 +28,7 @@ final class ResultTsv {
                 spec.isOpen() ? Figure.NONE : "" + spec.outstanding(),
                 spec.isOpen() ? "" + spec.ratePerSecond() : Figure.NONE,
                 "" + each.inLog()));
-        Figures.ALL.forEach(figure -> row.add(figure.exact(figure.of().applyAsDouble(each))));
+        Figures.ALL.forEach(figure -> row.add(figure.formatForTsv(figure.of().applyAsDouble(each))));
         return row;
     }
 }

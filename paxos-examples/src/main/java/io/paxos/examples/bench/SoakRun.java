@@ -31,7 +31,7 @@ final class SoakRun {
     List<SoakMinute> run() throws IOException, InterruptedException {
         tsv.row(header(options.nodes()));
         LoadPlan plan = LoadPlan.of(options);
-        LoadSpec spec = plan.loads().get(0).spanning(TimeUnit.MINUTES.toMillis(1));
+        LoadSpec spec = plan.loads().get(0).withSpan(TimeUnit.MINUTES.toMillis(1));
         progress.begin("starting " + options.nodes() + " nodes");
         try (Cluster cluster = Cluster.start(PlanRun.settings(options, plan), leftovers);
                 LoadSource source = new LoadSource(cluster, options.place())) {
@@ -43,7 +43,7 @@ final class SoakRun {
                 add(minute, measured.result(), cluster);
             }
             progress.printLine(
-                    "all nodes have applied the same " + cluster.awaitSame() + " commands in the same order");
+                    "all nodes have applied the same " + cluster.awaitConvergence() + " commands in the same order");
         }
         return List.copyOf(all);
     }
@@ -117,17 +117,18 @@ final class SoakRun {
         }
         lines.add("soak, " + all.size() + (all.size() == 1 ? " minute" : " minutes")
                 + ", median of the first third and of the last one:");
-        lines.add("  throughput " + change(all, SoakMinute::perSecond, 1, "ops/s"));
+        lines.add("  throughput " + describeChange(all, SoakMinute::perSecond, 1, "ops/s"));
         for (int i = 0; i < all.get(0).heapBytes().size(); i++) {
             int node = i;
             lines.add("  n" + (i + 1) + " heap in use "
-                    + change(all, each -> each.heapBytes().get(node), Figure.MIB, "MiB") + "; RSS "
-                    + change(all, each -> each.residentBytes().get(node), Figure.MIB, "MiB"));
+                    + describeChange(all, each -> each.heapBytes().get(node), Figure.MIB, "MiB") + "; RSS "
+                    + describeChange(all, each -> each.residentBytes().get(node), Figure.MIB, "MiB"));
         }
         return lines;
     }
 
-    private static String change(List<SoakMinute> all, ToDoubleFunction<SoakMinute> figure, double unit, String name) {
+    private static String describeChange(
+            List<SoakMinute> all, ToDoubleFunction<SoakMinute> figure, double unit, String name) {
         int third = Math.max(1, all.size() / 3);
         double first = median(all.subList(0, third), figure) / unit;
         double last = median(all.subList(all.size() - third, all.size()), figure) / unit;
@@ -137,7 +138,7 @@ final class SoakRun {
                 + (percent.startsWith("-") ? "" : "+") + percent + " %)";
     }
 
-    private static double median(List<SoakMinute> some, ToDoubleFunction<SoakMinute> figure) {
-        return Medians.of(some.stream().mapToDouble(figure).toArray());
+    private static double median(List<SoakMinute> minutes, ToDoubleFunction<SoakMinute> figure) {
+        return Medians.of(minutes.stream().mapToDouble(figure).toArray());
     }
 }

@@ -7,12 +7,12 @@ import java.util.List;
 /** Aligns text in columns: names to the left, numbers to the right. */
 final class TextTable {
 
-    private final int names;
+    private final int nameColumns;
     private final List<List<String>> rows = new ArrayList<>();
 
-    /** @param names the number of leading columns that hold names */
-    TextTable(int names) {
-        this.names = names;
+    /** @param nameColumns the number of leading columns that hold names */
+    TextTable(int nameColumns) {
+        this.nameColumns = nameColumns;
     }
 
     /** Adds a row. All rows must have the same length. */
@@ -38,7 +38,7 @@ final class TextTable {
             for (int i = 0; i < columns; i++) {
                 String space = " ".repeat(widths[i] - row.get(i).length());
                 line.append(i == 0 ? "" : "  ");
-                line.append(i < names ? row.get(i) + space : space + row.get(i));
+                line.append(i < nameColumns ? row.get(i) + space : space + row.get(i));
             }
             lines.add(line.toString().stripTrailing());
         }

@@ -4,25 +4,27 @@ package io.paxos.examples.bench;
 import java.io.IOException;
 
 /**
- * Loads a cluster until its throughput is stable, or until the time limit. Stable means five busy windows in a row with
- * at most 5 % improvement and almost no compilation.
+ * Loads a cluster until its throughput is stable, or until the time limit. The load runs in windows of at most two
+ * seconds. Throughput is stable after five high-concurrency windows in a row with at most 5 % improvement and almost no
+ * JIT compilation.
  *
- * <p>Every third window uses the plan's lowest concurrency. Otherwise the JVM would recompile for seconds when that
- * load begins.
+ * <p>Every third window uses the plan's lowest concurrency instead, which runs other code paths. Otherwise the JVM
+ * would compile those paths during the measurement.
  */
 final class WarmUp {
 
     private static final long WINDOW_MILLIS_MAX = 2_000;
-    private static final int FLAT_WINDOWS = 5;
-    private static final int QUIET_EVERY = 3;
-    private static final double FLAT = 1.05;
+    private static final int STABLE_WINDOWS = 5;
+    private static final int LOW_CONCURRENCY_EVERY = 3;
+    private static final double STABLE_GROWTH_MAX = 1.05;
 
     /**
-     * The share of CPU time above which the JVMs count as compiling. Rarely called methods keep it above 0 for minutes.
+     * The JVMs count as still compiling while JIT compilation takes more than this share of the machine's CPU time. The
+     * threshold is above 0, because rarely called methods are still compiled minutes later.
      */
-    private static final double COMPILING = 0.05;
+    private static final double COMPILATION_SHARE_MAX = 0.05;
 
-    private static final int WINDOWS_LEAST = 2 * FLAT_WINDOWS;
+    private static final int WINDOWS_MIN = 2 * STABLE_WINDOWS;
 
     private final LoadSource source;
     private final Progress progress;
@@ -42,23 +44,28 @@ final class WarmUp {
     }
 
     private void run(LoadPlan plan, Operation operation, long millisMax) throws IOException, InterruptedException {
-        long window = Math.min(WINDOW_MILLIS_MAX, millisMax / WINDOWS_LEAST);
+        long windowMillis = Math.min(WINDOW_MILLIS_MAX, millisMax / WINDOWS_MIN);
         double best = 0;
-        int flat = 0;
+        int stableWindows = 0;
         int windows = 0;
-        for (long used = 0; window > 0 && used + window <= millisMax && flat < FLAT_WINDOWS; used += window) {
+        for (long elapsedMillis = 0;
+                windowMillis > 0 && elapsedMillis + windowMillis <= millisMax && stableWindows < STABLE_WINDOWS;
+                elapsedMillis += windowMillis) {
             windows++;
-            boolean isQuiet = windows % QUIET_EVERY == 0;
+            boolean isLowConcurrency = windows % LOW_CONCURRENCY_EVERY == 0;
             long compiledBefore = source.compiledMillis();
             LoadResult result = source.run(
-                    isQuiet ? plan.quietWarmUp(operation, window) : LoadPlan.warmUp(operation, window),
-                    watcher("warm-up, " + operation.label() + "s", used));
-            boolean isCompiling = source.compiledMillis() - compiledBefore > COMPILING * processors * window;
-            if (!isQuiet) {
-                flat = result.perSecond() <= best * FLAT && !isCompiling ? flat + 1 : 0;
+                    isLowConcurrency
+                            ? plan.lowConcurrencyWarmUp(operation, windowMillis)
+                            : LoadPlan.warmUp(operation, windowMillis),
+                    watcher("warm-up, " + operation.label() + "s", elapsedMillis));
+            boolean isCompiling =
+                    source.compiledMillis() - compiledBefore > COMPILATION_SHARE_MAX * processors * windowMillis;
+            if (!isLowConcurrency) {
+                stableWindows = result.perSecond() <= best * STABLE_GROWTH_MAX && !isCompiling ? stableWindows + 1 : 0;
                 best = Math.max(best, result.perSecond());
             } else if (isCompiling) {
-                flat = 0;
+                stableWindows = 0;
             }
         }
     }
@@ -70,7 +77,7 @@ final class WarmUp {
 
             @Override
             public void onProgress(long operations, long nanos) {
-                progress.now(title + ", " + (millisBefore + nanos / 1_000_000) / 1_000 + " s", operations, nanos);
+                progress.update(title + ", " + (millisBefore + nanos / 1_000_000) / 1_000 + " s", operations, nanos);
             }
 
             @Override

@@ -9,12 +9,12 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map from bytes to bytes, sorted by unsigned keys. A capture takes constant time, and another thread can read it
- * while the map changes.
+ * A sorted map from byte arrays to byte arrays, which compares keys as unsigned bytes. {@link #capture} returns a
+ * point-in-time view in constant time. Another thread can read that view while the map changes.
  *
- * <p>The map is an AVL tree, so no choice of keys makes it slow. Each node records the generation that created it. A
- * capture keeps the root and starts a new generation. Older nodes are immutable, so a change copies them along its
- * path, once per generation. A capture retains replaced nodes and values until it is read. At worst, this doubles the
+ * <p>The map is a copy-on-write AVL tree, so no choice of keys makes it slow. Each capture starts a new generation, and
+ * each node records the generation that created it. Nodes of older generations are immutable, so a change copies those
+ * on its path from the root. A capture retains replaced nodes and values until it is read. At worst, this doubles the
  * memory.
  *
  * <p>One thread owns the map. Another thread may own its {@link Contents}.
@@ -35,7 +35,7 @@ final class CapturableMap {
             this.generation = generation;
         }
 
-        void measure() {
+        void updateHeight() {
             height = 1 + Math.max(heightOf(left), heightOf(right));
         }
     }
@@ -69,15 +69,15 @@ final class CapturableMap {
 
         /** Visits all entries in key order. A second call visits none. */
         void forEach(Visitor visitor) throws IOException {
-            ArrayDeque<Node> above = new ArrayDeque<>();
+            ArrayDeque<Node> ancestors = new ArrayDeque<>();
             Node next = root;
             root = null; // lets the garbage collector free visited nodes
-            while (next != null || !above.isEmpty()) {
+            while (next != null || !ancestors.isEmpty()) {
                 while (next != null) {
-                    above.push(next);
+                    ancestors.push(next);
                     next = next.left;
                 }
-                Node node = above.pop();
+                Node node = ancestors.pop();
                 visitor.visit(node.key, node.value);
                 next = node.right;
             }
@@ -89,7 +89,7 @@ final class CapturableMap {
     private long generation;
 
     /** The value that the current operation replaces or removes. */
-    private byte @Nullable [] former;
+    private byte @Nullable [] previousValue;
 
     int size() {
         return size;
@@ -109,19 +109,19 @@ final class CapturableMap {
 
     /** Returns the previous value, or null. */
     byte @Nullable [] put(byte[] key, byte[] value) {
-        former = null;
-        root = with(root, key, value);
-        return former;
+        previousValue = null;
+        root = insert(root, key, value);
+        return previousValue;
     }
 
     /** Returns the removed value, or null. */
     byte @Nullable [] remove(byte[] key) {
-        former = get(key);
-        if (former != null) {
-            root = without(root, key);
+        previousValue = get(key);
+        if (previousValue != null) {
+            root = delete(root, key);
             size--;
         }
-        return former;
+        return previousValue;
     }
 
     /** Visits the entries in key order until the visitor returns false. Returns whether it accepted all of them. */
@@ -192,7 +192,7 @@ final class CapturableMap {
             Node node = new Node(key, source.nextValue(), generation);
             node.left = left;
             node.right = tree(entries - 1 - entries / 2);
-            node.measure();
+            node.updateHeight();
             return node;
         }
     }
@@ -202,7 +202,7 @@ final class CapturableMap {
     }
 
     /** Returns the node, or a copy if a capture shares it. */
-    private Node own(Node node) {
+    private Node copyIfShared(Node node) {
         if (node.generation == generation) {
             return node;
         }
@@ -213,28 +213,28 @@ final class CapturableMap {
         return copy;
     }
 
-    private Node with(@Nullable Node node, byte[] key, byte[] value) {
+    private Node insert(@Nullable Node node, byte[] key, byte[] value) {
         if (node == null) {
             size++;
             return new Node(key, value, generation);
         }
-        Node mine = own(node);
-        int order = Arrays.compareUnsigned(key, mine.key);
+        Node writable = copyIfShared(node);
+        int order = Arrays.compareUnsigned(key, writable.key);
         if (order == 0) {
-            former = mine.value;
-            mine.value = value;
-            return mine;
+            previousValue = writable.value;
+            writable.value = value;
+            return writable;
         }
         if (order < 0) {
-            mine.left = with(mine.left, key, value);
+            writable.left = insert(writable.left, key, value);
         } else {
-            mine.right = with(mine.right, key, value);
+            writable.right = insert(writable.right, key, value);
         }
-        return balanced(mine);
+        return balanced(writable);
     }
 
     /** Returns the tree without the key, which must exist. */
-    private @Nullable Node without(@Nullable Node node, byte[] key) {
+    private @Nullable Node delete(@Nullable Node node, byte[] key) {
         if (node == null) {
             throw new IllegalStateException("the key is not in the tree");
         }
@@ -242,13 +242,13 @@ final class CapturableMap {
         if (order == 0) {
             return joined(node.left, node.right);
         }
-        Node mine = own(node);
+        Node writable = copyIfShared(node);
         if (order < 0) {
-            mine.left = without(mine.left, key);
+            writable.left = delete(writable.left, key);
         } else {
-            mine.right = without(mine.right, key);
+            writable.right = delete(writable.right, key);
         }
-        return balanced(mine);
+        return balanced(writable);
     }
 
     private @Nullable Node joined(@Nullable Node left, @Nullable Node right) {
@@ -261,57 +261,57 @@ final class CapturableMap {
         }
         Node top = new Node(first.key, first.value, generation);
         top.left = left;
-        top.right = withoutFirst(right);
+        top.right = deleteFirst(right);
         return balanced(top);
     }
 
-    private @Nullable Node withoutFirst(Node node) {
+    private @Nullable Node deleteFirst(Node node) {
         if (node.left == null) {
             return node.right;
         }
-        Node mine = own(node);
-        mine.left = withoutFirst(node.left);
-        return balanced(mine);
+        Node writable = copyIfShared(node);
+        writable.left = deleteFirst(node.left);
+        return balanced(writable);
     }
 
     /** Rebalances a node whose subtrees differ in height by at most two. */
-    private Node balanced(Node mine) {
-        int lean = heightOf(mine.left) - heightOf(mine.right);
-        if (lean > 1 && mine.left != null) {
-            Node left = own(mine.left);
-            mine.left = heightOf(left.left) < heightOf(left.right) ? rotateLeft(left) : left;
-            return rotateRight(mine);
+    private Node balanced(Node writable) {
+        int balance = heightOf(writable.left) - heightOf(writable.right);
+        if (balance > 1 && writable.left != null) {
+            Node left = copyIfShared(writable.left);
+            writable.left = heightOf(left.left) < heightOf(left.right) ? rotateLeft(left) : left;
+            return rotateRight(writable);
         }
-        if (lean < -1 && mine.right != null) {
-            Node right = own(mine.right);
-            mine.right = heightOf(right.right) < heightOf(right.left) ? rotateRight(right) : right;
-            return rotateLeft(mine);
+        if (balance < -1 && writable.right != null) {
+            Node right = copyIfShared(writable.right);
+            writable.right = heightOf(right.right) < heightOf(right.left) ? rotateRight(right) : right;
+            return rotateLeft(writable);
         }
-        mine.measure();
-        return mine;
+        writable.updateHeight();
+        return writable;
     }
 
-    private Node rotateRight(Node mine) {
-        if (mine.left == null) {
+    private Node rotateRight(Node writable) {
+        if (writable.left == null) {
             throw new IllegalStateException("the node has no left child");
         }
-        Node top = own(mine.left);
-        mine.left = top.right;
-        top.right = mine;
-        mine.measure();
-        top.measure();
+        Node top = copyIfShared(writable.left);
+        writable.left = top.right;
+        top.right = writable;
+        writable.updateHeight();
+        top.updateHeight();
         return top;
     }
 
-    private Node rotateLeft(Node mine) {
-        if (mine.right == null) {
+    private Node rotateLeft(Node writable) {
+        if (writable.right == null) {
             throw new IllegalStateException("the node has no right child");
         }
-        Node top = own(mine.right);
-        mine.right = top.left;
-        top.left = mine;
-        mine.measure();
-        top.measure();
+        Node top = copyIfShared(writable.right);
+        writable.right = top.left;
+        top.left = writable;
+        writable.updateHeight();
+        top.updateHeight();
         return top;
     }
 }

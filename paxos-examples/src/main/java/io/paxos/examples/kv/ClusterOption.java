@@ -36,12 +36,12 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
             if (bracketed) {
                 host = host.substring(1, host.length() - 1);
             }
-            boolean name = host.matches(bracketed ? "[0-9A-Za-z:.%]+" : "[0-9A-Za-z._-]+");
+            boolean validHost = host.matches(bracketed ? "[0-9A-Za-z:.%]+" : "[0-9A-Za-z._-]+");
             String digits = text.substring(colon + 1);
-            boolean number =
+            boolean validDigits =
                     !digits.isEmpty() && digits.length() <= 5 && digits.chars().allMatch(Character::isDigit);
-            int port = number ? Integer.parseInt(digits) : 0;
-            if (!name || port < 1 || port > 65_535) {
+            int port = validDigits ? Integer.parseInt(digits) : 0;
+            if (!validHost || port < 1 || port > 65_535) {
                 throw new IllegalArgumentException(
                         "'" + text + "' is not of the form host:port with a port in 1..65535");
             }
@@ -91,20 +91,20 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
     /**
      * Returns a copy with additional learners.
      *
-     * @param more the learners, or null for none
+     * @param added the learners, or null for none
      * @throws IllegalArgumentException if a learner has the id or the address of a voter
      */
-    ClusterOption withLearners(@Nullable ClusterOption more) {
-        if (more == null) {
+    ClusterOption withLearners(@Nullable ClusterOption added) {
+        if (added == null) {
             return this;
         }
         Map<NodeId, Address> all = new TreeMap<>(addresses);
-        more.addresses.forEach((id, address) -> {
+        added.addresses.forEach((id, address) -> {
             if (all.put(id, address) != null) {
                 throw new IllegalArgumentException("learners: " + id + " is one of the cluster's " + voters());
             }
         });
-        return new ClusterOption(all, more.addresses.keySet());
+        return new ClusterOption(all, added.addresses.keySet());
     }
 
     /** Returns the ids of the voters in ascending order. */

@@ -41,7 +41,7 @@ final class CommandTable {
         record Once(OnceCommand command) implements Action {}
 
         /** Transfers leadership to the target, or to any node if it is null. */
-        record HandOver(@Nullable NodeId target) implements Action {}
+        record TransferLeadership(@Nullable NodeId target) implements Action {}
 
         /** Chooses between local and linearizable reads for the connection. */
         record ReadsLocal(boolean local) implements Action {}
@@ -59,10 +59,16 @@ final class CommandTable {
         /** Describes this node or the connection, and changes nothing. */
         record Describe(Function<ClientOptions, byte[]> reply) implements Action {}
 
-        /** Watches keys for the next transaction. The ticket is set when the log has answered. */
+        /**
+         * Watches keys for the next transaction. {@code ticket} receives the number that {@link WatchedKeys} assigns
+         * when the command is applied.
+         */
         record Watch(KvCommand command, AtomicLong ticket) implements Action {}
 
-        /** Submits a transaction. The supplier needs the tickets, so all earlier watches must be complete. */
+        /**
+         * Submits a transaction that has watched keys. The supplier reads the ticket of each {@link Watch}, so call it
+         * only after those are complete.
+         */
         record Commit(Supplier<KvCommand> command, int bytes) implements Action {}
 
         /** Changes the state of the connection's {@link Transaction}. */
@@ -80,7 +86,7 @@ final class CommandTable {
      * @param layout {@code k} for a key, {@code v} for a value and {@code -} for another argument; a final {@code *}
      *     repeats the layout
      */
-    private record Entry(int argumentsMin, int argumentsMax, String layout, Meaning meaning) {
+    private record Entry(int argumentsMin, int argumentsMax, String layout, ActionParser parser) {
 
         char kindOf(int argument) {
             int index = layout.endsWith("*") ? argument % (layout.length() - 1) : argument;
@@ -88,18 +94,18 @@ final class CommandTable {
         }
     }
 
-    private interface Meaning {
+    private interface ActionParser {
         Action of(List<byte[]> arguments) throws InvalidArgumentException;
     }
 
-    private interface Translation {
+    private interface CommandParser {
         KvCommand of(List<byte[]> arguments) throws InvalidArgumentException;
     }
 
-    private static final int MANY = Integer.MAX_VALUE;
+    private static final int UNLIMITED = Integer.MAX_VALUE;
     private static final byte[] OK = RespReply.status("OK");
     private static final byte[] SYNTAX_ERROR = InvalidArgumentException.syntax().reply();
-    private static final Action NOT_ONCE =
+    private static final Action ONCE_NEEDS_A_WRITE =
             new Action.Reject("ERR ONCE takes one command that writes, such as SET or INCR");
 
     private final Map<String, Entry> entries = new LinkedHashMap<>();
@@ -119,19 +125,20 @@ final class CommandTable {
         for (Action.Control control : Action.Control.values()) {
             define(control.name(), 0, 0, a -> control);
         }
-        Meaning watch = a -> new Action.Watch(new KvCommand(Operation.WATCH, a), new AtomicLong(WatchedKeys.NO_TICKET));
-        entries.put("WATCH", new Entry(1, MANY, "k*", watch));
-        define("ONCE", 3, MANY, this::once);
-        define("PING", 0, 1, a -> now(a.isEmpty() ? RespReply.status("PONG") : RespReply.bulk(a.get(0))));
-        define("ECHO", 1, 1, a -> now(RespReply.bulk(a.get(0))));
-        define("QUIT", 0, MANY, a -> new Action.Answer(OK, true));
+        ActionParser watch =
+                a -> new Action.Watch(new KvCommand(Operation.WATCH, a), new AtomicLong(WatchedKeys.NO_TICKET));
+        entries.put("WATCH", new Entry(1, UNLIMITED, "k*", watch));
+        define("ONCE", 3, UNLIMITED, this::once);
+        define("PING", 0, 1, a -> immediateReply(a.isEmpty() ? RespReply.status("PONG") : RespReply.bulk(a.get(0))));
+        define("ECHO", 1, 1, a -> immediateReply(RespReply.bulk(a.get(0))));
+        define("QUIT", 0, UNLIMITED, a -> new Action.Answer(OK, true));
         define("SELECT", 1, 1, a -> select(a.get(0)));
-        define("AUTH", 1, MANY, a -> new Action.Reject(HandshakeCommands.NO_PASSWORDS));
-        define("HELLO", 0, MANY, a -> new Action.Local(client -> handshake.hello(texts(a), client)));
-        define("CLIENT", 1, MANY, a -> new Action.Local(client -> handshake.client(texts(a), client)));
-        define("CONFIG", 1, MANY, a -> new Action.Describe(client -> handshake.config(texts(a), client)));
-        define("COMMAND", 0, MANY, a -> now(handshake.command(texts(a), entries.size())));
-        define("INFO", 0, MANY, a -> new Action.Describe(handshake::info));
+        define("AUTH", 1, UNLIMITED, a -> new Action.Reject(HandshakeCommands.NO_PASSWORDS));
+        define("HELLO", 0, UNLIMITED, a -> new Action.Local(client -> handshake.hello(texts(a), client)));
+        define("CLIENT", 1, UNLIMITED, a -> new Action.Local(client -> handshake.client(texts(a), client)));
+        define("CONFIG", 1, UNLIMITED, a -> new Action.Describe(client -> handshake.config(texts(a), client)));
+        define("COMMAND", 0, UNLIMITED, a -> immediateReply(handshake.command(texts(a), entries.size())));
+        define("INFO", 0, UNLIMITED, a -> new Action.Describe(handshake::info));
         define("READONLY", 0, 0, a -> new Action.ReadsLocal(true));
         define("READWRITE", 0, 0, a -> new Action.ReadsLocal(false));
         define("FAILOVER", 0, 2, CommandTable::transferLeadership);
@@ -142,17 +149,17 @@ final class CommandTable {
     private void defineStringCommands() {
         byte[] valueLimit = KvCommand.bytesOf(valueBytesMax);
         define("GET", 1, 1, "k", Operation.GET);
-        define("MGET", 1, MANY, "k*", Operation.MGET);
+        define("MGET", 1, UNLIMITED, "k*", Operation.MGET);
         define("STRLEN", 1, 1, "k", Operation.STRLEN);
         define("GETDEL", 1, 1, "k", Operation.GETDEL);
-        define("GETEX", 1, MANY, "k", OptionParser::getAndExpire);
+        define("GETEX", 1, UNLIMITED, "k", OptionParser::getAndExpire);
         define("GETSET", 2, 2, "kv", OptionParser::getAndSet);
-        define("SET", 2, MANY, "kv", OptionParser::set);
+        define("SET", 2, UNLIMITED, "kv", OptionParser::set);
         define("SETNX", 2, 2, "kv", Operation.MSETNX);
         define("SETEX", 3, 3, "k-v", a -> OptionParser.setExpiring("setex", TimeFormat.EX, a));
         define("PSETEX", 3, 3, "k-v", a -> OptionParser.setExpiring("psetex", TimeFormat.PX, a));
-        define("MSET", 2, MANY, "kv*", a -> pairs(Operation.MSET, a));
-        define("MSETNX", 2, MANY, "kv*", a -> pairs(Operation.MSETNX, a));
+        define("MSET", 2, UNLIMITED, "kv*", a -> pairs(Operation.MSET, a));
+        define("MSETNX", 2, UNLIMITED, "kv*", a -> pairs(Operation.MSETNX, a));
         define("APPEND", 2, 2, "kv", a -> KvCommand.of(Operation.APPEND, a.get(0), a.get(1), valueLimit));
         define("CAS", 3, 3, "kvv", Operation.CAS);
         define("INCR", 1, 1, "k", a -> KvCommand.add(a.get(0), 1));
@@ -162,33 +169,33 @@ final class CommandTable {
     }
 
     private void defineKeyCommands() {
-        define("DEL", 1, MANY, "k*", Operation.DEL);
-        define("UNLINK", 1, MANY, "k*", Operation.DEL);
-        define("EXISTS", 1, MANY, "k*", Operation.EXISTS);
+        define("DEL", 1, UNLIMITED, "k*", Operation.DEL);
+        define("UNLINK", 1, UNLIMITED, "k*", Operation.DEL);
+        define("EXISTS", 1, UNLIMITED, "k*", Operation.EXISTS);
         define("TYPE", 1, 1, "k", Operation.TYPE);
         define("DBSIZE", 0, 0, "", Operation.DBSIZE);
         define("KEYS", 1, 1, "", a -> KvCommand.of(Operation.KEYS, OptionParser.pattern(a.get(0))));
-        define("SCAN", 1, MANY, "", OptionParser::scan);
-        define("EXPIRE", 2, MANY, "k", a -> OptionParser.expire("expire", TimeFormat.EX, a));
-        define("PEXPIRE", 2, MANY, "k", a -> OptionParser.expire("pexpire", TimeFormat.PX, a));
-        define("EXPIREAT", 2, MANY, "k", a -> OptionParser.expire("expireat", TimeFormat.EXAT, a));
-        define("PEXPIREAT", 2, MANY, "k", a -> OptionParser.expire("pexpireat", TimeFormat.PXAT, a));
+        define("SCAN", 1, UNLIMITED, "", OptionParser::scan);
+        define("EXPIRE", 2, UNLIMITED, "k", a -> OptionParser.expire("expire", TimeFormat.EX, a));
+        define("PEXPIRE", 2, UNLIMITED, "k", a -> OptionParser.expire("pexpire", TimeFormat.PX, a));
+        define("EXPIREAT", 2, UNLIMITED, "k", a -> OptionParser.expire("expireat", TimeFormat.EXAT, a));
+        define("PEXPIREAT", 2, UNLIMITED, "k", a -> OptionParser.expire("pexpireat", TimeFormat.PXAT, a));
         define("PERSIST", 1, 1, "k", Operation.PERSIST);
         define("TTL", 1, 1, "k", Operation.TTL);
         define("PTTL", 1, 1, "k", Operation.PTTL);
     }
 
-    private void define(String name, int argumentsMin, int argumentsMax, Meaning meaning) {
-        entries.put(name, new Entry(argumentsMin, argumentsMax, "", meaning));
+    private void define(String name, int argumentsMin, int argumentsMax, ActionParser parser) {
+        entries.put(name, new Entry(argumentsMin, argumentsMax, "", parser));
     }
 
     private void define(String name, int argumentsMin, int argumentsMax, String layout, Operation operation) {
         define(name, argumentsMin, argumentsMax, layout, arguments -> new KvCommand(operation, arguments));
     }
 
-    private void define(String name, int argumentsMin, int argumentsMax, String layout, Translation translation) {
+    private void define(String name, int argumentsMin, int argumentsMax, String layout, CommandParser commandParser) {
         entries.put(name, new Entry(argumentsMin, argumentsMax, layout, arguments -> {
-            KvCommand command = translation.of(arguments);
+            KvCommand command = commandParser.of(arguments);
             return command.operation().isRead() ? new Action.Read(command) : new Action.Submit(command);
         }));
     }
@@ -221,9 +228,9 @@ final class CommandTable {
             }
         }
         try {
-            return entry.meaning.of(arguments);
+            return entry.parser.of(arguments);
         } catch (InvalidArgumentException e) {
-            return now(e.reply());
+            return immediateReply(e.reply());
         }
     }
 
@@ -251,28 +258,29 @@ final class CommandTable {
                     "ERR sequence is not an integer in the allowed range 1.." + OnceCommand.SEQUENCE_MAX);
         }
         List<byte[]> call = arguments.subList(2, arguments.size());
-        Action action = text(call.get(0)).equalsIgnoreCase("ONCE") ? NOT_ONCE : interpret(call);
+        Action action = text(call.get(0)).equalsIgnoreCase("ONCE") ? ONCE_NEEDS_A_WRITE : interpret(call);
         if (action instanceof Action.Submit submit) {
             return new Action.Once(new OnceCommand(client, sequence.getAsLong(), submit.command()));
         }
         if (action instanceof Action.Answer answer && !answer.close() && answer.reply()[0] == '-') {
             return new Action.Local(options -> answer.reply());
         }
-        return action instanceof Action.Reject ? action : NOT_ONCE;
+        return action instanceof Action.Reject ? action : ONCE_NEEDS_A_WRITE;
     }
 
     /** Translates {@code FAILOVER [TO node]}, which only the leader accepts. */
     private static Action transferLeadership(List<byte[]> arguments) {
         if (arguments.isEmpty()) {
-            return new Action.HandOver(null);
+            return new Action.TransferLeadership(null);
         }
         if (arguments.size() == 1 || !text(arguments.get(0)).equalsIgnoreCase("TO")) {
-            return now(SYNTAX_ERROR);
+            return immediateReply(SYNTAX_ERROR);
         }
         try {
-            return new Action.HandOver(NodeId.parse(text(arguments.get(1))));
+            return new Action.TransferLeadership(NodeId.parse(text(arguments.get(1))));
         } catch (IllegalArgumentException e) {
-            return now(RespReply.error("ERR '" + shortened(arguments.get(1)) + "' is not a node id such as n1"));
+            return immediateReply(
+                    RespReply.error("ERR '" + shortened(arguments.get(1)) + "' is not a node id such as n1"));
         }
     }
 
@@ -281,7 +289,7 @@ final class CommandTable {
         if (database.isEmpty()) {
             return new Action.Reject("ERR invalid DB index");
         }
-        return database.getAsLong() == 0 ? now(OK) : new Action.Reject("ERR DB index is out of range");
+        return database.getAsLong() == 0 ? immediateReply(OK) : new Action.Reject("ERR DB index is out of range");
     }
 
     /**
@@ -309,7 +317,7 @@ final class CommandTable {
         return new String(bytes, 0, Math.min(bytes.length, 128), StandardCharsets.UTF_8);
     }
 
-    private static Action now(byte[] reply) {
+    private static Action immediateReply(byte[] reply) {
         return new Action.Answer(reply, false);
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-/** Bytes are not a command of this release. The message names the invalid field. */
+/** Thrown if bytes cannot be decoded as a {@link KvCommand}. The message names the invalid field. */
 final class CorruptCommandException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -110,7 +110,7 @@ final class DemoCommand implements Callable<Integer> {
             }
             String leader = awaitLeader(members);
             if (leader != null) {
-                welcome(home, members, leader);
+                printInstructions(home, members, leader);
                 reportExits();
             }
         } finally {
@@ -193,7 +193,7 @@ final class DemoCommand implements Callable<Integer> {
         return leader;
     }
 
-    private void welcome(Path home, List<DemoNode> members, String leader) {
+    private void printInstructions(Path home, List<DemoNode> members, String leader) {
         print(
                 "%s running. Data and logs are in %s and stay there.%n",
                 nodes == 1 ? "1 node is" : nodes + " nodes are", home);

@@ -39,7 +39,7 @@ final class DemoDirectory {
             directory.create();
             return directory;
         } catch (IOException failed) {
-            // The message of a FileSystemException can be a bare path, so its type is the reason.
+            // The message of a FileSystemException may contain only the path. Its class name then explains the failure.
             String reason = failed instanceof FileSystemException ? failed.toString() : failed.getMessage();
             throw new OperatorException("--dir: cannot create the directory for the data: " + reason);
         }

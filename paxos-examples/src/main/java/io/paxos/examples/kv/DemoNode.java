@@ -21,7 +21,7 @@ final class DemoNode {
     static final ClusterId CLUSTER_NAME = new ClusterId("demo");
 
     private static final long STOP_SECONDS = 5;
-    private static final int KILLED = 128 + 9;
+    private static final int SIGKILL_EXIT_CODE = 128 + 9;
 
     private final String id;
     private final int clientPort;
@@ -124,7 +124,7 @@ final class DemoNode {
     }
 
     boolean wasKilled() {
-        return started().exitValue() == KILLED;
+        return started().exitValue() == SIGKILL_EXIT_CODE;
     }
 
     String describeExit() {

@@ -7,11 +7,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Makes keys expire on an idle cluster. Agreed time advances only with log entries, so the leader writes a tick when a
- * deadline has passed.
+ * Makes keys expire on an idle cluster. Deadlines use <em>agreed time</em>, the replicated clock that the leader
+ * records in each log entry. This clock advances only with new entries. When a deadline has passed, the leader
+ * therefore writes a <em>tick</em>, a command without any other effect.
  *
  * <p>While any key has a deadline, the leader also writes a tick after each idle second. A new leader continues from
- * the time of the last entry, so all idle time before an election would otherwise be lost.
+ * the time of the last entry, so idle time before an election would otherwise not count.
  *
  * <p>One timer thread calls {@link #poll}. Any thread may call {@link #estimateMillis}.
  */
@@ -52,7 +53,10 @@ final class ExpiryTicker {
         }
     }
 
-    /** Estimates the current agreed time. Without ticks the estimate stops, as agreed time does without a leader. */
+    /**
+     * Estimates the current agreed time from the last entry and the local clock. It adds at most
+     * {@link #IDLE_MILLIS_MAX}, because agreed time does not advance without a leader.
+     */
     long estimateMillis(long nowNanos) {
         Observation seen = last;
         return seen.agreedMillis + Math.min(IDLE_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(nowNanos - seen.localNanos));

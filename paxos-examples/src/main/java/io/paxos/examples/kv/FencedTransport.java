@@ -10,12 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Sends nothing to members of the first release once the log contains extended operations. Such a member then has no
- * leader and refuses its clients, instead of serving a state that lacks those operations. See {@link UpgradeGuard}.
+ * Isolates members that run the first release of paxos-kv, once the log contains an <em>extended</em> operation: one
+ * that the first release does not know. This transport then sends nothing to such a member. The member has no leader
+ * and refuses its clients, instead of serving an incomplete state. See {@link UpgradeGuard}.
  */
 final class FencedTransport implements Transport {
 
-    /** The first release that reads this frame version also applies extended operations. */
+    /** A peer that supports this frame version can also apply extended operations. */
     static final int EXTENDED_FRAME_VERSION = 2;
 
     private final Transport delegate;

@@ -146,13 +146,13 @@ final class InfoPage {
         line(
                 page,
                 "snapshot_fetch",
-                status.snapshotProgress().map(InfoPage::shown).orElse("none"));
+                status.snapshotProgress().map(InfoPage::describeFetch).orElse("none"));
         line(page, "snapshot_every_bytes", settings.snapshots().everyBytes());
         line(page, "store_bytes", storeBytes.getAsLong());
         line(page, "store_bytes_max", settings.store().bytesMax());
     }
 
-    private static String shown(SnapshotProgress fetch) {
+    private static String describeFetch(SnapshotProgress fetch) {
         return "from=" + fetch.from() + ",slot=" + fetch.slot() + ",bytes=" + fetch.bytes() + ",stored="
                 + fetch.storedBytes() + ",bytes_per_second=" + fetch.bytesPerSecond();
     }

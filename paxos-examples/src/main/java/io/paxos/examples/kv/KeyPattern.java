@@ -2,8 +2,8 @@
 package io.paxos.examples.kv;
 
 /**
- * The glob patterns of {@code KEYS} and {@code SCAN}: {@code *}, {@code ?}, {@code [a-c]}, {@code [^a]} and the escape
- * character {@code \}. Matching returns only to the last star, so no pattern takes exponential time.
+ * Matches the glob patterns of {@code KEYS} and {@code SCAN}: {@code *}, {@code ?}, {@code [a-c]}, {@code [^a]} and the
+ * escape character {@code \}. It backtracks only to the most recent star, so no pattern takes exponential time.
  */
 final class KeyPattern {
 
@@ -52,7 +52,7 @@ final class KeyPattern {
         return pattern[start] == '?' || pattern[literal] == actual ? literal + 1 : MISMATCH;
     }
 
-    /** As in Redis, the end of the pattern closes an open class. */
+    /** Matches a character class such as {@code [a-c]}. As in Redis, the closing bracket may be missing. */
     private static int matchClass(byte[] pattern, int start, byte actual) {
         boolean negated = start < pattern.length && pattern[start] == '^';
         boolean found = false;

@@ -9,11 +9,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: values, their deadlines in agreed time, and watched keys. It never contains an expired key.
+ * The replicated state: values, their expiry deadlines, and watched keys. It never contains an expired key. Deadlines
+ * use <em>agreed time</em>, the replicated clock that the leader records in each log entry.
  *
- * <p>A snapshot has version 1 until the log contains an extended operation, so that the first release can read it.
- * Sizes are in bytes, and {@link MapCodec} describes the maps:
- *
+ * <p>An <em>extended</em> operation is one that the first release of paxos-kv does not know. Until the log contains
+ * one, snapshots use version 1, which that release can read. Below, the number after a field is its size in bytes.
+ * {@link MapCodec} describes the maps, and {@link WatchedKeys} the tickets:
  * <pre>
  *   version 1:  version 1 · values
  *   version 2:  version 1 · values · agreed time 8 · deadlines · last ticket 8 · tickets of watched keys
@@ -34,7 +35,7 @@ final class Keyspace {
     private final TreeSet<RankedKey> byDeadline = new TreeSet<>(RankedKey.ORDER);
     private WatchedKeys watched = new WatchedKeys();
 
-    /** Built by the first {@code SCAN}, so that other applications do not pay for it. */
+    /** Built by the first {@code SCAN}, so that it costs nothing if no client scans. */
     private @Nullable ScanIndex scanIndex;
 
     private volatile long bytes;

@@ -61,13 +61,19 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
         DBSIZE(9, Access.READ, ""),
         /** Takes the key, the expected value and the new value. */
         CAS(10, Access.GROW, "kbb"),
-        /** Advances agreed time, so that keys expire. This operation and all later ones are extended. */
+        /**
+         * Only advances the replicated clock, so that keys expire. This operation and all below it are
+         * {@linkplain #isExtended extended}.
+         */
         TICK(11, Access.CHANGE, ""),
         /** Takes the key, the value, {@link WriteOption} bits and a lifetime in milliseconds. */
         SET_WITH_OPTIONS(12, Access.GROW, "kbnn"),
         MSET(13, Access.GROW, "kb", ARGUMENTS_MAX),
         MSETNX(14, Access.GROW, "kb", ARGUMENTS_MAX),
-        /** Takes the key, the suffix and the maximum length, which must not depend on the node that applies it. */
+        /**
+         * Takes the key, the suffix and the maximum length of the result. The limit is part of the command, so that
+         * nodes with different settings get the same result.
+         */
         APPEND(15, Access.GROW, "kbn"),
         GETDEL(16, Access.CHANGE, "k"),
         /** Takes the key, {@link WriteOption} bits and a lifetime in milliseconds. */
@@ -82,11 +88,16 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
         KEYS(24, Access.READ, "p"),
         /** Takes the cursor, the number of keys to inspect and the pattern. */
         SCAN(25, Access.READ, "nnp"),
-        /** Watches keys, and returns a ticket for {@link #UNCHANGED}. */
+        /** Watches keys, and returns a ticket: a serial number that {@link #UNCHANGED} refers to. */
         WATCH(26, Access.CHANGE, "k", ARGUMENTS_MAX),
-        /** Takes a key and a ticket. As part of a transaction, it is a condition and has no reply. */
+        /**
+         * Takes a key and a ticket, and checks that the key has not changed since that {@code WATCH}. In a transaction,
+         * it is a precondition and has no reply.
+         */
         UNCHANGED(27, Access.CHANGE, "kn"),
-        /** Returns its argument. It keeps the place of a command such as {@code PING} in a transaction. */
+        /**
+         * Returns its argument. In a transaction, it carries the precomputed reply to a command such as {@code PING}.
+         */
         REPLY(28, Access.READ, "b"),
         /** Executes all of its parts, or none if a condition fails. */
         TRANSACTION(29, Access.CHANGE, "c", PARTS_MAX),

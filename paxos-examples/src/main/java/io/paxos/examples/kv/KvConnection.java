@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves one client. Replies leave in the order of the requests, whatever the order of their completion.
  * <pre>
- *   READING ── too many requests or bytes wait ──▶ HELD (auto-read off)
- *   HELD ── half of them are answered ──▶ READING
+ *   READING ── too many requests or bytes wait ──▶ PAUSED (auto-read off)
+ *   PAUSED ── half of them are answered ──▶ READING
  *   READING ── QUIT, a protocol error, or end of input ──▶ LAST REPLIES, then closed
  * </pre>
  *
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * does not read its replies, the server stops reading its requests. If a reply exceeds the {@linkplain ReplyBudget
  * budget}, later reads are deferred.
  *
- * <p>Everything runs on the connection's event loop, except {@link Waiting#read} and {@link Waiting#complete}.
+ * <p>All code runs on the connection's event loop, except {@link PendingReply#read} and {@link PendingReply#complete}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
 final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
@@ -69,11 +69,11 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private final ReplyBudget replyBudget = new ReplyBudget(WAITING_BYTES_MAX);
     private final BooleanSupplier isOpen = replyBudget::isOpen;
 
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final ArrayDeque<PendingReply> waiting = new ArrayDeque<>();
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private long requestBytes;
-    private boolean held;
-    private boolean ending;
+    private boolean readingPaused;
+    private boolean closing;
 
     /** Whether reads are local. {@code READONLY} sets it, and {@code READWRITE} clears it. */
     private boolean readsLocal;
@@ -86,10 +86,10 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, RespRequest request) {
-        if (ending) {
+        if (closing) {
             return; // requests after QUIT get no reply
         }
-        Waiting reply = new Waiting(ctx.channel());
+        PendingReply reply = new PendingReply(ctx.channel());
         waiting.add(reply);
         if (request instanceof RespRequest.Call call) {
             List<byte[]> words = call.arguments();
@@ -99,21 +99,21 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             execute(transaction.intercept(name, new Action.Reject(refused.error())), reply);
         } else if (request instanceof RespRequest.Broken broken) {
             reply.answer(RespReply.error(broken.error()));
-            ending = true;
+            closing = true;
         }
         reply.resp3 = client.isResp3();
         reply.wanted = client.endRequest();
-        if (!held && isFull()) {
-            held = true;
+        if (!readingPaused && isFull()) {
+            readingPaused = true;
             ctx.channel().config().setAutoRead(false);
             scheduleDrain(ctx.channel());
         }
     }
 
-    private void execute(Action action, Waiting reply) {
+    private void execute(Action action, PendingReply reply) {
         if (action instanceof Action.Answer answer) {
             reply.answer(answer.reply());
-            ending = answer.close();
+            closing = answer.close();
         } else if (action instanceof Action.Reject reject) {
             reply.answer(RespReply.error(reject.error()));
         } else if (action instanceof Action.Local local) {
@@ -127,7 +127,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             reply.requestBytes = bytesOf(action);
             requestBytes += reply.requestBytes;
             boolean local = readsLocal;
-            reply.request = () -> ask(action, local, reply);
+            reply.request = () -> startRequest(action, local, reply);
             lanes.add(laneOf(action), reply.request);
             startReady();
         }
@@ -153,7 +153,10 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         return command == null ? 0 : command.encodedLength() + ReplyReservation.bytesFor(command);
     }
 
-    /** A request gets a lane of its own if later requests need its result, or could overtake it. */
+    /**
+     * Returns the key of the request's lane. A request gets a unique lane, and thus runs alone, if later requests need
+     * its result or could overtake it.
+     */
     private Object laneOf(Action action) {
         if (action instanceof Action.Read) {
             return READS;
@@ -166,15 +169,15 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         return action instanceof Action.Once once ? new OnceLane(once.command().client()) : WRITES;
     }
 
-    private void ask(Action action, boolean local, Waiting reply) {
+    private void startRequest(Action action, boolean local, PendingReply reply) {
         try {
-            asked(action, local, reply).whenComplete(reply::complete);
+            sendToNode(action, local, reply).whenComplete(reply::complete);
         } catch (Throwable thrown) { // includes errors, because a missing reply would block all later ones
             reply.complete(null, thrown);
         }
     }
 
-    private CompletableFuture<byte[]> asked(Action action, boolean local, Waiting reply) {
+    private CompletableFuture<byte[]> sendToNode(Action action, boolean local, PendingReply reply) {
         if (action instanceof Action.Read read) {
             return log.read(read.command(), local, reply);
         } else if (action instanceof Action.Submit submit) {
@@ -185,7 +188,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             return log.submit(watch.command()).thenApply(result -> Transaction.onWatched(watch, result));
         } else if (action instanceof Action.Commit commit) {
             return log.submit(commit.command().get());
-        } else if (action instanceof Action.HandOver transfer) {
+        } else if (action instanceof Action.TransferLeadership transfer) {
             return log.transferLeadership(transfer.target());
         }
         throw new IllegalStateException("not an action for the node: " + action);
@@ -205,7 +208,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        ending = true;
+        closing = true;
         waiting.clear();
         lanes.clear();
         ctx.fireChannelInactive();
@@ -215,7 +218,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             // As with "printf … | nc", the client has closed its output and still waits for replies.
-            ending = true;
+            closing = true;
             drain(ctx.channel());
         }
         ctx.fireUserEventTriggered(event);
@@ -240,7 +243,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         }
     }
 
-    /** Starts the requests that may start. Deferred reads come first, once enough replies have left. */
+    /** Starts all requests that are ready. Deferred reads run first, as soon as enough replies have been sent. */
     private void startReady() {
         boolean isFull = headIsReady() && replyBudget.bytes() > WAITING_BYTES_MAX / 2;
         if (replyBudget.isClosed() && lanes.isIdle() && !isFull) {
@@ -251,12 +254,13 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     }
 
     /**
-     * Returns the deferred reads in order. The head of the queue ignores the budget, because all others wait for it.
+     * Returns the deferred reads in order. A read at the head of the reply queue may exceed the budget, because no
+     * other reply can be sent before it.
      */
     private List<Runnable> takeDeferred() {
         List<Runnable> requests = new ArrayList<>();
         boolean first = true;
-        for (Waiting each : waiting) {
+        for (PendingReply each : waiting) {
             if (each.deferred) {
                 each.deferred = false;
                 each.ignoresBudget = first;
@@ -294,11 +298,11 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         if (wrote) {
             channel.flush();
         }
-        if (ending && waiting.isEmpty() && channel.isActive()) {
+        if (closing && waiting.isEmpty() && channel.isActive()) {
             // The empty buffer leaves after all replies, so the connection closes after the last one.
             channel.writeAndFlush(channel.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
-        } else if (held && waiting.size() <= WAITING_MAX / 2 && waitingBytes() <= WAITING_BYTES_MAX / 2) {
-            held = false;
+        } else if (readingPaused && waiting.size() <= WAITING_MAX / 2 && waitingBytes() <= WAITING_BYTES_MAX / 2) {
+            readingPaused = false;
             channel.config().setAutoRead(true);
         }
     }
@@ -307,7 +311,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         ByteBuf out = channel.alloc().buffer();
         try {
             while (headIsReady() && out.readableBytes() < WRITE_BYTES) {
-                Waiting head = waiting.remove();
+                PendingReply head = waiting.remove();
                 byte[] reply = head.ready();
                 if (head.wanted) {
                     out.writeBytes(head.resp3 ? RespReply.toResp3(reply) : reply);
@@ -323,7 +327,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     }
 
     private boolean headIsReady() {
-        Waiting head = waiting.peek();
+        PendingReply head = waiting.peek();
         return head != null && head.reply != null;
     }
 
@@ -335,8 +339,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         return waiting.size() >= WAITING_MAX || waitingBytes() >= WAITING_BYTES_MAX;
     }
 
-    /** The place of one reply in the queue. */
-    private final class Waiting implements KvLog.Reading {
+    /** An entry of the reply queue: one request, and its reply once that is known. */
+    private final class PendingReply implements KvLog.ReadGate {
         private final Channel channel;
         private int requestBytes;
         private boolean resp3;
@@ -347,19 +351,19 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         private boolean ignoresBudget;
 
         /** The bytes that this reply takes from the budget. Guarded by this. */
-        private int taken;
+        private int chargedBytes;
 
         private volatile boolean deferred;
         private volatile byte @Nullable [] reply;
 
-        Waiting(Channel channel) {
+        PendingReply(Channel channel) {
             this.channel = channel;
         }
 
         /** Runs on the apply thread. The node may call it again, or after the read has timed out. */
         @Override
         public byte[] read(Supplier<byte[]> store) {
-            synchronized (this) { // keeps a late read from closing the budget after the last drain
+            synchronized (this) { // a read that already timed out must not close the budget
                 if (reply != null || !(ignoresBudget || replyBudget.admits())) {
                     return DEFERRED;
                 }
@@ -367,7 +371,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             byte[] read = store.get();
             synchronized (this) {
                 if (reply == null) {
-                    take(read.length);
+                    setChargedBytes(read.length);
                 }
             }
             return read;
@@ -375,18 +379,18 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
 
         /** Sets the reply. The next drain writes it. */
         synchronized void answer(byte[] bytes) {
-            take(bytes.length);
+            setChargedBytes(bytes.length);
             reply = bytes;
         }
 
         private synchronized void defer() {
-            take(0);
+            setChargedBytes(0);
             deferred = true;
         }
 
-        private void take(int bytes) {
-            replyBudget.take(bytes - taken);
-            taken = bytes;
+        private void setChargedBytes(int bytes) {
+            replyBudget.take(bytes - chargedBytes);
+            chargedBytes = bytes;
         }
 
         /** Ends the request. Any thread may call it. */

@@ -157,8 +157,8 @@ final class KvListener implements AutoCloseable {
     }
 
     /**
-     * Finds the options by name, because their module {@code jdk.net} is optional. Without it, the system's times
-     * apply.
+     * Enables TCP keepalive. It looks up the timing options by name, because their module {@code jdk.net} is optional.
+     * Without that module, the defaults of the operating system apply.
      */
     @SuppressWarnings("unchecked") // all three options take an Integer
     private static void enableKeepalive(ServerBootstrap bootstrap) throws IOException {

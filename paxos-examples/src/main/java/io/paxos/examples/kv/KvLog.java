@@ -16,7 +16,10 @@ interface KvLog {
     /** Executes a command through the log. */
     CompletableFuture<byte[]> submit(KvCommand command);
 
-    /** Whether a write with this operation may wait before it enters the log, so that a later write overtakes it. */
+    /**
+     * Returns whether a write with this operation may have to wait for the {@link UpgradeGuard}. A later write could
+     * then enter the log first.
+     */
     default boolean mayDelay(Operation operation) {
         return false;
     }
@@ -25,13 +28,13 @@ interface KvLog {
      * Executes a read without a log entry.
      *
      * @param local whether the read may miss writes that this node has not applied yet
-     * @param reading runs on the apply thread, and returns the result of the future
+     * @param gate runs on the apply thread, and returns the result of the future
      */
-    CompletableFuture<byte[]> read(KvCommand command, boolean local, Reading reading);
+    CompletableFuture<byte[]> read(KvCommand command, boolean local, ReadGate gate);
 
     /** Decides on the apply thread whether a read runs. The node may call it more than once. */
     @FunctionalInterface
-    interface Reading {
+    interface ReadGate {
 
         /**
          * Runs or defers the read.

@@ -96,7 +96,7 @@ final class KvServer implements AutoCloseable {
      * @throws OperatorException if the directory or a TLS file cannot be used
      */
     static KvServer start(Settings settings, TlsOptions tls) throws IOException, OperatorException {
-        boolean fresh = isFresh(settings.data());
+        boolean needsFormatting = isEmptyOrAbsent(settings.data());
         NettyTransport transport =
                 tls.build(NettyTransport.builder().peers(settings.cluster().toString()));
         KvServer server = new KvServer(settings, transport);
@@ -108,7 +108,7 @@ final class KvServer implements AutoCloseable {
             throw thrown;
         }
         tls.adviseIfUnprotected(transport);
-        if (fresh) {
+        if (needsFormatting) {
             LOG.info("{}: formatted {} for cluster {}", settings.id(), settings.data(), settings.name());
         }
         LOG.info(
@@ -150,7 +150,7 @@ final class KvServer implements AutoCloseable {
                 // No completion blocks, so it needs no thread of its own.
                 .completeInline()
                 .submitTimeout(settings.timeout())
-                .listener(new Reporter(ended))
+                .listener(new FailureListener(ended))
                 .start();
         node.set(started);
         return started;
@@ -223,7 +223,7 @@ final class KvServer implements AutoCloseable {
         }
     }
 
-    private static boolean isFresh(Path directory) throws OperatorException {
+    private static boolean isEmptyOrAbsent(Path directory) throws OperatorException {
         if (!Files.exists(directory)) {
             return true;
         }
@@ -238,7 +238,7 @@ final class KvServer implements AutoCloseable {
     }
 
     /** Ends the server when its node fails. */
-    private record Reporter(CompletableFuture<String> ended) implements NodeListener {
+    private record FailureListener(CompletableFuture<String> ended) implements NodeListener {
         @Override
         public void failed(String reason, @Nullable Throwable cause) {
             ended.complete(reason);

@@ -57,7 +57,7 @@ final class KvStateMachine implements StateMachine {
     /**
      * Executes a read on the apply thread.
      *
-     * @param estimatedMillis an estimate of the current agreed time, so that {@code TTL} counts down between writes
+     * @param estimatedMillis an estimate of the replicated clock, so that {@code TTL} counts down between writes
      */
     byte[] read(KvCommand command, long estimatedMillis) {
         if (!command.operation().isRead()) {
@@ -93,7 +93,10 @@ final class KvStateMachine implements StateMachine {
         return keyspace;
     }
 
-    /** Returns the slot of the first extended operation if this process applied it, or 0. Any thread may call it. */
+    /**
+     * Returns the slot of the first {@linkplain Operation#isExtended extended} operation, or 0 if this process did not
+     * apply it. Any thread may call it.
+     */
     long firstExtendedSlot() {
         return firstExtendedSlot;
     }

@@ -58,7 +58,7 @@ final class KvStore {
     /**
      * Executes a command and returns its reply.
      *
-     * @param nowMillis the agreed time from which {@code TTL} counts; it never affects the state
+     * @param nowMillis the replicated time from which {@code TTL} counts; it never affects the state
      */
     byte[] execute(KvCommand command, long nowMillis) {
         return switch (command.operation()) {

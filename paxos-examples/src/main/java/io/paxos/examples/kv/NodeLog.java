@@ -27,11 +27,14 @@ final class NodeLog implements KvLog, AutoCloseable {
     /** The timer's period. Expiry can be late by two periods and one write. */
     private static final long POLL_MILLIS = 10;
 
-    /** This is not {@code LOADING}, because an earlier attempt with the same number may have taken effect. */
+    /**
+     * The reply to {@code ONCE} during startup. {@code LOADING} would promise that the command had no effect, but an
+     * earlier attempt with the same number may have been applied.
+     */
     private static final byte[] STARTING_ONCE =
             RespReply.error("UNKNOWN this node is reading its log; retry with the same number on any node");
 
-    /** {@code logEnd} is the last slot that was known chosen at startup. */
+    /** The parts that exist once the node runs. {@code logEnd} is the node's commit index at startup. */
     private record Running(PaxosNode node, OnceSessions once, UpgradeGuard upgrade, ExpiryTicker expiry, long logEnd) {}
 
     private final ScheduledExecutorService timer =
@@ -53,7 +56,7 @@ final class NodeLog implements KvLog, AutoCloseable {
     /**
      * Begins to serve requests.
      *
-     * @param transport the transport below the node's {@link FencedTransport}
+     * @param transport the underlying transport, without the {@link FencedTransport} wrapper
      */
     void started(PaxosNode node, OnceSessions once, Transport transport, ClusterOption cluster) {
         ExpiryTicker expiry = new ExpiryTicker(
@@ -103,23 +106,24 @@ final class NodeLog implements KvLog, AutoCloseable {
             return CompletableFuture.completedFuture(refusal);
         }
         CompletableFuture<byte[]> result = mayDelay(command.operation())
-                ? afterEnabling(current, () -> current.node.submit(encoded))
+                ? afterUpgradeCheck(current, () -> current.node.submit(encoded))
                 : current.node.submit(encoded);
         return isLoading() ? result.exceptionally(LogErrors::reply).thenApply(this::explainLoading) : result;
     }
 
-    private static CompletableFuture<byte[]> afterEnabling(Running current, Supplier<CompletableFuture<byte[]>> write) {
+    private static CompletableFuture<byte[]> afterUpgradeCheck(
+            Running current, Supplier<CompletableFuture<byte[]>> write) {
         return current.upgrade.enable().thenCompose(refusal -> refusal.map(CompletableFuture::completedFuture)
                 .orElseGet(write));
     }
 
-    /** A request waits for the log to be applied. If that takes too long, the reply names this cause. */
+    /** Replaces a {@code TRYAGAIN} error with {@code LOADING} while the node still replays its log. */
     private byte[] explainLoading(byte[] reply) {
         return isLoading() && OptionParser.text(reply).startsWith("-TRYAGAIN") ? LogErrors.LOADING : reply;
     }
 
     @Override
-    public CompletableFuture<byte[]> read(KvCommand command, boolean local, Reading reading) {
+    public CompletableFuture<byte[]> read(KvCommand command, boolean local, ReadGate gate) {
         Running current = running;
         if (current == null) {
             return CompletableFuture.completedFuture(LogErrors.LOADING);
@@ -128,7 +132,7 @@ final class NodeLog implements KvLog, AutoCloseable {
         return current.node
                 .read(
                         local ? ReadLevel.LOCAL : ReadLevel.LINEARIZABLE,
-                        () -> reading.read(
+                        () -> gate.read(
                                 () -> stateMachine.read(command, current.expiry.estimateMillis(System.nanoTime()))))
                 .handle((read, failure) -> {
                     if (failure != null) {
@@ -156,11 +160,12 @@ final class NodeLog implements KvLog, AutoCloseable {
         if (!mayDelay(command.command().operation())) {
             return current.once.submit(command);
         }
-        // A lagging node may not know yet that the store is extended, and that an earlier attempt took effect.
+        // Catch up first. On a lagging node, the UpgradeGuard could answer "not applied" although an earlier attempt
+        // took effect through another node.
         return current.node
                 .read(ReadLevel.LINEARIZABLE, () -> mayDelay(command.command().operation()))
-                .thenCompose(basic -> basic.value()
-                        ? afterEnabling(current, () -> current.once.submit(command))
+                .thenCompose(needsUpgradeCheck -> needsUpgradeCheck.value()
+                        ? afterUpgradeCheck(current, () -> current.once.submit(command))
                         : current.once.submit(command))
                 .exceptionally(LogErrors::replyToRead);
     }

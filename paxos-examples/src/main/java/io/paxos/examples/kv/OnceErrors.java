@@ -9,7 +9,7 @@ final class OnceErrors {
     private OnceErrors() {}
 
     /** The command took effect, and its reply is no longer stored. */
-    static byte[] answerGone(OnceName name, long sequence, long last) {
+    static byte[] replyNotStored(OnceName name, long sequence, long last) {
         return RespReply.error("APPLIED sequence " + sequence + " of client '" + name.client()
                 + "' was applied before, and its reply is no longer stored; the last applied sequence is " + last);
     }
@@ -32,8 +32,8 @@ final class OnceErrors {
                 + command.sequence() + " is not applied by this attempt. Start at 1 with a new name");
     }
 
-    /** The session expired, and an installed snapshot hides whether the command took effect first. */
-    static byte[] expiredUnseen(OnceCommand command) {
+    /** The session expired while this node caught up from a snapshot, so the command's outcome is unknown. */
+    static byte[] expiredWithUnknownOutcome(OnceCommand command) {
         return RespReply.error("UNKNOWN sequence " + command.sequence() + " of client '" + command.client()
                 + "' may have been applied. The name has expired, so the outcome is lost."
                 + " Start at 1 with a new name");

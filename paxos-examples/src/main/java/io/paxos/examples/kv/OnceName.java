@@ -8,13 +8,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Derives a session from the SHA-256 of a client's name, so that every node finds the same session. If two names share
- * the first 64 bits, the nonce distinguishes their openings.
+ * The session identity of a {@code ONCE} client. It is derived from the SHA-256 hash of the client's name, so every
+ * node computes the same one. If two names get the same session id, their different nonces reveal the collision.
  *
- * @param client the name
- * @param session owner 0, with the first 64 bits of the hash as its tag
- * @param nonceHigh the second 64 bits
- * @param nonceLow the third 64 bits
+ * @param client the client's name
+ * @param session the session id, made from the first 64 bits of the hash
+ * @param nonceHigh the second 64 bits of the hash
+ * @param nonceLow the third 64 bits of the hash
  */
 record OnceName(String client, SessionId session, long nonceHigh, long nonceLow) {
 

@@ -18,10 +18,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the session of one {@code ONCE} name on this node. Sequence 1 opens the session, so the client's number n is
- * sequence n + 1.
+ * Serves one client of the {@code ONCE client number command} request on this node. Each client name has a session in
+ * the replicated log, which detects duplicates by sequence number. Sequence 1 is the <em>opening</em>, the command that
+ * creates the session. The client's number n is therefore sequence n + 1.
+ *
+ * <p>This object first <em>attaches</em>: it subscribes to the session's results, and learns the next expected
+ * sequence.
  * <pre>
- *   attaching ── the node reports the due sequence ──▶ attached
+ *   attaching ── the node reports the expected sequence ──▶ attached
  *
  *   a sequence below it     gets the stored reply, or APPLIED
  *   the next sequence       is sent until it is answered
@@ -34,13 +38,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Two nodes may open the same session at different times. An opening is valid for one session timeout, and the
  * session lives at least that long. A late copy of an opening therefore never reopens an expired session.
  *
- * <p>One thread owns the session. The receiver methods pass their work to that thread.
+ * <p>One thread owns the session. The {@link SessionReceiver} methods pass their work to that thread.
  */
 final class OnceSession implements SessionReceiver {
 
     /** Decides whether a new command may enter the log. */
     @FunctionalInterface
-    interface Entry {
+    interface Admission {
 
         /** Returns the error reply for an encoded command, or null to accept it. */
         byte @Nullable [] refusal(byte[] command);
@@ -73,7 +77,7 @@ final class OnceSession implements SessionReceiver {
     }
 
     private static final long OPENING = 1;
-    private static final long FIRST = 2;
+    private static final long FIRST_COMMAND = 2;
     private static final long BOOT = 1;
 
     /** The number of replies that the log stores for each name. */
@@ -90,19 +94,19 @@ final class OnceSession implements SessionReceiver {
     /** Completes when this node has applied every command that any node has answered. */
     private final Supplier<CompletableFuture<?>> upToDate;
 
-    private final Entry entry;
+    private final Admission admission;
     private final Quota quota;
     private final TreeMap<Long, Pending> pending = new TreeMap<>();
     private final TreeMap<Long, SessionResult> answers = new TreeMap<>();
 
     /** Calls that arrived before the session was attached. */
-    private final List<Call> early = new ArrayList<>();
+    private final List<Call> awaitingAttach = new ArrayList<>();
 
     /** Calls that wait for this node to be up to date. */
-    private final List<Call> unsure = new ArrayList<>();
+    private final List<Call> awaitingCatchUp = new ArrayList<>();
 
     /** The next sequence that the session accepts, or 0 while it is unknown. */
-    private long due;
+    private long expectedSequence;
 
     private long sentNanos;
     private boolean resend;
@@ -113,7 +117,7 @@ final class OnceSession implements SessionReceiver {
             ClientGateway gateway,
             Executor thread,
             Supplier<CompletableFuture<?>> upToDate,
-            Entry entry,
+            Admission admission,
             Quota quota) {
         this.name = name;
         this.id = name.session();
@@ -121,7 +125,7 @@ final class OnceSession implements SessionReceiver {
         this.gateway = gateway;
         this.thread = thread;
         this.upToDate = upToDate;
-        this.entry = entry;
+        this.admission = admission;
         this.quota = quota;
     }
 
@@ -138,79 +142,82 @@ final class OnceSession implements SessionReceiver {
     }
 
     boolean isIdle() {
-        return pending.isEmpty() && early.isEmpty() && unsure.isEmpty();
+        return pending.isEmpty() && awaitingAttach.isEmpty() && awaitingCatchUp.isEmpty();
     }
 
     // ---- requests of clients ----
 
     void call(Call call) {
-        if (due == 0) {
-            early.add(call);
+        if (expectedSequence == 0) {
+            awaitingAttach.add(call);
         } else {
-            judge(call, false);
+            handle(call, false);
         }
     }
 
-    /** Answers, sends or refuses a call. {@code certain} states that this node has caught up. */
-    private void judge(Call call, boolean certain) {
+    /** Answers, sends or refuses a call. {@code caughtUp} states that this node has caught up. */
+    private void handle(Call call, boolean caughtUp) {
         long sequence = call.sequence();
-        Pending same = pending.get(sequence);
-        if (sequence < due) {
+        Pending duplicate = pending.get(sequence);
+        if (sequence < expectedSequence) {
             call.reply.complete(answerTo(sequence));
-        } else if (same != null) {
-            same.calls.add(call);
-        } else if (sequence <= next() && (due > OPENING || pending.containsKey(OPENING) || certain)) {
+        } else if (duplicate != null) {
+            duplicate.calls.add(call);
+        } else if (sequence <= nextUnusedSequence()
+                && (expectedSequence > OPENING || pending.containsKey(OPENING) || caughtUp)) {
             byte[] command = call.command.command().encode();
-            byte[] refusal = entry.refusal(command);
-            if (refusal == null && due == OPENING && !isOpening() && !quota.reserve(this)) {
+            byte[] refusal = admission.refusal(command);
+            if (refusal == null && expectedSequence == OPENING && !isOpening() && !quota.reserve(this)) {
                 refusal = OnceErrors.tooMany(call.command);
             }
             if (refusal == null) {
-                take(call, command);
-            } else if (certain) {
+                enqueue(call, command);
+            } else if (caughtUp) {
                 call.reply.complete(refusal);
             } else {
                 bringUpToDate(call); // it may have taken effect through another node
             }
-        } else if (!certain) {
+        } else if (!caughtUp) {
             bringUpToDate(call);
         } else {
             call.reply.complete(
-                    due == OPENING ? OnceErrors.noSession(call.command) : OnceErrors.gap(call.command, next() - 1));
+                    expectedSequence == OPENING
+                            ? OnceErrors.noSession(call.command)
+                            : OnceErrors.gap(call.command, nextUnusedSequence() - 1));
         }
     }
 
-    private long next() {
-        return Math.max(Math.max(due, FIRST), pending.isEmpty() ? 0 : pending.lastKey() + 1);
+    private long nextUnusedSequence() {
+        return Math.max(Math.max(expectedSequence, FIRST_COMMAND), pending.isEmpty() ? 0 : pending.lastKey() + 1);
     }
 
-    private void take(Call call, byte[] command) {
-        if (due == OPENING && !pending.containsKey(OPENING)) {
+    private void enqueue(Call call, byte[] command) {
+        if (expectedSequence == OPENING && !pending.containsKey(OPENING)) {
             open();
         }
         long sequence = call.sequence();
-        Pending fresh = new Pending(
+        Pending added = new Pending(
                 new Command(Command.Kind.COMMAND, id, BOOT, sequence, Math.max(0, sequence - ANSWERS_KEPT), command));
-        fresh.calls.add(call);
-        pending.put(sequence, fresh);
+        added.calls.add(call);
+        pending.put(sequence, added);
         if (!pending.containsKey(OPENING) || pending.size() == 2) {
             send(pending.containsKey(OPENING) ? OPENING : sequence);
         }
     }
 
     private void bringUpToDate(Call call) {
-        unsure.add(call);
+        awaitingCatchUp.add(call);
         var unused = upToDate.get()
                 .whenComplete((nothing, failure) -> thread.execute(() -> {
-                    if (!unsure.remove(call)) {
+                    if (!awaitingCatchUp.remove(call)) {
                         return; // already answered
                     }
                     if (failure != null) {
                         call.reply.complete(LogErrors.replyToRead(failure));
-                    } else if (due == 0) {
-                        early.add(call); // the session is no longer attached
+                    } else if (expectedSequence == 0) {
+                        awaitingAttach.add(call); // the session is no longer attached
                     } else {
-                        judge(call, true);
+                        handle(call, true);
                     }
                 }));
     }
@@ -219,7 +226,7 @@ final class OnceSession implements SessionReceiver {
         SessionResult result = answers.get(sequence);
         return result != null && result.status() == SessionResult.Status.APPLIED
                 ? result.result()
-                : OnceErrors.answerGone(name, sequence - 1, due - FIRST);
+                : OnceErrors.replyNotStored(name, sequence - 1, expectedSequence - FIRST_COMMAND);
     }
 
     // ---- commands to the log ----
@@ -231,7 +238,7 @@ final class OnceSession implements SessionReceiver {
                 OPENING, new Pending(new Command(Command.Kind.SESSION_OPEN, id, BOOT, OPENING, 0, opening.encode())));
     }
 
-    /** Sends the pending commands from a sequence on. Commands after an unanswered opening wait. */
+    /** Sends the pending commands, starting at the given sequence. An opening is sent alone. */
     private void send(long from) {
         List<Command> commands = new ArrayList<>();
         for (Map.Entry<Long, Pending> each : pending.tailMap(from, true).entrySet()) {
@@ -249,11 +256,11 @@ final class OnceSession implements SessionReceiver {
     /** Answers the calls that have timed out, and resends commands that may be lost. */
     void tick(long nowNanos) {
         pending.values().removeIf(each -> {
-            each.calls.removeIf(call -> isOver(call, nowNanos));
+            each.calls.removeIf(call -> failIfTimedOut(call, nowNanos));
             return each.calls.isEmpty() && each.command.sequence() != OPENING;
         });
-        early.removeIf(call -> isOver(call, nowNanos));
-        unsure.removeIf(call -> isOver(call, nowNanos));
+        awaitingAttach.removeIf(call -> failIfTimedOut(call, nowNanos));
+        awaitingCatchUp.removeIf(call -> failIfTimedOut(call, nowNanos));
         if (pending.size() == 1 && pending.containsKey(OPENING)) {
             pending.clear(); // no call needs the session any more
         }
@@ -262,28 +269,29 @@ final class OnceSession implements SessionReceiver {
         }
     }
 
-    private static boolean isOver(Call call, long nowNanos) {
+    private static boolean failIfTimedOut(Call call, long nowNanos) {
         return nowNanos - call.deadlineNanos > 0 && call.reply.complete(OnceErrors.unknown(call.command));
     }
 
     // ---- events of the node ----
 
     @Override
-    public void attached(long dueNow, List<SessionResult> cached) {
+    public void attached(long reportedSequence, List<SessionResult> cached) {
         thread.execute(() -> {
-            due = dueNow;
+            expectedSequence = reportedSequence;
             answers.clear();
             cached.forEach(result -> answers.put(result.sequence(), result));
-            if (due == OPENING && !pending.isEmpty() && !pending.containsKey(OPENING)) {
-                fail(OnceErrors::expiredUnseen);
+            if (expectedSequence == OPENING && !pending.isEmpty() && !pending.containsKey(OPENING)) {
+                fail(OnceErrors::expiredWithUnknownOutcome);
             }
-            for (Pending each : List.copyOf(pending.headMap(due, false).values())) {
+            for (Pending each :
+                    List.copyOf(pending.headMap(expectedSequence, false).values())) {
                 pending.remove(each.command.sequence());
                 each.calls.forEach(call -> call.reply.complete(answerTo(call.sequence())));
             }
-            List<Call> waiting = List.copyOf(early);
-            early.clear();
-            waiting.forEach(call -> judge(call, false));
+            List<Call> waiting = List.copyOf(awaitingAttach);
+            awaitingAttach.clear();
+            waiting.forEach(call -> handle(call, false));
             if (!pending.isEmpty()) {
                 send(pending.firstKey());
             }
@@ -306,51 +314,51 @@ final class OnceSession implements SessionReceiver {
 
     private void applied(SessionResult result) {
         long sequence = result.sequence();
-        due = Math.max(due, sequence + 1);
+        expectedSequence = Math.max(expectedSequence, sequence + 1);
         answers.putIfAbsent(sequence, result);
-        answers.headMap(due - ANSWERS_KEPT, false).clear();
+        answers.headMap(expectedSequence - ANSWERS_KEPT, false).clear();
         Pending answered = pending.remove(sequence);
         if (answered != null) {
             answered.calls.forEach(call -> call.reply.complete(answerTo(sequence)));
         }
         if (sequence == OPENING && !pending.isEmpty()) {
-            send(FIRST);
+            send(FIRST_COMMAND);
         }
     }
 
-    /** Repeats an opening that came too late. For any other sequence, the session has expired. */
+    /** Handles an {@code EXPIRED} result. An expired opening is sent again, and other commands fail. */
     private void expired(long sequence) {
         if (sequence == OPENING) {
-            if (due == OPENING && pending.containsKey(OPENING)) {
+            if (expectedSequence == OPENING && pending.containsKey(OPENING)) {
                 open();
                 send(OPENING);
             }
         } else if (!pending.containsKey(OPENING)) {
-            due = OPENING;
+            expectedSequence = OPENING;
             answers.clear();
             fail(OnceErrors::expired);
         }
     }
 
     /** Fails the pending calls, unless another node has opened the session first. */
-    private void notOpened(Function<OnceCommand, byte[]> why) {
-        if (due == OPENING && pending.containsKey(OPENING)) {
-            fail(why);
+    private void notOpened(Function<OnceCommand, byte[]> errorReply) {
+        if (expectedSequence == OPENING && pending.containsKey(OPENING)) {
+            fail(errorReply);
         }
     }
 
-    private void fail(Function<OnceCommand, byte[]> why) {
+    private void fail(Function<OnceCommand, byte[]> errorReply) {
         List<Pending> all = List.copyOf(pending.values());
         pending.clear();
-        all.forEach(each -> each.calls.forEach(call -> call.reply.complete(why.apply(call.command))));
+        all.forEach(each -> each.calls.forEach(call -> call.reply.complete(errorReply.apply(call.command))));
     }
 
     /** Resends from the missing sequence, if this node has it. */
     @Override
-    public void gap(long dueThere) {
+    public void gap(long missingSequence) {
         thread.execute(() -> {
-            if (pending.containsKey(dueThere)) {
-                send(dueThere);
+            if (pending.containsKey(missingSequence)) {
+                send(missingSequence);
             }
         });
     }
@@ -363,12 +371,12 @@ final class OnceSession implements SessionReceiver {
     @Override
     public void ended(String reason) {
         thread.execute(() -> {
-            due = 0;
+            expectedSequence = 0;
             fail(OnceErrors::unknown);
-            early.addAll(unsure);
-            unsure.clear();
-            early.forEach(call -> call.reply.complete(OnceErrors.unknown(call.command)));
-            early.clear();
+            awaitingAttach.addAll(awaitingCatchUp);
+            awaitingCatchUp.clear();
+            awaitingAttach.forEach(call -> call.reply.complete(OnceErrors.unknown(call.command)));
+            awaitingAttach.clear();
         });
     }
 }

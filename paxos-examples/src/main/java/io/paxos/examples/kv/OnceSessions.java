@@ -26,14 +26,17 @@ final class OnceSessions implements AutoCloseable {
     /** With this many attached sessions, idle ones are detached. */
     static final int CLIENTS_MAX = 10_000;
 
-    /** With this many sessions in the table, new names are refused. The last quarter is for {@code PaxosClient}. */
+    /**
+     * When the replicated session table has this many entries, new names are refused. This leaves a quarter of the
+     * table for {@code PaxosClient} sessions.
+     */
     static final int SESSIONS_MAX = SessionTable.CLIENT_SESSIONS_MAX / 4 * 3;
 
     private static final long TICK_MILLIS = 50;
 
     private final ClientGateway gateway;
     private final Supplier<CompletableFuture<?>> upToDate;
-    private final OnceSession.Entry entry;
+    private final OnceSession.Admission admission;
     private final long sessionMillis;
     private final long commandTimeoutNanos;
     private final ScheduledThreadPoolExecutor thread;
@@ -50,25 +53,25 @@ final class OnceSessions implements AutoCloseable {
      * Creates the sessions of one node.
      *
      * @param upToDate completes when this node has applied every command that any node has answered
-     * @param entry decides on the session thread whether a command may enter the log
+     * @param admission decides on the session thread whether a command may enter the log
      * @param sessionTimeout the idle time after which a name expires
      * @param commandTimeout the maximum time until a command is answered
      */
     OnceSessions(
             ClientGateway gateway,
             Supplier<CompletableFuture<?>> upToDate,
-            OnceSession.Entry entry,
+            OnceSession.Admission admission,
             Duration sessionTimeout,
             Duration commandTimeout) {
         this.gateway = gateway;
         this.upToDate = upToDate;
-        this.entry = entry;
+        this.admission = admission;
         this.sessionMillis = sessionTimeout.toMillis();
         this.commandTimeoutNanos = commandTimeout.toNanos();
         this.thread = new ScheduledThreadPoolExecutor(1, work -> {
-            Thread made = new Thread(work, "kv-once");
-            made.setDaemon(true);
-            return made;
+            Thread created = new Thread(work, "kv-once");
+            created.setDaemon(true);
+            return created;
         });
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
@@ -95,7 +98,13 @@ final class OnceSessions implements AutoCloseable {
         }
         detachIdle();
         OnceSession fresh = new OnceSession(
-                OnceName.of(client), sessionMillis, gateway, this::later, upToDate, entry, this::reserve);
+                OnceName.of(client),
+                sessionMillis,
+                gateway,
+                this::runOnSessionThread,
+                upToDate,
+                admission,
+                this::reserve);
         sessions.put(client, fresh);
         fresh.attach();
         return fresh;
@@ -128,7 +137,7 @@ final class OnceSessions implements AutoCloseable {
     }
 
     /** Runs work on the session thread, or drops it after {@link #close}. */
-    private void later(Runnable work) {
+    private void runOnSessionThread(Runnable work) {
         try {
             thread.execute(work);
         } catch (RejectedExecutionException closed) {
@@ -162,10 +171,10 @@ final class OnceSessions implements AutoCloseable {
     /** Answers all waiting calls with {@code UNKNOWN}, and stops the thread. */
     @Override
     public void close() {
-        later(() -> sessions.values().forEach(session -> {
+        runOnSessionThread(() -> sessions.values().forEach(session -> {
             session.detach();
             session.ended("closed");
         }));
-        later(thread::shutdown);
+        runOnSessionThread(thread::shutdown);
     }
 }

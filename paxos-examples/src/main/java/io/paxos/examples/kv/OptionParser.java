@@ -32,7 +32,10 @@ final class OptionParser {
             this.absolute = absolute;
         }
 
-        /** Agreed time is not a time of day, so the receiving node turns a Unix time into a lifetime by its clock. */
+        /**
+         * Converts a time argument into a remaining lifetime. It compares a Unix time with this node's clock, because
+         * the log's replicated clock is not a time of day.
+         */
         private long lifetimeMillis(long time, String command) throws InvalidArgumentException {
             long now = System.currentTimeMillis();
             long millisMax = absolute ? Long.MAX_VALUE : Long.MAX_VALUE - now;
@@ -55,7 +58,7 @@ final class OptionParser {
 
     private OptionParser() {}
 
-    /** Parses {@code SET}. It prefers the basic operations, which every release can apply. */
+    /** Parses {@code SET}. Where possible, it uses an operation that nodes of older releases can apply too. */
     static KvCommand set(List<byte[]> arguments) throws InvalidArgumentException {
         if (arguments.size() == 2) {
             return new KvCommand(Operation.SET, arguments);

@@ -31,8 +31,8 @@ final class ReplyBudget {
     }
 
     /** Charges bytes to the budget. A negative number releases bytes. */
-    void take(long more) {
-        bytes.addAndGet(more);
+    void take(long delta) {
+        bytes.addAndGet(delta);
     }
 
     /** Releases the bytes of a sent reply. */

@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the bytes that a connection reserves for the reply to a write.
+ * Computes the bytes that a connection reserves for the reply to a write, before it submits the write.
  *
- * <p>{@link ReplyBudget} defers reads, but a logged write must run. Without a reservation, a short pipeline of
- * {@code GETEX} or {@code EXEC} could fill the heap with replies. A write reserves an eighth of a large reply, so that
- * pipelines of small values stay fast.
+ * <p>{@link ReplyBudget} can defer a read, but a write in the log must run. Without a reservation, a short pipeline of
+ * {@code GETEX} or {@code EXEC} could fill the heap with replies. A write reserves only about an eighth of its largest
+ * possible reply. Reserving all of it would slow down pipelines of small values.
  */
 final class ReplyReservation {
 

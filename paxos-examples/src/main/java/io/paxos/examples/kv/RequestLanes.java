@@ -18,76 +18,79 @@ import java.util.function.BooleanSupplier;
 final class RequestLanes {
 
     /** A limit that no connection reaches. */
-    private static final int OPEN_MAX = 1 << 16;
+    private static final int IN_FLIGHT_LIMIT = 1 << 16;
 
-    private record Held(Object lane, Runnable request) {}
+    private record Queued(Object lane, Runnable request) {}
 
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
-    private final AtomicInteger open = new AtomicInteger();
+    private final ArrayDeque<Queued> queue = new ArrayDeque<>();
+    private final AtomicInteger inFlight = new AtomicInteger();
     private Object lane = "none";
 
     /** The current maximum number of requests in flight. */
-    private int openMax = OPEN_MAX;
+    private int inFlightMax = IN_FLIGHT_LIMIT;
 
     /** The number of requests started since the maximum was last raised. */
-    private int begun;
+    private int startedAtThisLimit;
 
     /** Queues a request. {@link #startReady} starts it. */
-    void add(Object ofLane, Runnable request) {
-        held.add(new Held(ofLane, request));
+    void add(Object requestLane, Runnable request) {
+        queue.add(new Queued(requestLane, request));
     }
 
     /**
-     * Queues deferred requests before all others. They start one at a time, and the limit then doubles with each round.
-     * No request may be in flight.
+     * Puts the reads that {@link ReplyBudget} deferred at the front of the queue. As in TCP slow start, the in-flight
+     * limit restarts at one and then doubles. Call it only while no request is in flight.
      */
     void requeue(List<Runnable> requests) {
         for (int i = requests.size() - 1; i >= 0; i--) {
-            held.addFirst(new Held(lane, requests.get(i)));
+            queue.addFirst(new Queued(lane, requests.get(i)));
         }
-        openMax = 0;
-        begun = 0;
+        inFlightMax = 0;
+        startedAtThisLimit = 0;
     }
 
     /** Records the end of a request. Any thread may call it, and {@link #startReady} must follow. */
     void onEnded() {
-        open.decrementAndGet();
+        inFlight.decrementAndGet();
     }
 
     /**
      * Starts the requests that may start.
      *
-     * @param begins whether any request may start
+     * @param startAllowed whether any request may start
      */
-    void startReady(BooleanSupplier begins) {
-        for (Held next = held.peek(); next != null && mayBegin(next.lane, begins); next = held.peek()) {
-            held.remove();
+    void startReady(BooleanSupplier startAllowed) {
+        for (Queued next = queue.peek(); next != null && mayBegin(next.lane, startAllowed); next = queue.peek()) {
+            queue.remove();
             lane = next.lane;
-            open.incrementAndGet();
+            inFlight.incrementAndGet();
             next.request.run();
         }
     }
 
-    /** Reads the count before it asks {@code begins}, because a read closes the budget before it ends. */
-    private boolean mayBegin(Object next, BooleanSupplier begins) {
-        int now = open.get();
-        if (!(now == 0 || (next.equals(lane) && now < openMax)) || !begins.getAsBoolean()) {
+    /**
+     * Returns whether a request of this lane may start. The order of the checks matters: a deferred read makes
+     * {@code startAllowed} false before it ends, so the in-flight count must be read first.
+     */
+    private boolean mayBegin(Object next, BooleanSupplier startAllowed) {
+        int count = inFlight.get();
+        if (!(count == 0 || (next.equals(lane) && count < inFlightMax)) || !startAllowed.getAsBoolean()) {
             return false;
         }
-        if (++begun > openMax) {
-            openMax = Math.min(OPEN_MAX, Math.max(1, 2 * openMax));
-            begun = 1;
+        if (++startedAtThisLimit > inFlightMax) {
+            inFlightMax = Math.min(IN_FLIGHT_LIMIT, Math.max(1, 2 * inFlightMax));
+            startedAtThisLimit = 1;
         }
         return true;
     }
 
     /** Whether no request is in flight. */
     boolean isIdle() {
-        return open.get() == 0;
+        return inFlight.get() == 0;
     }
 
     /** Drops the queued requests of a client that has disconnected. */
     void clear() {
-        held.clear();
+        queue.clear();
     }
 }

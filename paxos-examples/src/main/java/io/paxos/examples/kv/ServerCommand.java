@@ -42,7 +42,7 @@ final class ServerCommand implements Callable<Integer> {
             names = "--id",
             required = true,
             paramLabel = "ID",
-            converter = Ids.class,
+            converter = NodeIdConverter.class,
             description = "The id of this node, such as n1. It must appear in --cluster or --learners.")
     private NodeId id = NodeId.NONE;
 
@@ -50,7 +50,7 @@ final class ServerCommand implements Callable<Integer> {
             names = "--cluster",
             required = true,
             paramLabel = "MEMBERS",
-            converter = Clusters.class,
+            converter = MembersConverter.class,
             description = "The voters and their member addresses: n1=host:port,n2=host:port,... Use the same list on"
                     + " every node.")
     private ClusterOption cluster = ClusterOption.parse("n1=localhost:1");
@@ -58,7 +58,7 @@ final class ServerCommand implements Callable<Integer> {
     @Option(
             names = "--learners",
             paramLabel = "NODES",
-            converter = Clusters.class,
+            converter = MembersConverter.class,
             description = "Nodes without a vote, in the format of --cluster. They apply the log and accept commands,"
                     + " but are part of no quorum. Use the same list on every node.")
     private @Nullable ClusterOption learners;
@@ -105,7 +105,7 @@ final class ServerCommand implements Callable<Integer> {
             names = "--cluster-name",
             paramLabel = "NAME",
             defaultValue = "paxos-kv",
-            converter = Names.class,
+            converter = ClusterIdConverter.class,
             description = "The cluster's name, the same on every node (default: ${DEFAULT-VALUE}).")
     private ClusterId name = new ClusterId("paxos-kv");
 
@@ -283,21 +283,21 @@ final class ServerCommand implements Callable<Integer> {
         abstract T parse(String text);
     }
 
-    static final class Ids extends Converter<NodeId> {
+    static final class NodeIdConverter extends Converter<NodeId> {
         @Override
         NodeId parse(String text) {
             return NodeId.parse(text);
         }
     }
 
-    static final class Clusters extends Converter<ClusterOption> {
+    static final class MembersConverter extends Converter<ClusterOption> {
         @Override
         ClusterOption parse(String text) {
             return ClusterOption.parse(text);
         }
     }
 
-    static final class Names extends Converter<ClusterId> {
+    static final class ClusterIdConverter extends Converter<ClusterId> {
         @Override
         ClusterId parse(String text) {
             return new ClusterId(text);

@@ -17,15 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps extended operations away from members of the first release. Those members skip an unknown operation and
- * continue, so their state would differ unnoticed. Three rules prevent this:
+ * Protects a cluster in which some members still run the first release of paxos-kv. An <em>extended</em> operation is
+ * one that this old release does not know. Old members would skip it and continue, so their state would diverge
+ * unnoticed. Three rules prevent this:
  *
- * <ol>
- *   <li>The first extended write is refused while a member is known to run the first release. Otherwise a tick, which
- *       is harmless to skip, precedes the write and marks the store as extended.
- *   <li>After the mark, {@link FencedTransport} isolates a member that returns with the first release.
- *   <li>After the mark, each node takes a snapshot. The first release refuses to start from it.
- * </ol>
+ * <p>First, extended writes cannot begin while a member is known to be old. Once none is, the node logs a {@code TICK}
+ * before the first such write. This operation is harmless to skip, and marks the store as extended.
+ *
+ * <p>Second, once the store is marked, {@link FencedTransport} isolates any member that returns with the old release.
+ *
+ * <p>Third, once the store is marked, each node takes a snapshot. The old release refuses to start from it.
  *
  * <p>Any thread may call {@link #enable}. One timer thread calls {@link #poll}.
  */
@@ -52,7 +53,7 @@ final class UpgradeGuard {
     private long warningDueNanos = startedNanos;
     private long snapshotDueNanos = startedNanos;
 
-    /** Takes the transport below the fence. */
+    /** Creates the guard. It needs the underlying transport, without the {@link FencedTransport} wrapper. */
     UpgradeGuard(PaxosNode node, KvStateMachine machine, Transport transport, ClusterOption cluster) {
         this.node = node;
         this.self = node.status().node();
@@ -77,7 +78,7 @@ final class UpgradeGuard {
             return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS))
                     .thenCompose(waited -> enable());
         }
-        // The fence must leave a quorum, even if all unseen members turn out to be outdated.
+        // A quorum must remain even if all unseen members turn out to be old and are isolated.
         if (cluster.voters().stream().filter(upgraded::containsKey).count()
                 <= cluster.voters().size() / 2) {
             return CompletableFuture.completedFuture(refusal("TRYAGAIN not applied: " + unseen + " are unreachable"));

@@ -7,15 +7,18 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The replicated state behind {@code WATCH}, so that all nodes agree whether a transaction runs.
+ * The replicated state of {@code WATCH}, which lets all nodes agree whether a transaction runs.
  *
- * <p>Each {@code WATCH} draws a ticket. The table maps a key to the first ticket that watched its current value, and
- * any change of the key removes the entry. A full table is cleared. The open transactions then fail as after a change,
- * and their clients retry.
+ * <p>Each {@code WATCH} gets a serial number, its <em>ticket</em>. A table maps each key to the first ticket that
+ * watched its current value. Any change of the key removes the entry. A key is thus unchanged since ticket t if its
+ * entry is at most t.
+ *
+ * <p>When the table is full, it is cleared. Open transactions then fail as if their keys had changed, and their clients
+ * retry.
  */
 final class WatchedKeys {
 
-    /** Maximum size of the table, in bytes. It is part of the log format, because it decides transactions. */
+    /** Maximum size of the table, in bytes. It must never change, because it affects which logged transactions run. */
     static final long BYTES_MAX = 16 << 20;
 
     /** A ticket for which every key counts as changed. */
@@ -25,7 +28,7 @@ final class WatchedKeys {
     private long lastTicket = NO_TICKET;
     private long bytes;
 
-    /** Returns the ticket. */
+    /** Starts to watch the keys, and returns a new ticket. */
     long watch(List<byte[]> keys) {
         if (bytes >= BYTES_MAX) {
             tickets.clear();

@@ -35,7 +35,8 @@ class BenchFlagsTest {
         assertEquals(4_096, plan.inFlightMax());
         assertEquals(4_096 * (4_096 + 128), plan.inFlightBytesMax());
         assertEquals(60_000 + 12 * 10_000, plan.millisMax());
-        assertEquals(LoadSpec.closed(Operation.WRITE, 256, 1, 0, 2_000), plan.quietWarmUp(Operation.WRITE, 2_000));
+        assertEquals(
+                LoadSpec.closed(Operation.WRITE, 256, 1, 0, 2_000), plan.lowConcurrencyWarmUp(Operation.WRITE, 2_000));
     }
 
     @Test

@@ -154,8 +154,9 @@ class CommandTableTest {
     void switchesAndHandOversAreToldFromCommands() {
         assertEquals(new CommandTable.Action.ReadsLocal(true), table.interpret(words("READONLY")));
         assertEquals(new CommandTable.Action.ReadsLocal(false), table.interpret(words("readwrite")));
-        assertEquals(new CommandTable.Action.HandOver(null), table.interpret(words("FAILOVER")));
-        assertEquals(new CommandTable.Action.HandOver(new NodeId(3)), table.interpret(words("FAILOVER to n3")));
+        assertEquals(new CommandTable.Action.TransferLeadership(null), table.interpret(words("FAILOVER")));
+        assertEquals(
+                new CommandTable.Action.TransferLeadership(new NodeId(3)), table.interpret(words("FAILOVER to n3")));
     }
 
     @Test

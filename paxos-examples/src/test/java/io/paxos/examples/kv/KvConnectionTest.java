@@ -62,11 +62,11 @@ class KvConnectionTest {
         }
 
         @Override
-        public CompletableFuture<byte[]> read(KvCommand command, boolean local, Reading reading) {
+        public CompletableFuture<byte[]> read(KvCommand command, boolean local, ReadGate gate) {
             return ask(
                     local ? "local read" : "read",
                     command,
-                    () -> reading.read(() -> {
+                    () -> gate.read(() -> {
                         done.incrementAndGet();
                         return store.execute(command);
                     }));

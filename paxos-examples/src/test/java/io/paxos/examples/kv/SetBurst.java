@@ -51,7 +51,7 @@ final class SetBurst {
         }
 
         @Override
-        public CompletableFuture<byte[]> read(KvCommand command, boolean local, Reading reading) {
+        public CompletableFuture<byte[]> read(KvCommand command, boolean local, ReadGate gate) {
             throw new IllegalStateException("nobody reads");
         }
 

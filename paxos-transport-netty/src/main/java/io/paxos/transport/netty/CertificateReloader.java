@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds the credentials for new connections, replaces them when the files change, and warns before they expire.
  *
- * <p>New files must not have a {@link Defect} that the current credentials lack. At startup a defect only causes a
- * warning, so that corrected files take effect without a restart.
+ * <p>A reload rejects files that would introduce a new {@link Defect}. At startup, a defect only causes a warning, so
+ * that the operator can correct the files without a restart.
  *
  * <p>Any thread may call {@link #current}. One thread at a time calls the other methods.
  */

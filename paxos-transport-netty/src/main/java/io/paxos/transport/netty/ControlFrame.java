@@ -43,15 +43,18 @@ sealed interface ControlFrame {
         WRONG_NODE(2),
         /** The sender is not among the peers, or claims the receiver's node id. */
         UNKNOWN_NODE(3),
-        /** The receiver has seen this member with a higher boot number. The sender runs on an older copy. */
+        /**
+         * The receiver has seen this member with a higher boot number (count of starts). The sender therefore runs on
+         * an older copy of its data directory.
+         */
         OLD_BOOT(4),
         /** Another process has used this member's boot number. The directory was copied or restored. */
         SAME_BOOT_TWICE(5),
-        /** Another incarnation of the node has a live connection. */
+        /** A process with the same node id, but a separately formatted data directory, is still connected. */
         OTHER_INCARNATION(6),
         /** The two ends have no frame version in common. */
         WIRE_VERSION(7),
-        /** The groups differ. */
+        /** The two ends serve different consensus groups. See {@link HandshakeInfo#group}. */
         OTHER_GROUP(8),
         /** The certificate is not valid for the claimed node. The text gives no details. */
         NOT_AUTHENTICATED(9);
@@ -66,7 +69,7 @@ sealed interface ControlFrame {
             return code;
         }
 
-        /** Returns why the refused process is a copy, or null if this reason is not about copies. */
+        /** Returns the evidence that the refused process runs on a copied data directory, or null for other reasons. */
         CopyRefusal.@Nullable Why whyCopy() {
             if (this == OLD_BOOT) {
                 return CopyRefusal.Why.NEWER_BOOT;

@@ -12,8 +12,9 @@ enum FramePriority {
     URGENT,
 
     /**
-     * Values, chosen notices, forwarded commands and other large frames. They keep their order. A notice that overtakes
-     * its value would cause a second fetch, and reordered commands would cause retransmissions.
+     * Log values, notices that a value is chosen (committed), forwarded commands and other large frames. They keep
+     * their order. If a notice overtook its value, the follower would fetch the value needlessly. Reordered commands
+     * would cause retransmissions.
      */
     VALUES,
 

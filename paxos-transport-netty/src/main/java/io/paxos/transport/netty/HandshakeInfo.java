@@ -11,11 +11,12 @@ import io.paxos.transport.Introduction;
  * The identity and the capabilities that one end of a connection claims.
  *
  * @param cluster the cluster's name
- * @param self node id and incarnation
- * @param boot number of this start, from 1
- * @param run a random number per transport, which distinguishes a reconnecting process from a copy with the same boot
+ * @param self the sender's node id and incarnation, which identifies its data directory
+ * @param boot how often the sender has started from that directory, from 1
+ * @param run a random number that each transport draws at startup. It distinguishes a process that reconnects from a
+ *     second process on a copy of the directory
  * @param other the node expected at the other end
- * @param group the number of the log; always 0
+ * @param group the number of the consensus group; always 0
  * @param wireVersionMin lowest frame version that this end reads
  * @param wireVersionMax highest frame version that this end reads
  * @param frameBytesMax maximum frame size that this end accepts

@@ -62,7 +62,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private volatile String remote = "an unknown address";
     private @Nullable HandshakeInfo peer;
     private @Nullable Future<?> helloTimeout;
-    private @Nullable Future<?> receipt;
+    private @Nullable Future<?> receiptTimer;
 
     /** Length of the current frame, or 0 until its header is complete. */
     private int arrivingLength;
@@ -181,13 +181,13 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         }
         ControlFrame first = ControlCodec.read(in);
         if (first instanceof ControlFrame.Hello hello) {
-            answer(ctx, hello.greeting());
+            answerHello(ctx, hello.greeting());
         } else if (first != null) {
             closeUnidentified(ctx, "expected a hello, but received " + first);
         }
     }
 
-    private void answer(ChannelHandlerContext ctx, HandshakeInfo hello) {
+    private void answerHello(ChannelHandlerContext ctx, HandshakeInfo hello) {
         stopWaitingForHello(ctx);
         // Authenticate first, so that the registry remembers only proven claims.
         NodeId claimed = hello.self().node();
@@ -217,7 +217,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         close(ctx); // does not wait for the write, because the other end may never read
     }
 
-    /** A probe needs no handling, because every read leads to a receipt. */
+    /** Consumes a liveness probe. It needs no answer here, because {@link #channelRead} confirms all input. */
     private void decodeProbe(ChannelHandlerContext ctx, ByteBuf in) {
         ControlFrame control = ControlCodec.read(in);
         if (control != null && !(control instanceof ControlFrame.Probe)) {
@@ -247,15 +247,16 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         in.skipBytes(length);
         arrivingLength = 0;
         if (frame == null) {
-            // The protocol tolerates lost messages. Closing would isolate this node from a later release.
+            // Skip unknown message kinds, because the protocol tolerates loss. Closing the connection would cut this
+            // node off from peers that run a newer release.
             local.metrics().framesSkipped.increment();
             return;
         }
-        HandshakeInfo introduced = peer;
-        if (introduced == null
-                || !frame.sender().equals(introduced.self())
-                || frame.boot() != introduced.boot()
-                || frame.group() != introduced.group()) {
+        HandshakeInfo identity = peer;
+        if (identity == null
+                || !frame.sender().equals(identity.self())
+                || frame.boot() != identity.boot()
+                || frame.group() != identity.group()) {
             closeMisbehaving(ctx, "a frame of " + frame.sender() + " boot " + frame.boot() + " group " + frame.group());
             return;
         }
@@ -287,9 +288,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     public void channelRead(ChannelHandlerContext ctx, Object msg) throws Exception {
         lastReadNanos = System.nanoTime();
         super.channelRead(ctx, msg);
-        if (state == State.IDENTIFIED && receipt == null) {
-            receipt = ctx.executor()
-                    .schedule(() -> confirm(ctx), TransportLimits.RECEIPT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        if (state == State.IDENTIFIED && receiptTimer == null) {
+            receiptTimer = ctx.executor()
+                    .schedule(() -> sendReceipt(ctx), TransportLimits.RECEIPT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -299,8 +300,8 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         super.channelReadComplete(ctx);
     }
 
-    private void confirm(ChannelHandlerContext ctx) {
-        receipt = null;
+    private void sendReceipt(ChannelHandlerContext ctx) {
+        receiptTimer = null;
         // Receipts must not accumulate if the peer does not read them.
         if (state == State.IDENTIFIED && ctx.channel().isWritable()) {
             ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(new ControlFrame.Receipt())));
@@ -363,13 +364,13 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         active = false;
         state = State.CLOSED;
         stopWaitingForHello(ctx);
-        Future<?> pending = receipt;
+        Future<?> pending = receiptTimer;
         if (pending != null) {
             pending.cancel(false);
         }
-        HandshakeInfo departed = peer;
-        if (departed != null) {
-            local.registry().leave(departed.self().node(), this);
+        HandshakeInfo closedPeer = peer;
+        if (closedPeer != null) {
+            local.registry().leave(closedPeer.self().node(), this);
         }
         super.channelInactive(ctx);
     }

@@ -130,10 +130,10 @@ public final class NettyTransport implements Transport {
             shutDown(local, group, resolver);
             throw failed;
         }
-        Running now = new Running(local, links, server, accepted, group, resolver);
-        running = now;
+        Running current = new Running(local, links, server, accepted, group, resolver);
+        running = current;
         if (closed) {
-            release(now);
+            release(current);
             return;
         }
         warnIfOpenToOthers((InetSocketAddress) server.localAddress());
@@ -270,9 +270,9 @@ public final class NettyTransport implements Transport {
 
     @Override
     public void flush() {
-        Running now = running;
-        if (now != null) {
-            now.links().values().forEach(OutboundLink::flush);
+        Running current = running;
+        if (current != null) {
+            current.links().values().forEach(OutboundLink::flush);
         }
     }
 
@@ -281,7 +281,10 @@ public final class NettyTransport implements Transport {
         return settings.limits().frameBytesMax();
     }
 
-    /** Returns true unless the application supplied the event loops, which then have other work. */
+    /**
+     * Returns whether the node may run its protocol work on the I/O threads. It may not if the application supplied the
+     * event loops, because those have other work.
+     */
     @Override
     public boolean lendsThreads() {
         return settings.eventLoopGroup() == null;
@@ -294,11 +297,11 @@ public final class NettyTransport implements Transport {
      * @throws IllegalStateException if the node has not started the transport yet
      */
     public EventLoopGroup eventLoopGroup() {
-        Running now = running;
-        if (now == null) {
+        Running current = running;
+        if (current == null) {
             throw new IllegalStateException("transport: it is not started yet; build and start the node first");
         }
-        return now.group();
+        return current.group();
     }
 
     @Override
@@ -315,8 +318,8 @@ public final class NettyTransport implements Transport {
     }
 
     private @Nullable OutboundLink linkTo(NodeId peer) {
-        Running now = running;
-        return now == null || closed ? null : now.links().get(peer);
+        Running current = running;
+        return current == null || closed ? null : current.links().get(peer);
     }
 
     /** Returns the TLS mode in effect. */
@@ -327,17 +330,18 @@ public final class NettyTransport implements Transport {
 
     /** Returns whether the open connections to and from a peer use TLS. */
     public ConnectionSecurity security(NodeId peer) {
-        Running now = running;
+        Running current = running;
         OutboundLink link = linkTo(peer);
-        return now == null || link == null
+        return current == null || link == null
                 ? ConnectionSecurity.NOT_CONNECTED
-                : link.security().and(now.local().registry().security(peer));
+                : link.security().and(current.local().registry().security(peer));
     }
 
     /** Returns when the certificate for new connections expires. Empty without TLS and before the start. */
     public Optional<Instant> certificateExpiry() {
-        Running now = running;
-        return Optional.ofNullable(now == null ? null : now.local().tls()).map(MemberTls::certificateExpiry);
+        Running current = running;
+        return Optional.ofNullable(current == null ? null : current.local().tls())
+                .map(MemberTls::certificateExpiry);
     }
 
     @Override
@@ -352,29 +356,29 @@ public final class NettyTransport implements Transport {
 
     /** Returns the listening address with the actual port, or null before the start. */
     public @Nullable InetSocketAddress localAddress() {
-        Running now = running;
-        return now == null ? null : (InetSocketAddress) now.server().localAddress();
+        Running current = running;
+        return current == null ? null : (InetSocketAddress) current.server().localAddress();
     }
 
     @Override
     public void close() {
         closed = true;
-        Running now = running;
-        if (now != null) {
-            release(now);
+        Running current = running;
+        if (current != null) {
+            release(current);
         }
     }
 
-    private void release(Running now) {
-        now.server().close();
-        now.accepted().close();
-        now.links().values().forEach(OutboundLink::close);
-        shutDown(now.local(), now.group(), now.resolver());
-        if (settings.eventLoopGroup() != null && !EventLoops.isOnLoopOf(now.group())) {
+    private void release(Running current) {
+        current.server().close();
+        current.accepted().close();
+        current.links().values().forEach(OutboundLink::close);
+        shutDown(current.local(), current.group(), current.resolver());
+        if (settings.eventLoopGroup() != null && !EventLoops.isOnLoopOf(current.group())) {
             // The application's event loops continue, so wait for the sockets themselves.
-            EventLoops.awaitClosed(List.of(now.server()), CLOSE_SECONDS_MAX);
-            EventLoops.awaitClosed(now.accepted(), CLOSE_SECONDS_MAX);
-            EventLoops.awaitSelect(now.server(), CLOSE_SECONDS_MAX);
+            EventLoops.awaitClosed(List.of(current.server()), CLOSE_SECONDS_MAX);
+            EventLoops.awaitClosed(current.accepted(), CLOSE_SECONDS_MAX);
+            EventLoops.awaitSelect(current.server(), CLOSE_SECONDS_MAX);
         }
     }
 

@@ -196,7 +196,8 @@ final class OutboundConnection extends ByteToMessageDecoder {
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
         cancelTimeout();
-        // A timeout is no reason to give up TLS. The other end's timeout may come first, and looks like a rejection.
+        // A timeout must not cause a fallback to plain TCP. If the peer times out first, its close looks like a
+        // rejection of TLS. Only an early close therefore counts as one.
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(ctx.executor().ticker().nanoTime() - createdNanos);
         owner.onClosed(closeReason, tlsPending && ageMillis < local.limits().helloTimeoutMillis());
     }

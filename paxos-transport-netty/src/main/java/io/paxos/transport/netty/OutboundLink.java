@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Queues and writes the frames for one peer. A {@link PeerConnector} provides the connection.
  *
- * <p>The thread that runs the core calls {@link #offer} and {@link #flush}. One event loop does the writing. The peer's
- * budget limits the bytes between {@code offer} and the operating system.
+ * <p>The thread that runs the consensus core calls {@link #offer} and {@link #flush}. One event loop does the writing.
+ * The peer's <em>budget</em> limits the bytes that were offered, but that the operating system has not accepted yet.
+ * Frames beyond the budget are dropped.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class OutboundLink implements PeerConnector.Listener {
@@ -36,17 +37,17 @@ final class OutboundLink implements PeerConnector.Listener {
     private static final int BUFFER_BYTES = 256 << 10;
 
     /**
-     * Maximum bytes of values in the channel ahead of a heartbeat. A lower limit would leave the socket idle until the
-     * event loop refills it.
+     * Maximum unsent bytes of {@link FramePriority#VALUES} frames in the channel. A heartbeat may have to wait for all
+     * of them. A lower limit would leave the socket idle until the event loop refills it.
      */
     private static final int VALUES_IN_SOCKET_BYTES_MAX = 1 << 20;
 
     private static final int BULK_IN_SOCKET_BYTES_MAX = 128 << 10;
 
-    private record Open(
+    private record OpenConnection(
             Channel channel, int frameBytesMax, int frameVersion, ConnectionSecurity security, PeerWatchdog watchdog) {
 
-        boolean carries(Frame frame) {
+        boolean supports(Frame frame) {
             return frameVersion == FrameCodec.VERSION_MAX || FrameCodec.versionOf(frame.message()) <= frameVersion;
         }
     }
@@ -58,14 +59,14 @@ final class OutboundLink implements PeerConnector.Listener {
     private final EventLoop loop;
     private final PeerConnector connector;
     private final AtomicLong bytesInFlight = new AtomicLong();
-    private volatile @Nullable Open open;
+    private volatile @Nullable OpenConnection open;
     private volatile int frameVersion = FrameCodec.VERSION;
 
     // Belongs to the thread that runs the core.
     private List<Outgoing> unflushed = new ArrayList<>();
 
     /** Number of flushes queued on the event loop. A later flush must not overtake them. */
-    private final AtomicInteger tasks = new AtomicInteger();
+    private final AtomicInteger queuedFlushes = new AtomicInteger();
 
     // Both queues belong to the event loop.
 
@@ -84,10 +85,10 @@ final class OutboundLink implements PeerConnector.Listener {
 
     /** Queues the frame for the next flush, or drops and counts it. */
     void offer(Frame frame) {
-        Open connection = open;
+        OpenConnection connection = open;
         int bytes = connection == null ? 0 : encodedLength(frame);
         FramePriority priority = FramePriority.of(frame.message(), bytes);
-        if (connection == null || !connection.carries(frame) || !fits(bytes, priority, connection)) {
+        if (connection == null || !connection.supports(frame) || !fits(bytes, priority, connection)) {
             local.metrics().framesDropped.increment();
             return;
         }
@@ -104,7 +105,7 @@ final class OutboundLink implements PeerConnector.Listener {
         }
     }
 
-    private boolean fits(int bytes, FramePriority priority, Open connection) {
+    private boolean fits(int bytes, FramePriority priority, OpenConnection connection) {
         if (bytes > connection.frameBytesMax()) {
             local.warn(
                     RateLimitedLog.Kind.FRAME_TOO_LARGE,
@@ -123,7 +124,7 @@ final class OutboundLink implements PeerConnector.Listener {
         if (unflushed.isEmpty()) {
             return;
         }
-        if (loop.inEventLoop() && tasks.get() == 0) {
+        if (loop.inEventLoop() && queuedFlushes.get() == 0) {
             try {
                 write(unflushed);
             } finally {
@@ -133,14 +134,14 @@ final class OutboundLink implements PeerConnector.Listener {
         }
         List<Outgoing> frames = unflushed;
         unflushed = new ArrayList<>(frames.size());
-        tasks.incrementAndGet();
+        queuedFlushes.incrementAndGet();
         try {
             loop.execute(() -> {
-                tasks.decrementAndGet();
+                queuedFlushes.decrementAndGet();
                 write(frames);
             });
         } catch (RejectedExecutionException shutDown) {
-            tasks.decrementAndGet();
+            queuedFlushes.decrementAndGet();
             LOG.debug("{}: the event loop of {} is shut down", local.name(), peer);
             drop(frames);
         }
@@ -158,7 +159,7 @@ final class OutboundLink implements PeerConnector.Listener {
     }
 
     ConnectionSecurity security() {
-        Open connection = open;
+        OpenConnection connection = open;
         return connection == null ? ConnectionSecurity.NOT_CONNECTED : connection.security();
     }
 
@@ -173,26 +174,27 @@ final class OutboundLink implements PeerConnector.Listener {
     // ---- the event loop ----
 
     private void write(List<Outgoing> frames) {
-        Open connection = open;
+        OpenConnection connection = open;
         if (connection == null) {
             drop(frames);
             return;
         }
         connection.watchdog().onWrite();
         Channel channel = connection.channel();
-        List<Outgoing> passed = takeSendable(frames);
+        List<Outgoing> sendable = takeSendable(frames);
         int from = 0;
-        while (from < passed.size()) {
+        while (from < sendable.size()) {
             int to = from;
             long bytes = 0;
             int valueBytes = 0;
-            while (to < passed.size() && (to == from || bytes + passed.get(to).bytes() <= BUFFER_BYTES)) {
-                Outgoing frame = passed.get(to);
+            while (to < sendable.size()
+                    && (to == from || bytes + sendable.get(to).bytes() <= BUFFER_BYTES)) {
+                Outgoing frame = sendable.get(to);
                 bytes += frame.bytes();
                 valueBytes += frame.priority() == FramePriority.VALUES ? frame.bytes() : 0;
                 to++;
             }
-            List<Outgoing> part = to - from == passed.size() ? passed : passed.subList(from, to);
+            List<Outgoing> part = to - from == sendable.size() ? sendable : sendable.subList(from, to);
             write(channel, part, (int) bytes, values, valueBytes);
             from = to;
         }
@@ -204,20 +206,20 @@ final class OutboundLink implements PeerConnector.Listener {
     /** Returns the frames that may be written immediately, and queues the others. Usually copies nothing. */
     private List<Outgoing> takeSendable(List<Outgoing> frames) {
         for (int i = 0; i < frames.size(); i++) {
-            if (!passes(frames.get(i))) {
-                List<Outgoing> passed = new ArrayList<>(frames.subList(0, i));
+            if (!admitOrQueue(frames.get(i))) {
+                List<Outgoing> sendable = new ArrayList<>(frames.subList(0, i));
                 for (Outgoing frame : frames.subList(i + 1, frames.size())) {
-                    if (passes(frame)) {
-                        passed.add(frame);
+                    if (admitOrQueue(frame)) {
+                        sendable.add(frame);
                     }
                 }
-                return passed;
+                return sendable;
             }
         }
         return frames;
     }
 
-    private boolean passes(Outgoing frame) {
+    private boolean admitOrQueue(Outgoing frame) {
         return switch (frame.priority()) {
             case URGENT -> true;
             case VALUES -> values.passOrQueue(frame);
@@ -248,8 +250,8 @@ final class OutboundLink implements PeerConnector.Listener {
         }
     }
 
-    /** @param laneBytes the part of {@code bytes} that counts against the queue's limit */
-    private void write(Channel channel, List<Outgoing> frames, int bytes, SendQueue sendQueue, int laneBytes) {
+    /** @param queueBytes the part of {@code bytes} that counts against the queue's limit */
+    private void write(Channel channel, List<Outgoing> frames, int bytes, SendQueue sendQueue, int queueBytes) {
         ByteBuf buffer;
         try {
             buffer = encode(frames, bytes);
@@ -262,7 +264,7 @@ final class OutboundLink implements PeerConnector.Listener {
                     peer,
                     failed);
             drop(frames);
-            onWriteDone(channel, sendQueue, laneBytes);
+            onWriteDone(channel, sendQueue, queueBytes);
             return;
         }
         int count = frames.size();
@@ -274,7 +276,7 @@ final class OutboundLink implements PeerConnector.Listener {
             } else {
                 drop(count, bytes);
             }
-            onWriteDone(channel, sendQueue, laneBytes);
+            onWriteDone(channel, sendQueue, queueBytes);
         });
     }
 
@@ -314,12 +316,12 @@ final class OutboundLink implements PeerConnector.Listener {
         PeerWatchdog watchdog = new PeerWatchdog(local, peer, channel, version);
         watchdog.start();
         frameVersion = version;
-        open = new Open(channel, frameBytesMax, version, ConnectionSecurity.of(channel), watchdog);
+        open = new OpenConnection(channel, frameBytesMax, version, ConnectionSecurity.of(channel), watchdog);
     }
 
     @Override
     public void onReceipt() {
-        Open connection = open;
+        OpenConnection connection = open;
         if (connection != null) {
             connection.watchdog().onReceipt();
         }

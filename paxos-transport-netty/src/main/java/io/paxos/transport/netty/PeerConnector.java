@@ -167,7 +167,10 @@ final class PeerConnector implements OutboundConnection.Owner {
         }
     }
 
-    /** Errors also count as failed attempts. Otherwise the state would remain CONNECTING indefinitely. */
+    /**
+     * Runs blocking work on the resolver's thread, and passes its result to {@code next} on the event loop. Even an
+     * {@link Error} counts as a failed attempt, so that the state cannot remain CONNECTING indefinitely.
+     */
     private <T> void runOffLoop(Callable<T> work, Consumer<T> next) {
         try {
             resolver.execute(() -> {

@@ -11,10 +11,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits at most one inbound connection per peer, and detects copied directories. Thread-safe.
+ * Admits at most one inbound connection per peer, and detects peers that run on a copied data directory. Thread-safe.
+ *
+ * <p>A connection begins with a hello that identifies its sender. A <em>member</em> is a node id with an
+ * <em>incarnation</em>, which identifies the data directory. <em>Boot</em> counts the starts from that directory, and
+ * <em>run</em> is a random number per process.
  *
  * <p>Cluster, node ids, group and frame versions must match. This class then compares the hello with the last admitted
- * one of that node. An admitted connection closes the previous one.
+ * one of that node. Admitting a connection closes the previous one.
  * <pre>
  * first hello of the node                admitted
  * same member, higher boot               admitted: a restart
@@ -24,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * another incarnation of the node        refused while the previous connection is alive
  * </pre>
  *
- * <p>A connection is alive if it is open and delivered bytes within {@code deadPeerMillis}. Without this limit, a stale
- * connection could keep out a member that lost power. The entries exist only in memory, so a restart forgets them.
+ * <p>A connection is alive if it is open and delivered bytes within {@code deadPeerMillis}. Without this limit, the
+ * half-open connection of a machine that lost power could keep out its replacement. The entries exist only in memory,
+ * so a restart forgets them.
  */
 final class PeerRegistry {
 
@@ -69,7 +74,7 @@ final class PeerRegistry {
     /** Admits the connection and returns null, or returns the reason for refusing it. */
     @Nullable
     Refusal admit(HandshakeInfo hello, AdmittedConnection newcomer) {
-        Refusal refusal = identify(hello);
+        Refusal refusal = refusalIfIncompatible(hello);
         if (refusal != null) {
             return refusal;
         }
@@ -77,7 +82,7 @@ final class PeerRegistry {
         Registration old;
         synchronized (registrations) {
             old = registrations.get(node);
-            refusal = old == null ? null : compare(hello, newcomer.remote(), old);
+            refusal = old == null ? null : refusalIfConflicting(hello, newcomer.remote(), old);
             if (refusal != null) {
                 return refusal;
             }
@@ -93,14 +98,14 @@ final class PeerRegistry {
     /**
      * Checks that a welcome comes from the wanted node and not from a copy. Returns null if it does.
      *
-     * @param at the remote address for messages
+     * @param remoteAddress the remote address for messages
      */
     @Nullable
-    Refusal verify(HandshakeInfo answer, NodeId wanted, String at) {
+    Refusal verify(HandshakeInfo answer, NodeId wanted, String remoteAddress) {
         if (!answer.self().node().equals(wanted) && answer.cluster().equals(self.cluster())) {
             return new Refusal(Reason.WRONG_NODE, "wanted " + wanted + ", but " + answer.self() + " answered");
         }
-        Refusal refusal = identify(answer);
+        Refusal refusal = refusalIfIncompatible(answer);
         if (refusal != null) {
             return refusal;
         }
@@ -109,7 +114,7 @@ final class PeerRegistry {
             if (known == null || !known.member().equals(answer.self())) {
                 return null;
             }
-            return copy(answer, at, known);
+            return refusalIfCopy(answer, remoteAddress, known);
         }
     }
 
@@ -133,7 +138,7 @@ final class PeerRegistry {
         }
     }
 
-    private @Nullable Refusal identify(HandshakeInfo theirs) {
+    private @Nullable Refusal refusalIfIncompatible(HandshakeInfo theirs) {
         if (!theirs.cluster().equals(self.cluster())) {
             return new Refusal(
                     Reason.OTHER_CLUSTER,
@@ -165,7 +170,7 @@ final class PeerRegistry {
         return null;
     }
 
-    private static @Nullable Refusal compare(HandshakeInfo hello, String from, Registration known) {
+    private static @Nullable Refusal refusalIfConflicting(HandshakeInfo hello, String from, Registration known) {
         if (!known.member().equals(hello.self())) {
             return known.isAlive()
                     ? new Refusal(
@@ -175,10 +180,10 @@ final class PeerRegistry {
                                     + hello.self().node())
                     : null;
         }
-        return copy(hello, from, known);
+        return refusalIfCopy(hello, from, known);
     }
 
-    private static @Nullable Refusal copy(HandshakeInfo theirs, String from, Registration known) {
+    private static @Nullable Refusal refusalIfCopy(HandshakeInfo theirs, String from, Registration known) {
         if (theirs.boot() < known.boot()) {
             return new Refusal(
                     Reason.OLD_BOOT,

@@ -65,9 +65,9 @@ public final class RespDecoder extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        boolean moved = true;
-        while (moved && in.isReadable()) {
-            moved = switch (state) {
+        boolean progressed = true;
+        while (progressed && in.isReadable()) {
+            progressed = switch (state) {
                 case START -> in.getByte(in.readerIndex()) == '*' ? readArrayLength(in, out) : readInline(in, out);
                 case BULK_LENGTH -> readBulkLength(in, out);
                 case BULK -> readBulk(in, out);
@@ -83,11 +83,11 @@ public final class RespDecoder extends ByteToMessageDecoder {
     private boolean readArrayLength(ByteBuf in, List<Object> out) {
         int end = findLineFeed(in, LENGTH_LINE_BYTES_MAX);
         if (end < 0) {
-            return lineIsUnfinished(in, out, LENGTH_LINE_BYTES_MAX, "too big mbulk count string");
+            return failIfLineTooLong(in, out, LENGTH_LINE_BYTES_MAX, "too big mbulk count string");
         }
         long count = readLength(in, end);
         if (count > RespLimits.ANNOUNCED_ARGUMENTS_MAX || count == Long.MIN_VALUE) {
-            return broken(out, "invalid multibulk length");
+            return failProtocol(out, "invalid multibulk length");
         }
         if (count <= 0) {
             return true; // Redis ignores such requests too
@@ -107,15 +107,15 @@ public final class RespDecoder extends ByteToMessageDecoder {
     private boolean readBulkLength(ByteBuf in, List<Object> out) {
         byte type = in.getByte(in.readerIndex());
         if (type != '$') {
-            return broken(out, "expected '$', got '" + printable(type) + "'");
+            return failProtocol(out, "expected '$', got '" + printable(type) + "'");
         }
         int end = findLineFeed(in, LENGTH_LINE_BYTES_MAX);
         if (end < 0) {
-            return lineIsUnfinished(in, out, LENGTH_LINE_BYTES_MAX, "too big bulk count string");
+            return failIfLineTooLong(in, out, LENGTH_LINE_BYTES_MAX, "too big bulk count string");
         }
         long length = readLength(in, end);
         if (length < 0 || length > RespLimits.ANNOUNCED_BYTES_MAX) {
-            return broken(out, "invalid bulk length");
+            return failProtocol(out, "invalid bulk length");
         }
         bulkLength = (int) length;
         if (bulkLength > limits.argumentBytesMax()) {
@@ -151,7 +151,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
 
     private boolean endBulk(ByteBuf in, List<Object> out) {
         if (in.readByte() != '\r' || in.readByte() != '\n') {
-            return broken(out, "expected CRLF after a bulk string");
+            return failProtocol(out, "expected CRLF after a bulk string");
         }
         nameIsNext = false;
         argumentsMissing--;
@@ -169,7 +169,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
     private boolean readInline(ByteBuf in, List<Object> out) {
         int end = findLineFeed(in, limits.inlineBytesMax());
         if (end < 0) {
-            return lineIsUnfinished(in, out, limits.inlineBytesMax(), "too big inline request");
+            return failIfLineTooLong(in, out, limits.inlineBytesMax(), "too big inline request");
         }
         int length = end - in.readerIndex();
         boolean carriageReturn = length > 0 && in.getByte(end - 1) == '\r';
@@ -181,7 +181,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
         try {
             words = InlineCommand.split(line);
         } catch (InlineCommand.UnbalancedQuotesException e) {
-            return broken(out, "unbalanced quotes in request");
+            return failProtocol(out, "unbalanced quotes in request");
         }
         if (words.size() > limits.argumentsMax()) {
             out.add(refused(
@@ -202,8 +202,8 @@ public final class RespDecoder extends ByteToMessageDecoder {
         return end;
     }
 
-    private boolean lineIsUnfinished(ByteBuf in, List<Object> out, int max, String problem) {
-        return in.readableBytes() >= max + 2 && broken(out, problem);
+    private boolean failIfLineTooLong(ByteBuf in, List<Object> out, int max, String problem) {
+        return in.readableBytes() >= max + 2 && failProtocol(out, problem);
     }
 
     /** Reads a type byte, a decimal number, CR and LF. Returns {@code Long.MIN_VALUE} if the line is malformed. */
@@ -230,7 +230,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
         return new RespRequest.Refused(error, new String(command, StandardCharsets.ISO_8859_1));
     }
 
-    private boolean broken(List<Object> out, String problem) {
+    private boolean failProtocol(List<Object> out, String problem) {
         state = State.BROKEN;
         arguments = new ArrayList<>();
         out.add(new RespRequest.Broken("ERR Protocol error: " + problem));

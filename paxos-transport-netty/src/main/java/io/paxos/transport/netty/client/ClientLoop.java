@@ -64,7 +64,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     // Shared with other threads.
     private final Queue<Object> submitted = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean woken = new AtomicBoolean();
+    private final AtomicBoolean wakeUpPending = new AtomicBoolean();
     private volatile Optional<NodeId> leader = Optional.empty();
     private volatile boolean ended;
 
@@ -74,9 +74,9 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     private final NodeSelector selector;
     private final List<NodeConnection> links = new ArrayList<>();
     private final SessionRouter router;
-    private final List<List<ReadRequest>> readsOut = new ArrayList<>();
+    private final List<List<ReadRequest>> unsentReads = new ArrayList<>();
     private final List<ReadyWaiter> readyWaiters = new ArrayList<>();
-    private long closeByMillis = Long.MAX_VALUE;
+    private long closeDeadlineMillis = Long.MAX_VALUE;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     ClientLoop(ClientSettings settings) {
@@ -110,7 +110,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     private void addLink(Address address) {
         links.add(new NodeConnection(links.size(), address, settings, loop, resolver, handshakes, this));
-        readsOut.add(new ArrayList<>());
+        unsentReads.add(new ArrayList<>());
         selector.add();
         reads.addNode();
     }
@@ -125,7 +125,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     /** Queues a {@link PendingCommand}, {@link OutcomeQuery}, {@link PendingRead} or {@link ReadyWaiter}. */
     void submit(Object request) {
         submitted.add(request);
-        if (woken.compareAndSet(false, true)) {
+        if (wakeUpPending.compareAndSet(false, true)) {
             wake();
         }
         if (ended) {
@@ -182,7 +182,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
             loop.execute(() -> {
                 drain();
                 session.close();
-                closeByMillis = Math.min(closeByMillis, settings.nowMillis() + timeout.toMillis());
+                closeDeadlineMillis = Math.min(closeDeadlineMillis, settings.nowMillis() + timeout.toMillis());
                 runIteration();
             });
         } catch (RejectedExecutionException closing) {
@@ -206,7 +206,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     // ---- the event loop ---------------------------------------------------------------------------------------------
 
     private void drain() {
-        woken.set(false);
+        wakeUpPending.set(false);
         if (ended) {
             return;
         }
@@ -262,7 +262,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
             links.get(i).flush();
         }
         completer.flush();
-        if (closeByMillis != Long.MAX_VALUE && (session.isClosed() || now >= closeByMillis)) {
+        if (closeDeadlineMillis != Long.MAX_VALUE && (session.isClosed() || now >= closeDeadlineMillis)) {
             end();
         }
     }
@@ -290,11 +290,11 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     }
 
     private void packReads(int link) {
-        List<ReadRequest> all = readsOut.get(link);
+        List<ReadRequest> all = unsentReads.get(link);
         if (all.isEmpty()) {
             return;
         }
-        readsOut.set(link, new ArrayList<>());
+        unsentReads.set(link, new ArrayList<>());
         FramePacker.reads(all, links.get(link).limits().frameBytesMax(), links.get(link)::send);
     }
 
@@ -311,7 +311,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     public void onClosed(int link) {
         selector.closed(link);
         reads.closed(link, settings.nowMillis());
-        readsOut.get(link).clear();
+        unsentReads.get(link).clear();
         router.onClosed(link);
         updateLeader();
     }
@@ -334,7 +334,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     public void onReadComplete() {
         // Complete the futures first. Requests from inline callbacks are then sent in this iteration, without a
         // wake-up.
-        woken.set(true);
+        wakeUpPending.set(true);
         completer.flush();
         drain();
         runIteration();
@@ -365,7 +365,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     @Override
     public void send(int node, ReadRequest read) {
-        readsOut.get(node).add(read);
+        unsentReads.get(node).add(read);
     }
 
     @Override

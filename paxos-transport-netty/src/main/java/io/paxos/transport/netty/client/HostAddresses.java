@@ -20,7 +20,10 @@ final class HostAddresses {
         InetAddress[] resolve(String host) throws UnknownHostException;
     }
 
-    /** The addresses tried in this round. An index would skip some, because name servers rotate their answers. */
+    /**
+     * The addresses tried in this round. A position in the list would not work, because name servers return the
+     * addresses in changing order.
+     */
     private final Set<InetAddress> tried = new HashSet<>();
 
     private final Map<InetAddress, String> failures = new LinkedHashMap<>();

@@ -62,12 +62,12 @@ final class InFlightReads {
     }
 
     /** Removes the matching reads, and passes each one to the consumer. */
-    void removeIf(Predicate<PendingRead> which, Consumer<PendingRead> to) {
+    void removeIf(Predicate<PendingRead> filter, Consumer<PendingRead> consumer) {
         for (int index = 0; index < used; index++) {
             PendingRead read = reads[index];
-            if (read != null && which.test(read)) {
+            if (read != null && filter.test(read)) {
                 removeAt(index);
-                to.accept(read);
+                consumer.accept(read);
             }
         }
     }

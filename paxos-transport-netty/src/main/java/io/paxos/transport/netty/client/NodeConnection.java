@@ -83,7 +83,7 @@ final class NodeConnection {
     private final HandshakeExecutor handshakes;
     private final HostAddresses hostAddresses = new HostAddresses();
     private final Owner owner;
-    private final ReconnectBackoff pause;
+    private final ReconnectBackoff backoff;
     private final OutgoingFrames frames = new OutgoingFrames();
 
     private State state = State.WAITING;
@@ -91,7 +91,7 @@ final class NodeConnection {
     private NodeId node = NodeId.NONE;
     private NodeLimits limits = NodeLimits.NONE;
 
-    /** Why the session has left this connection, or null if it has not. */
+    /** Why the client moved its session away from this node, or null if it has not. */
     private @Nullable String leaveReason;
 
     private long nextAttemptMillis = Long.MIN_VALUE;
@@ -116,7 +116,7 @@ final class NodeConnection {
         this.resolver = resolver;
         this.handshakes = handshakes;
         this.owner = owner;
-        this.pause = settings.reconnectPause();
+        this.backoff = settings.reconnectPause();
     }
 
     Address address() {
@@ -279,7 +279,7 @@ final class NodeConnection {
         state = State.WAITING;
         leaveReason = null;
         hostAddresses.onFailure(why);
-        nextAttemptMillis = nowMillis + (hostAddresses.hasUntried() ? 0 : pause.nextMillis());
+        nextAttemptMillis = nowMillis + (hostAddresses.hasUntried() ? 0 : backoff.nextMillis());
         frames.clear();
         Channel old = channel;
         channel = null;
@@ -369,7 +369,7 @@ final class NodeConnection {
                         welcome.readsMax(),
                         welcome.commandBytesMax(),
                         welcome.frameBytesMax());
-                pause.reset();
+                backoff.reset();
                 outageLogged = false;
                 LOG.debug("{}: {} is {}", settings.name(), address, welcome.node());
                 owner.onOpened(index, welcome);

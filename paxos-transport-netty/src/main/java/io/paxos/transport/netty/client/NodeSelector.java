@@ -22,8 +22,8 @@ final class NodeSelector {
         private NodeId node = NodeId.NONE;
         private NodeId leader = NodeId.NONE;
 
-        /** The order of this node's last claim to lead. The latest claim wins. */
-        private long leadsSince;
+        /** The serial number of this node's last claim to be leader. If several nodes claim it, the highest wins. */
+        private long claimNumber;
 
         private long avoidedUntilMillis = Long.MIN_VALUE;
 
@@ -73,9 +73,9 @@ final class NodeSelector {
     /** Records the leader that a node reports. A node that becomes leader is no longer avoided. */
     void onLeaderReported(int index, NodeId leader) {
         Candidate candidate = candidates.get(index);
-        boolean led = candidate.leads();
+        boolean wasLeader = candidate.leads();
         updateLeader(candidate, leader);
-        if (candidate.leads() && !led) {
+        if (candidate.leads() && !wasLeader) {
             candidate.avoidedUntilMillis = Long.MIN_VALUE;
         }
     }
@@ -83,7 +83,7 @@ final class NodeSelector {
     private void updateLeader(Candidate candidate, NodeId leader) {
         candidate.leader = leader;
         if (candidate.leads()) {
-            candidate.leadsSince = ++claims;
+            candidate.claimNumber = ++claims;
         }
     }
 
@@ -106,7 +106,7 @@ final class NodeSelector {
     int leader() {
         int best = NONE;
         for (int i = 0; i < candidates.size(); i++) {
-            boolean later = best == NONE || candidates.get(i).leadsSince > candidates.get(best).leadsSince;
+            boolean later = best == NONE || candidates.get(i).claimNumber > candidates.get(best).claimNumber;
             best = candidates.get(i).leads() && later ? i : best;
         }
         return best;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingRead implements Runnable {
     private static final Optional<Duration> ZERO_AGE = Optional.of(Duration.ZERO);
 
-    /** The last answer of a read that no node has answered. */
+    /** The placeholder that {@link #lastAnswer()} returns until a node has answered. */
     static final ReadAnswer UNANSWERED = new ReadAnswer(
             0, ReadStatus.NO_LEADER, 0, -1, "no node answered in time".getBytes(StandardCharsets.US_ASCII));
 

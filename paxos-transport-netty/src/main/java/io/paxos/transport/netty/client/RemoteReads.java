@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Sends reads to nodes, and retries them at other nodes. A read has no effect, so only the budget limits its retries.
+ * Sends reads to nodes, and retries them at other nodes. A read has no effect, so it is always safe to repeat.
  *
  * <p>Reads that the leader must confirm go to the leader. Another node would have to ask the leader, which costs the
  * leader as much as answering. Other reads go to the node with the fewest reads in flight. They go in groups, because a
@@ -43,7 +43,7 @@ final class RemoteReads {
     private static final class Node {
         private int readsMax;
         private int queryBytesMax;
-        private int open;
+        private int readsInFlight;
     }
 
     private final Port port;
@@ -55,7 +55,7 @@ final class RemoteReads {
     private final InFlightReads inFlight = new InFlightReads();
 
     private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
-    private int leading = NONE;
+    private int leaderIndex = NONE;
     private int lastChosen;
 
     /** The longest query that any node accepts, in bytes. It is 0 until the first node has connected. */
@@ -97,7 +97,7 @@ final class RemoteReads {
 
     /** Sets the index of the leader, or {@link NodeSelector#NONE}. */
     void leader(int node) {
-        leading = node;
+        leaderIndex = node;
     }
 
     /** Moves the reads of a disconnected node to other nodes. */
@@ -112,7 +112,7 @@ final class RemoteReads {
         if (read == null) {
             return;
         }
-        nodes.get(read.node()).open--;
+        nodes.get(read.node()).readsInFlight--;
         ReadRefusal refusal = answer.status().refusal();
         boolean retryable = refusal != null && refusal != ReadRefusal.THREW && refusal != ReadRefusal.TOO_LARGE;
         if (retryable && nowMillis < read.deadlineMillis()) {
@@ -138,7 +138,7 @@ final class RemoteReads {
                 waiting.add(read);
                 continue;
             }
-            nodes.get(node).open++;
+            nodes.get(node).readsInFlight++;
             long id = inFlight.add(read);
             read.sent(node, nowMillis);
             int timeoutMillis = (int) Math.max(1, Math.min(Integer.MAX_VALUE, read.deadlineMillis() - nowMillis));
@@ -157,10 +157,10 @@ final class RemoteReads {
 
     private int choose(PendingRead read) {
         if (isConfirmedByLeader(read.level().kind())
-                && leading != NONE
-                && nodes.get(leading).open < AT_LEADER_MAX
-                && isCandidate(leading, read)) {
-            return leading;
+                && leaderIndex != NONE
+                && nodes.get(leaderIndex).readsInFlight < AT_LEADER_MAX
+                && isCandidate(leaderIndex, read)) {
+            return leaderIndex;
         }
         if (groupLeft > 0 && isCandidate(lastChosen, read)) {
             groupLeft--;
@@ -169,7 +169,8 @@ final class RemoteReads {
         int best = NONE;
         for (int i = 1; i <= nodes.size(); i++) {
             int node = (lastChosen + i) % nodes.size();
-            if (isCandidate(node, read) && (best == NONE || nodes.get(node).open < nodes.get(best).open)) {
+            if (isCandidate(node, read)
+                    && (best == NONE || nodes.get(node).readsInFlight < nodes.get(best).readsInFlight)) {
                 best = node;
             }
         }
@@ -196,8 +197,10 @@ final class RemoteReads {
         if (node == NONE) {
             return NONE;
         }
-        Node at = nodes.get(node);
-        return at.open < at.readsMax && read.query().length <= at.queryBytesMax ? node : NONE;
+        Node candidate = nodes.get(node);
+        return candidate.readsInFlight < candidate.readsMax && read.query().length <= candidate.queryBytesMax
+                ? node
+                : NONE;
     }
 
     /** Checks timeouts and deadlines. */
@@ -218,9 +221,9 @@ final class RemoteReads {
     }
 
     /** Queues the matching reads in flight for another attempt. */
-    private void requeue(Predicate<PendingRead> which, long nowMillis) {
-        inFlight.removeIf(which, read -> {
-            nodes.get(read.node()).open--;
+    private void requeue(Predicate<PendingRead> filter, long nowMillis) {
+        inFlight.removeIf(filter, read -> {
+            nodes.get(read.node()).readsInFlight--;
             read.failed(null, nowMillis);
             waiting.add(read);
         });

@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects the {@link ClientSession} to its home node, and moves it when that node changes. Runs on the event loop. */
+/**
+ * Routes the messages of the {@link ClientSession} to and from its <em>home</em>: the node through which it currently
+ * submits commands. Moves the session when {@link NodeSelector} chooses another node. Runs on the event loop.
+ */
 final class SessionRouter implements ClientSession.Port {
     private static final Logger LOG = LoggerFactory.getLogger(SessionRouter.class);
 
@@ -25,7 +28,7 @@ final class SessionRouter implements ClientSession.Port {
     private final List<NodeConnection> links;
     private final NodeSelector selector;
     private final ClientSession session;
-    private List<Command> unpacked = new ArrayList<>();
+    private List<Command> unsentCommands = new ArrayList<>();
 
     /** The index of the home in {@link #links}. */
     private int home = NONE;
@@ -48,7 +51,7 @@ final class SessionRouter implements ClientSession.Port {
         return session;
     }
 
-    /** Selects the home, and passes the commands that are due to its connection. */
+    /** Selects the home node, and queues the commands that are ready to send on its connection. */
     void flush(long nowMillis) {
         int next = selector.choose(home, nowMillis);
         if (next != home) {
@@ -65,9 +68,9 @@ final class SessionRouter implements ClientSession.Port {
     }
 
     private void packCommands() {
-        if (!unpacked.isEmpty()) {
-            List<Command> commands = unpacked;
-            unpacked = new ArrayList<>(commands.size());
+        if (!unsentCommands.isEmpty()) {
+            List<Command> commands = unsentCommands;
+            unsentCommands = new ArrayList<>(commands.size());
             FramePacker.commands(commands, links.get(home).limits().frameBytesMax(), links.get(home)::send);
         }
     }
@@ -82,7 +85,7 @@ final class SessionRouter implements ClientSession.Port {
     void onClosed(int link) {
         if (link == home) {
             session.onHomeLost();
-            unpacked.clear();
+            unsentCommands.clear();
             home = NONE;
         }
     }
@@ -134,7 +137,7 @@ final class SessionRouter implements ClientSession.Port {
 
     @Override
     public void send(Command command) {
-        unpacked.add(command);
+        unsentCommands.add(command);
     }
 
     @Override

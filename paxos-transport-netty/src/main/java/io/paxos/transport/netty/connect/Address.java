@@ -83,7 +83,10 @@ public record Address(String host, int port) {
                 : Arrays.stream(candidates).filter(Address::isLocal).findFirst().orElse(candidates[0]);
     }
 
-    /** Tries port 0, because a port in use must be an error and not a reason to choose another address. */
+    /**
+     * Returns whether the address belongs to this machine. It binds port 0 instead of the configured port, so that a
+     * port in use does not make the caller choose another address.
+     */
     private static boolean isLocal(InetAddress candidate) {
         try (Socket socket = new Socket()) {
             socket.bind(new InetSocketAddress(candidate, 0));

@@ -35,7 +35,7 @@ public final class Connector {
                 try {
                     loop.execute(() -> failed.accept(why));
                 } catch (RejectedExecutionException shutDown) {
-                    // The caller ended with its event loop.
+                    // The event loop has shut down, so no caller waits for the failure.
                 }
             }
         });

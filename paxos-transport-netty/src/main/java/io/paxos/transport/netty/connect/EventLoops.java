@@ -67,11 +67,11 @@ public final class EventLoops {
         EventLoop loop = closed.eventLoop();
         if (!loop.isShuttingDown() && !loop.inEventLoop()) {
             try {
-                Future<Future<?>> asked = loop.submit(() -> loop.isShuttingDown()
+                Future<Future<?>> scheduling = loop.submit(() -> loop.isShuttingDown()
                         ? loop.newSucceededFuture(null)
                         : loop.schedule(() -> {}, 1, TimeUnit.MILLISECONDS));
-                if (asked.awaitUninterruptibly(secondsMax, TimeUnit.SECONDS) && asked.isSuccess()) {
-                    asked.getNow().awaitUninterruptibly(secondsMax, TimeUnit.SECONDS);
+                if (scheduling.awaitUninterruptibly(secondsMax, TimeUnit.SECONDS) && scheduling.isSuccess()) {
+                    scheduling.getNow().awaitUninterruptibly(secondsMax, TimeUnit.SECONDS);
                 }
             } catch (RejectedExecutionException shutDown) {
                 LOG.debug("the event loop of {} was shut down meanwhile, and its port is free", closed);
@@ -87,16 +87,16 @@ public final class EventLoops {
      */
     public static boolean awaitClosed(Iterable<Channel> channels, long secondsMax) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);
-        boolean all = true;
+        boolean allClosed = true;
         for (Channel channel : channels) {
             EventLoop loop = channel.eventLoop();
             if (!loop.inEventLoop() && !loop.isTerminated()) {
                 long left = Math.max(0, deadline - System.nanoTime());
                 channel.closeFuture().awaitUninterruptibly(left, TimeUnit.NANOSECONDS);
             }
-            all &= channel.closeFuture().isDone();
+            allClosed &= channel.closeFuture().isDone();
         }
-        return all;
+        return allClosed;
     }
 
     /**

@@ -11,7 +11,7 @@ public final class ForeignProtocol {
     /** Maximum number of received bytes in a log line. */
     public static final int SHOWN_BYTES_MAX = 16;
 
-    private static final List<Map.Entry<String, String>> BEGINNINGS = List.of(
+    private static final List<Map.Entry<String, String>> PROTOCOL_BY_PREFIX = List.of(
             Map.entry("SSH-", "SSH"),
             Map.entry("GET ", "HTTP"),
             Map.entry("POST", "HTTP"),
@@ -38,22 +38,22 @@ public final class ForeignProtocol {
     /** Names the likely protocol and shows the first received bytes. */
     public static String describe(byte[] first) {
         String text = new String(first, StandardCharsets.ISO_8859_1);
-        for (Map.Entry<String, String> beginning : BEGINNINGS) {
-            if (text.startsWith(beginning.getKey())) {
-                return "it looks like " + beginning.getValue() + ": " + shown(first);
+        for (Map.Entry<String, String> prefix : PROTOCOL_BY_PREFIX) {
+            if (text.startsWith(prefix.getKey())) {
+                return "it looks like " + prefix.getValue() + ": " + formatBytes(first);
             }
         }
         if (first.length >= 2 && first[0] == TLS_HANDSHAKE && first[1] == TLS_MAJOR) {
-            return "it looks like TLS: " + shown(first);
+            return "it looks like TLS: " + formatBytes(first);
         }
         if (first.length >= 2 && first[0] == '*' && first[1] >= '0' && first[1] <= '9') {
-            return "it looks like a Redis client: " + shown(first);
+            return "it looks like a Redis client: " + formatBytes(first);
         }
-        return "it uses an unknown protocol: " + shown(first);
+        return "it uses an unknown protocol: " + formatBytes(first);
     }
 
     /** Formats printable bytes as text, and others in hexadecimal. */
-    private static String shown(byte[] first) {
+    private static String formatBytes(byte[] first) {
         StringBuilder text = new StringBuilder("'");
         StringBuilder digits = new StringBuilder("bytes");
         boolean printable = true;

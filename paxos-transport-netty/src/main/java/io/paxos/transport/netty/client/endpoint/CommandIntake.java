@@ -71,9 +71,9 @@ final class CommandIntake {
 
     /** Returns the pause before the next offer, and doubles the following one up to a limit. */
     int nextPauseMillis() {
-        int now = pauseMillis;
+        int current = pauseMillis;
         pauseMillis = Math.min(2 * pauseMillis, EndpointLimits.RETRY_MILLIS_MAX);
-        return now;
+        return current;
     }
 
     /** Ends the pause. */

@@ -286,8 +286,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             if (intake.isFull()) {
                 submitBatch();
             }
-        } else if (message instanceof ClientMessage.Reads asked) {
-            reads.submit(asked.reads());
+        } else if (message instanceof ClientMessage.Reads request) {
+            reads.submit(request.reads());
         } else if (message instanceof ClientMessage.Ping ping) {
             frames.add(new ClientMessage.Pong(ping.nonce(), endpoint.gateway().agreedTimeMillis()));
         } else if (message instanceof ClientMessage.Attach attach) {
@@ -329,10 +329,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             if (!intake.offer(sessions)) {
                 retryLater();
             }
-        } catch (IllegalArgumentException impossible) {
+        } catch (IllegalArgumentException invalid) {
             ChannelHandlerContext ctx = context;
             if (ctx != null) {
-                onViolation(ctx, "a command that the node cannot accept: " + FailureText.of(impossible));
+                onViolation(ctx, "a command that the node cannot accept: " + FailureText.of(invalid));
             }
         }
     }
@@ -356,7 +356,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         frames.flush(ctx.channel());
     }
 
-    /** A client at exactly its limits is still read. It must be able to resend lost commands, and to send pings. */
+    /**
+     * Returns whether to continue reading from the socket. Reading stops only above the limits, because a client that
+     * is exactly at them must still be able to resend commands and to ping.
+     */
     private boolean mayRead() {
         Channel current = channel;
         return !intake.isRefused()
@@ -385,7 +388,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         }
     }
 
-    /** Sends pongs while the node is overloaded. Pings are not read then, and the client would assume a dead node. */
+    /**
+     * Sends unsolicited pongs while the node is overloaded. The endpoint reads no pings during that time, so the client
+     * would otherwise consider the node dead.
+     */
     private void scheduleBusyPong(ChannelHandlerContext ctx) {
         if (!busyPongScheduled) {
             busyPongScheduled = true;

@@ -22,7 +22,7 @@ public record EndpointLimits(
     /** The endpoint closes a connection whose client has unread answers, and reads nothing for this long. */
     static final int STALL_SECONDS_MAX = 60;
 
-    /** How often the endpoint checks all connections for that. */
+    /** How often the endpoint checks for clients that have stopped reading. */
     public static final int STALL_CHECK_SECONDS = 10;
 
     /** The first pause before commands are offered again to an overloaded node. */
@@ -48,7 +48,10 @@ public record EndpointLimits(
         SettingRange.require("ioThreads", ioThreads, 1, 64);
     }
 
-    /** Returns how many connections may wait for their hello. After an outage, all clients connect at once. */
+    /**
+     * Returns the maximum number of connections that have not sent their first message yet. It is high, because all
+     * clients reconnect at once after an outage.
+     */
     int unidentifiedMax() {
         return Math.max(256, Math.min(connectionsMax, 4_096));
     }

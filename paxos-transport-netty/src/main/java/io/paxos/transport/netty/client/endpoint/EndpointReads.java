@@ -23,8 +23,11 @@ final class EndpointReads {
     /** Maximum number of reads in a group. The node applies no slot while it serves a group. */
     private static final int GROUP_MAX = 256;
 
-    /** Maximum difference from the first timeout of a group. The group uses the longest timeout. */
-    private static final int GROUP_MILLIS = 10;
+    /**
+     * A read joins a group only if its timeout differs from that of the group's first read by at most this value. The
+     * group uses the longest timeout.
+     */
+    private static final int TIMEOUT_DIFFERENCE_MILLIS_MAX = 10;
 
     /**
      * The result of a group.
@@ -106,7 +109,7 @@ final class EndpointReads {
 
     private static boolean isSimilar(ReadRequest one, ReadRequest other) {
         return one.level().equals(other.level())
-                && Math.abs((long) one.timeoutMillis() - other.timeoutMillis()) <= GROUP_MILLIS;
+                && Math.abs((long) one.timeoutMillis() - other.timeoutMillis()) <= TIMEOUT_DIFFERENCE_MILLIS_MAX;
     }
 
     private void forward(List<ReadRequest> group, int timeoutMillis) {
@@ -117,10 +120,10 @@ final class EndpointReads {
         try {
             int millis = Math.min(timeoutMillis, EndpointLimits.READ_MILLIS_MAX);
             gateway.read(group.get(0).level(), queries, millis, new GroupReceiver(group));
-        } catch (RuntimeException impossible) {
+        } catch (RuntimeException failure) {
             List<ReadAnswer> answers = new ArrayList<>(group.size());
             for (ReadRequest read : group) {
-                answers.add(refusal(read, ReadRefusal.THREW, String.valueOf(impossible)));
+                answers.add(refusal(read, ReadRefusal.THREW, String.valueOf(failure)));
             }
             listener.accept(new GroupResult(answers, List.of()));
         }
@@ -136,7 +139,10 @@ final class EndpointReads {
         private final List<ReadAnswer> answers;
         private final List<ReadRequest> skipped = new ArrayList<>();
 
-        /** Distinguishes skipped reads from an overloaded node, which refuses the whole group. */
+        /**
+         * Whether a read of the group was answered. If so, {@code OVERLOADED} means that the node skipped a read.
+         * Otherwise it means that the node refused the whole group.
+         */
         private boolean hasAnswer;
 
         GroupReceiver(List<ReadRequest> group) {

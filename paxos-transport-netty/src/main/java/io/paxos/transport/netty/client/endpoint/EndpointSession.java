@@ -11,8 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attachment of a session. It forwards the node's reports to the connection, and counts the commands in flight. The
- * node's threads call the methods of {@link SessionReceiver}. The event loop calls all others.
+ * One <em>attachment</em>: a connection's subscription to the results of a client session. It forwards the node's
+ * reports to the connection, and counts the commands in flight. The node's threads call the methods of
+ * {@link SessionReceiver}. The event loop calls all others.
  */
 final class EndpointSession implements SessionReceiver {
 
@@ -54,7 +55,10 @@ final class EndpointSession implements SessionReceiver {
     /** The next sequence that the log expects, as far as it has been reported to the client. */
     private long due;
 
-    /** A rejection for a client of protocol version 1 that waits for the results of earlier commands. */
+    /**
+     * A rejection that is held back until all earlier commands have their results. Only clients of protocol version 1
+     * need this.
+     */
     private ClientMessage.@Nullable Rejected deferredRejection;
 
     EndpointSession(SessionId id, EndpointConnection connection) {
@@ -98,14 +102,14 @@ final class EndpointSession implements SessionReceiver {
     /**
      * Counts a command as in flight, unless it is a resend.
      *
-     * @param begins whether the command begins a new run
+     * @param beginsRun whether the command begins a new run
      */
-    void sent(long sequence, int bytes, boolean begins, Load load) {
+    void sent(long sequence, int bytes, boolean beginsRun, Load load) {
         if (sequence <= lastSent) {
             return;
         }
         lastSent = sequence;
-        Run run = begins ? null : inFlight.peekLast();
+        Run run = beginsRun ? null : inFlight.peekLast();
         if (run == null) {
             run = new Run();
             inFlight.add(run);

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions that are attached through one connection. Runs on the event loop. */
+/**
+ * The client sessions that are <em>attached</em> through one connection, which means that the connection carries their
+ * commands and results. Runs on the event loop.
+ */
 final class EndpointSessions {
     private final EndpointContext endpoint;
     private final EndpointConnection connection;

@@ -42,12 +42,12 @@ final class ResponsePacker {
     void results(SessionId session, List<SessionResult> results) {
         List<SessionResult> fitting = new ArrayList<>(results.size());
         for (SessionResult result : results) {
-            fitting.add(fitting(result));
+            fitting.add(replaceIfTooLarge(result));
         }
         FramePacker.results(session, fitting, frameBytesMax, frames::add);
     }
 
-    private SessionResult fitting(SessionResult result) {
+    private SessionResult replaceIfTooLarge(SessionResult result) {
         return ClientFields.RESULT_BYTES + (long) result.result().length <= bodyBytesMax
                 ? result
                 : new SessionResult(result.sequence(), SessionResult.Status.RESULT_GONE, result.position(), NOTHING);
@@ -60,7 +60,7 @@ final class ResponsePacker {
     }
 
     void read(ReadAnswer answer) {
-        ReadAnswer fitting = fitting(answer);
+        ReadAnswer fitting = replaceIfTooLarge(answer);
         long length = ClientFields.ANSWER_BYTES + (long) fitting.bytes().length;
         if (readBytes + length > bodyBytesMax) {
             finish();
@@ -69,7 +69,7 @@ final class ResponsePacker {
         readBytes += length;
     }
 
-    private ReadAnswer fitting(ReadAnswer answer) {
+    private ReadAnswer replaceIfTooLarge(ReadAnswer answer) {
         if (ClientFields.ANSWER_BYTES + (long) answer.bytes().length <= bodyBytesMax) {
             return answer;
         }

@@ -15,7 +15,8 @@ final class StallDetector {
 
     /** Records one periodic check, and returns whether the client has reached the time limit. */
     boolean check(Channel channel, OutgoingFrames frames) {
-        // A slow client can need more than the time limit for one large buffer, so a part of it counts too.
+        // A partly sent buffer also counts as progress, because a slow client may need longer than the time limit for
+        // one large buffer.
         ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
         long progress = frames.bytesSent() + (unsent == null ? 0 : unsent.currentProgress());
         boolean stalled = frames.unsentBytes() > 0 && progress == lastProgress;

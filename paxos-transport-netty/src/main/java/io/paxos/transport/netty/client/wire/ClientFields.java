@@ -80,10 +80,10 @@ public final class ClientFields {
             }
             return length;
         }
-        return shortLength(message);
+        return controlMessageLength(message);
     }
 
-    private static long shortLength(ClientMessage message) {
+    private static long controlMessageLength(ClientMessage message) {
         if (message instanceof ClientMessage.Hello hello) {
             return 2 + 2 + 4 + textLength(hello.cluster()) + textLength(hello.name());
         }
@@ -158,11 +158,11 @@ public final class ClientFields {
                 out.putInt(answer.bytes().length).put(answer.bytes());
             }
         } else {
-            writeShort(message, out);
+            writeControlMessage(message, out);
         }
     }
 
-    private static void writeShort(ClientMessage message, ByteBuffer out) {
+    private static void writeControlMessage(ClientMessage message, ByteBuffer out) {
         if (message instanceof ClientMessage.Hello hello) {
             out.putShort((short) hello.versionMin()).putShort((short) hello.versionMax());
             out.putInt(hello.frameBytesMax());
@@ -186,11 +186,11 @@ public final class ClientFields {
         } else if (message instanceof ClientMessage.Pong pong) {
             out.putLong(pong.nonce()).putLong(pong.agreedTimeMillis());
         } else {
-            writeOfSession(message, out);
+            writeSessionMessage(message, out);
         }
     }
 
-    private static void writeOfSession(ClientMessage message, ByteBuffer out) {
+    private static void writeSessionMessage(ClientMessage message, ByteBuffer out) {
         if (message instanceof ClientMessage.Attach attach) {
             write(attach.session(), out);
             out.putLong(attach.boot());

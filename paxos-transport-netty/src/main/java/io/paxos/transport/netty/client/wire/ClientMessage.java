@@ -40,7 +40,7 @@ public sealed interface ClientMessage {
      * @param bytesMax maximum sum of their payload bytes
      * @param readsMax maximum number of reads in flight
      * @param commandBytesMax maximum payload of one command
-     * @param agreedTimeMillis the agreed time of the node's last applied slot
+     * @param agreedTimeMillis the log's replicated clock at the node's last applied slot
      * @param leader the leader that the node knows
      */
     record Welcome(
@@ -63,14 +63,14 @@ public sealed interface ClientMessage {
      */
     record Refusal(Reason reason, String text) implements ClientMessage {}
 
-    /** Subscribes to the results of a session. */
+    /** Subscribes this connection to the results of a session. The subscription is called an attachment. */
     record Attach(SessionId session, long boot) implements ClientMessage {}
 
     /**
      * Confirms an attachment. The stored {@link Results} of the session precede it.
      *
      * @param due the next sequence that this node expects; 1 if the session is not open there
-     * @param agreedTimeMillis the agreed time of the node's last applied slot
+     * @param agreedTimeMillis the log's replicated clock at the node's last applied slot
      */
     record Attached(SessionId session, long due, long agreedTimeMillis) implements ClientMessage {}
 
@@ -83,10 +83,15 @@ public sealed interface ClientMessage {
     /** Results of an attached session, in log order. */
     record Results(SessionId session, List<SessionResult> results) implements ClientMessage {}
 
-    /** The log skipped commands, because {@code due} was missing. The client resends from there. */
+    /**
+     * Commands were not applied, because the earlier sequence {@code due} is missing. The client resends from there.
+     */
     record Gap(SessionId session, long due) implements ClientMessage {}
 
-    /** No leader accepted these copies of the commands. The client may resend them to any node. */
+    /**
+     * No leader accepted this attempt to submit the commands from sequence {@code first} on. The client may resend them
+     * to any node.
+     */
     record Refused(SessionId session, long first, SessionReceiver.Refusal why) implements ClientMessage {}
 
     /** The node has ended the attachment. */
