@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.build.Effort;
+import java.io.PrintStream;
 
 /** Prints the fingerprints of some seeds, for a test that compares them with those of its own JVM. */
 final class SimulationFingerprints {
@@ -26,6 +27,9 @@ final class SimulationFingerprints {
     }
 
     public static void main(String[] arguments) {
-        System.out.print(of(SEEDS));
+        PrintStream result = System.out;
+        // Simulated nodes log their disk faults to the console.
+        System.setOut(System.err);
+        result.print(of(SEEDS));
     }
 }

@@ -347,8 +347,9 @@ class SimulationTest {
         assertTrue(error.getMessage().startsWith(expected), error::getMessage);
         assertTrue(
                 error.getMessage()
-                        .contains("to decide it: fewer operations a key (SimulationOptions.withLoad), more keys (in the"
-                                + " workload), or a higher bound (SimulationOptions.withCheckStepsMax)"),
+                        .contains(
+                                "to decide it: fewer operations per key (SimulationOptions.withLoad), more keys (in the"
+                                        + " workload), or a higher bound (SimulationOptions.withCheckStepsMax)"),
                 error::getMessage);
     }
 
