@@ -75,7 +75,7 @@
 
     <errorprone.main>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paxos
       ${errorprone.irrelevant}</errorprone.main>
-    <!-- These checks concern libraries and annotations that the main code does not use. They only cost time. -->
+    <!-- These checks concern libraries and annotations that the project does not use. They only cost time. -->
     <errorprone.irrelevant>-Xep:ASTHelpersSuggestions:OFF -Xep:AssertEqualsArgumentOrderChecker:OFF
       -Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF
       -Xep:AutoValueConstructorOrderChecker:OFF -Xep:BundleDeserializationCast:OFF
@@ -110,19 +110,7 @@
       -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF
       -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF
       -Xep:WakelockReleasedDangerously:OFF</errorprone.irrelevant>
-    <!-- These checks find mistakes that make a test wrong or ineffective. -Pthorough runs all checks. -->
-    <errorprone.tests>-Xplugin:ErrorProne -XepDisableAllChecks -Xep:ArrayEquals:ERROR -Xep:ArrayToString:ERROR
-      -Xep:AssertionFailureIgnored:ERROR -Xep:BadShiftAmount:ERROR -Xep:BoxedPrimitiveEquality:ERROR
-      -Xep:CollectionIncompatibleType:ERROR -Xep:ComparisonOutOfRange:ERROR
-      -Xep:ConstantOverflow:ERROR -Xep:DeadException:ERROR -Xep:DeadThread:ERROR
-      -Xep:DefaultCharset:ERROR -Xep:EmptyCatch:ERROR -Xep:EqualsHashCode:ERROR
-      -Xep:EqualsIncompatibleType:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR
-      -Xep:FormatString:ERROR -Xep:FutureReturnValueIgnored:ERROR
-      -Xep:IdentityBinaryExpression:ERROR -Xep:InfiniteRecursion:ERROR -Xep:IntLongMath:ERROR
-      -Xep:LoopConditionChecker:ERROR -Xep:MissingCasesInEnumSwitch:ERROR
-      -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ReferenceEquality:ERROR -Xep:ReturnValueIgnored:ERROR
-      -Xep:SelfAssignment:ERROR -Xep:SelfEquals:ERROR -Xep:StreamResourceLeak:ERROR
-      -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</errorprone.tests>
+    <errorprone.tests>-Xplugin:ErrorProne -Xep:NullAway:OFF ${errorprone.irrelevant}</errorprone.tests>
     <errorprone.enabled>true</errorprone.enabled>
 
     <!-- Many tests wait for timeouts and disks, so three JVMs are needed to use two cores. -->
@@ -482,7 +470,8 @@
         <configuration>
           <useModulePath>false</useModulePath>
           <excludedGroups>${test.excludedTags}</excludedGroups>
-          <runOrder>alphabetical</runOrder>
+          <!-- The long simulation tests start first, so that the JVMs finish together. -->
+          <runOrder>reversealphabetical</runOrder>
           <!-- Jazzer attaches an agent to its own JVM. Newer JDKs warn about that without this flag. -->
           <argLine>${test.jvm} -XX:+EnableDynamicAgentLoading</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -652,7 +641,6 @@
         <it.forks>1</it.forks>
         <test.jvm.jit/>
         <errorprone.irrelevant/>
-        <errorprone.tests>-Xplugin:ErrorProne -Xep:NullAway:OFF</errorprone.tests>
       </properties>
     </profile>
 

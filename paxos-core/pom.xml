@@ -29,7 +29,6 @@
       **/cost/Costs*,
       **/cost/CountedStorage*,
       **/cost/ThreadCosts*</test.shared>
-    <test.exclusive>**/*CostTest.java, **/simulation/*Test.java, **/explore/*Test.java</test.exclusive>
   </properties>
 
   <dependencies>

@@ -4,6 +4,7 @@ package io.paxos.simulation.check;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.paxos.build.Effort;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -250,11 +251,11 @@ class ClientOracleTest {
     }
 
     @Test
-    void anHonestStorePleasesAllRulesForAMillionOperations() {
+    void aCorrectStoreSatisfiesAllRulesInALongHistory() {
         Random random = new Random(1);
         Map<Integer, Long> versions = new HashMap<>();
         Map<Integer, Observation.Identity> last = new HashMap<>();
-        for (int i = 0; i < 1_000_000; i++) {
+        for (int i = 0; i < Effort.of(100_000, 1_000_000); i++) {
             long client = random.nextInt(20);
             int key = random.nextInt(10);
             if (random.nextInt(4) == 0) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LinearizabilityCheckerTest {
@@ -87,6 +88,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
+    @Tag("thorough")
     void theDefaultBoundsEndAHardSearch() {
         assertTrue(
                 undecided(CHECKER.check(hard())).reason().contains("configurationsMax"),

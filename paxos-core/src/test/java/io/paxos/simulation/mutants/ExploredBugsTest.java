@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.simulation.explore.ExplorationRunner;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -48,14 +49,19 @@ class ExploredBugsTest {
                 new Case(planted("notice-without-ballot"), majority(3, 2, 2, 0, 1), LOG, 15),
                 new Case(planted("promise-of-another-ballot"), majority(3, 2, 2, 0, 1), WORD, 6),
                 new Case(planted("acceptor-counted-twice"), majority(3, 1, 1, 0, 1), LOG, 9),
-                new Case(planted("first-reply-preferred"), reduced(majority(3, 2, 3, 0, 1)), LOG, 15),
                 new Case(planted("leads-before-it-fetched"), reduced(majority(3, 2, 2, 0, 1)), STOPS, 12),
-                new Case(planted("fetched-value-not-journalled"), reduced(majority(3, 2, 2, 1, 1)), STOPS, 15),
                 new Case(
                         planted("quorums-miss-each-other"),
                         reduced(new int[] {4, 3, 2, 2, 2, 0, 1, STATES_MAX, 0}),
                         LOG,
                         10));
+    }
+
+    /** These searches are long. PlantedBugsTest finds both bugs in the simulator as well. */
+    static List<Case> longCases() {
+        return List.of(
+                new Case(planted("first-reply-preferred"), reduced(majority(3, 2, 3, 0, 1)), LOG, 15),
+                new Case(planted("fetched-value-not-journalled"), reduced(majority(3, 2, 2, 1, 1)), STOPS, 15));
     }
 
     private static int[] majority(int members, int proposers, int attempts, int crashes, int slots) {
@@ -88,5 +94,12 @@ class ExploredBugsTest {
         System.out.println(seen[3] + "\n");
         assertEquals(bug.property(), seen[1]);
         assertEquals(bug.steps(), Integer.parseInt(seen[2]));
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @MethodSource("longCases")
+    void deepBugsAreFoundOnAShortestWay(Case bug) {
+        eachIsFoundOnAShortestWay(bug);
     }
 }
