@@ -16,7 +16,10 @@ public interface Application {
     /** Throws if the command must not enter the log. Unlike the other methods, any thread may call it at any time. */
     default void validate(byte[] command) {}
 
-    /** The release of the state machine, from 0. Members compare results and digests only within one release. */
+    /**
+     * Returns the version number of the state machine's behaviour, from 0. Members compare results and digests only if
+     * their numbers are equal.
+     */
     default int release() {
         return 0;
     }

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A session attached to this node, with its undelivered results. Used only by the applying thread. */
+/**
+ * A session whose owner receives its results through this node. Holds the results that are not yet delivered. Used only
+ * by the applying thread.
+ */
 final class AttachedSession {
 
     private final SessionId id;
@@ -45,8 +48,8 @@ final class AttachedSession {
         results.add(result);
     }
 
-    void gap(long due) {
-        gap = due;
+    void gap(long expectedSequence) {
+        gap = expectedSequence;
     }
 
     /** Returns the results since the last call. The list is never modified again. */
@@ -59,10 +62,13 @@ final class AttachedSession {
         return taken;
     }
 
-    /** Returns the expected sequence number if a gap occurred since the last call, otherwise 0. */
+    /**
+     * If a command was skipped as out of order since the last call, returns the expected sequence number. Otherwise
+     * returns 0.
+     */
     long takeGap() {
-        long due = gap;
+        long expectedSequence = gap;
         gap = 0;
-        return due;
+        return expectedSequence;
     }
 }

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions attached to this node. Used only by the applying thread. */
+/**
+ * The sessions that receive their results through this node: its own session and those of connected clients. Used only
+ * by the applying thread.
+ */
 final class AttachedSessions {
 
     private final AttachedSession own;
@@ -46,8 +49,8 @@ final class AttachedSessions {
     }
 
     void remove(SessionId id, SessionReceiver receiver) {
-        AttachedSession there = clients.get(id);
-        if (there != null && there.receiver() == receiver) {
+        AttachedSession current = clients.get(id);
+        if (current != null && current.receiver() == receiver) {
             clients.remove(id);
             forgetLast();
         }
@@ -63,9 +66,9 @@ final class AttachedSessions {
         session.add(result);
     }
 
-    void gap(AttachedSession session, long due) {
+    void gap(AttachedSession session, long expectedSequence) {
         markUpdated(session);
-        session.gap(due);
+        session.gap(expectedSequence);
     }
 
     private void markUpdated(AttachedSession session) {
@@ -88,9 +91,9 @@ final class AttachedSessions {
             if (!results.isEmpty()) {
                 receiver.results(results);
             }
-            long due = session.takeGap();
-            if (due != 0) {
-                receiver.gap(due);
+            long expectedSequence = session.takeGap();
+            if (expectedSequence != 0) {
+                receiver.gap(expectedSequence);
             }
         }
         withUpdates.clear();

@@ -147,7 +147,10 @@ public final class LogApplier {
         }
     }
 
-    /** The session of a client always has boot 1. */
+    /**
+     * Whether a restarted node opens its session with this command. Clients never match, because their boot number is
+     * always 1.
+     */
     private static boolean isOpeningAfterRestart(Command command) {
         return command.kind() == Command.Kind.SESSION_OPEN && command.boot() > 1;
     }
@@ -169,7 +172,7 @@ public final class LogApplier {
         }
         AttachedSession local = attached.find(command.session());
         if (verdict == SessionTable.Verdict.APPLY) {
-            SessionResult result = take(position, command);
+            SessionResult result = execute(position, command);
             if (local != null && local.boot() == command.boot()) {
                 attached.result(local, result);
             }
@@ -186,14 +189,14 @@ public final class LogApplier {
     }
 
     /** Executes a command that is the next in its session. */
-    private SessionResult take(Position position, Command command) {
+    private SessionResult execute(Position position, Command command) {
         if (command.kind() == Command.Kind.SESSION_CLOSE) {
             if (command.session().owner() != 0) {
                 throw new IllegalStateException("position " + position + ": this version cannot apply " + command);
             }
             return sessions.closed(position, agreedTimeMillis);
         }
-        byte[] result = command.kind() == Command.Kind.COMMAND ? call(position, command) : NO_RESULT;
+        byte[] result = command.kind() == Command.Kind.COMMAND ? callStateMachine(position, command) : NO_RESULT;
         chain.result(result);
         return sessions.applied(position, result);
     }
@@ -218,7 +221,7 @@ public final class LogApplier {
         return status == null ? null : new SessionResult(command.sequence(), status, position, NO_RESULT);
     }
 
-    private byte[] call(Position position, Command command) {
+    private byte[] callStateMachine(Position position, Command command) {
         byte[] result;
         try {
             result = application.apply(new Entry(position, agreedTimeMillis, command.session(), command.payload()));

@@ -11,14 +11,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Records which process has opened the session of each node, to detect directories that were restored from a copy.
+ * Records which process has opened the session of each node, to detect directories that were restored from a copy. A
+ * node counts its starts in its directory, and the count is its <em>boot</em> number. At each start it submits an
+ * <em>opening</em>, the command that opens its session.
  *
- * <p>An operator copies C's directory after boot 1. C runs boot 2, and the operator restores the copy. C then runs boot
- * 2 again, and would take the results of the first process for its own. Each process therefore puts a random
- * <em>process id</em> into its opening, and stops if it finds another id for its boot.
+ * <p>Suppose an operator copies C's directory after boot 1. C runs boot 2, and the operator restores the copy. C then
+ * runs boot 2 again, and would mistake the results of the earlier boot 2 for its own. Each process therefore puts a
+ * random <em>process id</em> into its opening, and stops if it finds another id for its boot.
  *
- * <p>The ids never change a verdict of the session table, so members that ignore them apply the same log alike. In a
- * snapshot they follow the session table, where such members do not read. Owned by the thread that applies.
+ * <p>Library versions without process ids stay compatible. The ids never affect which commands are applied. A snapshot
+ * stores them after the session table, and those versions ignore the extra bytes.
+ *
+ * <p>Used only by the applying thread.
  */
 public final class NodeProcesses {
 
@@ -39,7 +43,10 @@ public final class NodeProcesses {
         return ByteBuffer.allocate(Long.BYTES).putLong(processId).array();
     }
 
-    /** Records the opening of a node's session. A duplicate counts too, because its commands may follow. */
+    /**
+     * Records the opening of a node's session. This includes an opening that the session table skips as a duplicate,
+     * because it may come from a second process.
+     */
     void onOpening(Command opening) {
         long processId = opening.payload().length < Long.BYTES
                 ? NO_MATCH

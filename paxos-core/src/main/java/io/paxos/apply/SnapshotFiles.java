@@ -119,9 +119,9 @@ public final class SnapshotFiles {
     /** Starts or resumes receiving a snapshot, and ends any other transfer. Returns the number of stored bytes. */
     public long receive(SnapshotId id) throws IOException {
         stopReceiving();
-        IncomingSnapshot begun = store.receive(id);
-        incoming = begun;
-        return begun.offset();
+        IncomingSnapshot transfer = store.receive(id);
+        incoming = transfer;
+        return transfer.offset();
     }
 
     /** Stores a piece. Returns false if the transfer of that snapshot has ended. */
@@ -147,9 +147,9 @@ public final class SnapshotFiles {
 
     /** Closes the incoming snapshot. Its file stays, so that the transfer can resume. */
     public void stopReceiving() {
-        IncomingSnapshot begun = incoming;
-        if (begun != null) {
-            begun.close();
+        IncomingSnapshot transfer = incoming;
+        if (transfer != null) {
+            transfer.close();
             incoming = null;
         }
     }

@@ -4,17 +4,27 @@ package io.paxos.apply;
 import java.util.OptionalLong;
 
 /**
- * A member's hashes after a slot. The components are those of the message {@code StateHashes}.
+ * The hashes that a member computes after a slot, so that members can check that their states agree.
  *
  * <p>Members compute them after every {@link #EVERY_SLOTS} slots, and after each slot in which a restarted node opens
  * its session. These <em>comparison slots</em> depend only on the log, and are part of the wire format.
+ *
+ * @param slot the last applied slot
+ * @param release the state machine's {@link Application#release()}
+ * @param log hash of the values since the last regular comparison, and of the decisions to apply or skip their
+ *     commands; empty if a snapshot replaced some of these slots
+ * @param results hash of the state machine's results in the same slots; empty in the same case
+ * @param digest the state machine's own {@link Application#digest()}, if it has one
  */
 public record StateDigest(long slot, int release, OptionalLong log, OptionalLong results, OptionalLong digest) {
 
     /** Slots between two regular comparisons. */
     public static final long EVERY_SLOTS = 256;
 
-    /** States that the slot is no comparison slot in this member's log. */
+    /**
+     * Returns a placeholder for a slot that another member compares, but that is not a comparison slot in the local
+     * log.
+     */
     public static StateDigest ofOrdinarySlot(long slot) {
         return new StateDigest(slot, 0, OptionalLong.of(0), OptionalLong.empty(), OptionalLong.empty());
     }

@@ -6,11 +6,13 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
- * Hashes the applied values, the verdicts of the session table and the results of the state machine.
+ * Hashes the applied values, the session table's <em>verdicts</em> (whether each command was applied or skipped), and
+ * the results of the state machine.
  *
- * <p>Members compare the hashes of the current <em>interval</em>: the slots since the last regular comparison. The
- * <em>chain</em> covers all slots. It only goes into snapshots, because members of frame version 1 continue it from
- * there and compare it among themselves. Its computation must not change.
+ * <p>Members compare the hashes of the current <em>interval</em>: the slots since the last regular comparison.
+ *
+ * <p>The <em>chain</em> is one more hash, which covers all slots. This version only stores it in snapshots. Library
+ * versions that use frame version 1 read it from there, extend it and compare it. So its computation must not change.
  */
 final class StateHashChain {
 
@@ -50,7 +52,9 @@ final class StateHashChain {
         return value;
     }
 
-    /** Returns the hashes to compare. Omits those of the interval if a snapshot replaced some of its slots. */
+    /**
+     * Returns the hashes to compare. Omits the interval's hashes if a snapshot replaced some of the interval's slots.
+     */
     StateDigest digest(long slot, int release, OptionalLong state) {
         return intervalComplete
                 ? new StateDigest(slot, release, OptionalLong.of(intervalLog), OptionalLong.of(intervalResults), state)
@@ -63,7 +67,7 @@ final class StateHashChain {
         intervalComplete = true;
     }
 
-    /** Steele, Lea and Flood, Fast Splittable Pseudorandom Number Generators (2014): the finalizer. */
+    /** Adds a number to a hash, with the SplitMix64 function (Steele, Lea and Flood, 2014). */
     private static long mix(long hash, long more) {
         long z = (hash ^ more) + 0x9e3779b97f4a7c15L;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;

@@ -94,8 +94,8 @@ final class ApplyFeed {
     }
 
     /**
-     * Takes a page from the journal and returns the slots to apply. The page is empty if the journal's known-chosen
-     * mark does not cover the slots yet. The read is then retried at {@code readAgainAtMillis}.
+     * Takes the values read from the journal and returns those to apply. The page is empty if the journal has not yet
+     * recorded the slots as chosen. The read is then retried at {@code readAgainAtMillis}.
      */
     List<Proposal> read(List<Proposal> page, long readAgainAtMillis) {
         reading = false;

@@ -106,7 +106,10 @@ final class ChosenValueDispatcher {
         }
     }
 
-    /** Discards the state machine's read in progress after a snapshot was installed. */
+    /**
+     * Ignores the result of any journal read in progress for the state machine, because a snapshot has replaced its
+     * state.
+     */
     void replaced() {
         feedReadId = 0;
     }

@@ -21,7 +21,7 @@ final class CommandFeeder {
     private final int chunkBytesMax;
 
     /** Client commands that arrived in this iteration. */
-    private final List<Command> ofClients = new ArrayList<>();
+    private final List<Command> clientCommands = new ArrayList<>();
 
     CommandFeeder(EffectExecutor core, NodeSession session, PauseAwareClock clock, int chunkBytesMax) {
         this.core = core;
@@ -31,7 +31,7 @@ final class CommandFeeder {
     }
 
     void ofClients(List<Command> commands) {
-        ofClients.addAll(commands);
+        clientCommands.addAll(commands);
     }
 
     void endIteration() {
@@ -55,17 +55,17 @@ final class CommandFeeder {
 
     private void feedClientCommands() {
         int from = 0;
-        while (from < ofClients.size() && !core.isStopped()) {
+        while (from < clientCommands.size() && !core.isStopped()) {
             int to = from;
             long bytes = 0;
-            while (to < ofClients.size()
-                    && (to == from || bytes + ofClients.get(to).encodedLength() <= chunkBytesMax)) {
-                bytes += ofClients.get(to).encodedLength();
+            while (to < clientCommands.size()
+                    && (to == from || bytes + clientCommands.get(to).encodedLength() <= chunkBytesMax)) {
+                bytes += clientCommands.get(to).encodedLength();
                 to++;
             }
-            core.stepAndDrain(new Event.CommandsSubmitted(ofClients.subList(from, to)));
+            core.stepAndDrain(new Event.CommandsSubmitted(clientCommands.subList(from, to)));
             from = to;
         }
-        ofClients.clear();
+        clientCommands.clear();
     }
 }

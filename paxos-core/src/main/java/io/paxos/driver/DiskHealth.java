@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Rates the disk by the age of the oldest unforced write, and by the journal's space.
  * <pre>
- * healthy ── a write is older than resignAfter ──▶ slow
- * slow ── for wellAfter, no write is older than half of resignAfter ──▶ healthy
+ * healthy ── a write is older than resignAfterMillis ──▶ slow
+ * slow ── for healthyAfterMillis, no write is older than half of resignAfterMillis ──▶ healthy
  * </pre>
  *
  * <p>Ages use the core's time, which hardly advances while the process is paused. A pause therefore does not look like
@@ -23,9 +23,9 @@ final class DiskHealth {
     private long worstMillis;
     private long lastOldMillis;
     private long observedMillis;
-    private @Nullable String full;
+    private @Nullable String fullReason;
 
-    /** When the last shortage ended. */
+    /** When the journal last regained space after it was full. */
     private long resumedMillis = Long.MIN_VALUE / 2;
 
     DiskHealth(DiskTimeouts timeouts) {
@@ -57,25 +57,27 @@ final class DiskHealth {
         }
     }
 
-    /** Records the beginning or end of a shortage in the journal. */
+    /** Records whether the journal has space. If it has none, {@code detail} explains why to the operator. */
     void space(boolean hasNextSegment, String detail) {
-        if (hasNextSegment && full != null) {
+        if (hasNextSegment && fullReason != null) {
             resumedMillis = observedMillis;
         }
-        full = hasNextSegment ? null : detail;
+        fullReason = hasNextSegment ? null : detail;
     }
 
-    /** Returns the age of a write without the time that it waited for space. That wait has no limit. */
+    /**
+     * Returns the age of a write, excluding the time that it waited for disk space. A full disk does not count as slow.
+     */
     long delayMillis(long ageMillis, long nowMillis) {
-        return full == null ? Math.min(ageMillis, nowMillis - resumedMillis) : 0;
+        return fullReason == null ? Math.min(ageMillis, nowMillis - resumedMillis) : 0;
     }
 
     boolean isFitToLead() {
-        return !slow && full == null;
+        return !slow && fullReason == null;
     }
 
     boolean mayVote() {
-        return full == null;
+        return fullReason == null;
     }
 
     DiskStatus report() {
@@ -83,8 +85,8 @@ final class DiskHealth {
             return DiskStatus.HEALTHY;
         }
         List<String> reasons = new ArrayList<>();
-        if (full != null) {
-            reasons.add("disk full: " + full);
+        if (fullReason != null) {
+            reasons.add("disk full: " + fullReason);
         }
         if (slow && 2 * oldestMillis > timeouts.resignAfterMillis()) {
             reasons.add("disk slow: oldest write " + oldestMillis + " ms");

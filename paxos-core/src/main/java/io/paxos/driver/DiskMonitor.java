@@ -7,8 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks unforced writes, and decides whether this member may lead, vote, accept more values, or must stop. Driver
- * thread only.
+ * Tracks the writes that are not yet forced (fsynced). Decides from them whether this member may lead, may vote, may
+ * accept more values, or must stop.
+ *
+ * <p>Used only by the driver's thread.
  */
 final class DiskMonitor {
 
@@ -48,8 +50,8 @@ final class DiskMonitor {
     }
 
     /**
-     * Returns whether a write has waited for space longer than a slow disk may take. The driver then drops all frames,
-     * because their replies would queue up after that write without a bound.
+     * Returns whether the disk is full and a write has waited longer than {@code stopAfterMillis}. The driver then
+     * drops all incoming frames. Their replies would have to wait for that write, and would fill the memory.
      */
     boolean isBlocked() {
         return !health.mayVote() && oldestMillis() > stopAfterMillis;

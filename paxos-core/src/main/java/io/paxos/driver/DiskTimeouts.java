@@ -12,10 +12,16 @@ import io.paxos.protocol.Timing;
  */
 public record DiskTimeouts(long resignAfterMillis, long healthyAfterMillis, long stopAfterMillis) {
 
-    /** Longer than the occasional stall of a healthy disk. Meanwhile the followers can form a quorum. */
+    /**
+     * Lower bound of the default {@code resignAfterMillis}. It exceeds the occasional stall of a healthy disk, during
+     * which the followers can form a quorum without the leader.
+     */
     private static final long RESIGN_AFTER_MILLIS_MIN = 500;
 
-    /** Recovery time in election timeouts. After all disks have stalled, no election starts for this long. */
+    /**
+     * The default {@code healthyAfterMillis}, in election timeouts. If all disks stall at once, no election starts
+     * until this long after they recover.
+     */
     private static final int HEALTHY_AFTER_ELECTIONS = 4;
 
     private static final long DAY_MILLIS = 86_400_000;

@@ -16,7 +16,7 @@ public record Divergence(Subject subject, long slot, long here, MemberId member,
 
     /** The values that members compare, the most serious first. */
     public enum Subject {
-        /** The chosen values and the verdicts of the session table. */
+        /** The chosen values, and the session table's decision to apply or skip each command. */
         LOG("log hash"),
         /** The state machine's digest. */
         DIGEST("digest"),
@@ -30,7 +30,11 @@ public record Divergence(Subject subject, long slot, long here, MemberId member,
         }
     }
 
-    /** The message of a member that stops because this number of voters has the other hash. */
+    /**
+     * Returns the error message for a member that stops because a majority disagrees with its hash.
+     *
+     * @param voters the number of voters that reported the hash {@code there}
+     */
     String reasonToStop(int voters) {
         return "this member's state differs from the majority's: " + subject.label + " " + Long.toHexString(here)
                 + " at slot " + slot + " here, " + Long.toHexString(there) + " on " + voters + " members. " + causes()

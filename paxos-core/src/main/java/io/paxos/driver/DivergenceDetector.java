@@ -64,19 +64,19 @@ final class DivergenceDetector {
     }
 
     /** Sets the voters, whose hashes count. */
-    void setMembership(Membership inForce) {
-        membership = inForce;
-        received.keySet().removeIf(member -> !inForce.isVoter(member));
+    void setMembership(Membership current) {
+        membership = current;
+        received.keySet().removeIf(member -> !current.isVoter(member));
     }
 
-    /** A snapshot of this slot has replaced the state, so earlier comparisons no longer apply. */
+    /** Discards earlier comparisons, because a snapshot of this slot has replaced the state. */
     void onRestored(long slot) {
         own.clear();
         completeAbove = slot;
         received.keySet().forEach(member -> comparison.forget(member.node()));
     }
 
-    /** The first frame of a process of this member has arrived. */
+    /** Discards the hashes of a peer that has started a new process. If it is a voter, they are requested again. */
     void onPeerStarted(MemberId peer) {
         received.keySet().removeIf(member -> member.node().equals(peer.node()));
         comparison.forget(peer.node());
@@ -85,7 +85,7 @@ final class DivergenceDetector {
         }
     }
 
-    /** This member has applied a comparison slot. */
+    /** Stores, sends and compares the hashes of a comparison slot that this member has applied. */
     void onApplied(StateDigest digest) {
         own.put(digest.slot(), new OwnHashes(digest));
         if (own.size() > REMEMBERED_MAX) {
@@ -95,7 +95,7 @@ final class DivergenceDetector {
         compare(digest);
     }
 
-    /** A member without a vote gets a reply, but its hashes do not count. */
+    /** Handles another member's hashes. Any member can get a reply, but only the hashes of voters are compared. */
     void onHashes(MemberId from, StateHashes message) {
         OwnHashes here = own.get(message.slot());
         if (here != null && message.wantsReply() && message.slot() > floor) {
@@ -104,22 +104,26 @@ final class DivergenceDetector {
         if (membership == null || !membership.isVoter(from)) {
             return;
         }
-        TreeMap<Long, StateDigest> ofSender = received.computeIfAbsent(from, member -> new TreeMap<>());
-        ofSender.put(message.slot(), fromMessage(message));
-        if (ofSender.size() > REMEMBERED_MAX) {
-            ofSender.pollFirstEntry();
+        TreeMap<Long, StateDigest> senderHashes = received.computeIfAbsent(from, member -> new TreeMap<>());
+        senderHashes.put(message.slot(), fromMessage(message));
+        if (senderHashes.size() > REMEMBERED_MAX) {
+            senderHashes.pollFirstEntry();
         }
         if (here != null) {
             compare(here.digest);
         }
     }
 
-    /** This member's log begins after the slot. */
+    /** Records that this member has trimmed its log up to and including the slot. */
     void onFloor(long slot) {
         floor = slot;
     }
 
-    /** @param applied {@link #onApplied} was called for every comparison slot up to this slot */
+    /**
+     * Repeats the requests for missing hashes when they are due.
+     *
+     * @param applied {@link #onApplied} was called for every comparison slot up to this slot
+     */
     void onTime(long nowMillis, long applied) {
         if (nowMillis < repeatAtMillis) {
             return;
@@ -131,16 +135,17 @@ final class DivergenceDetector {
                 sendToVoters(hashes.digest, true);
             }
         }
-        contradictUnexpectedSlots(applied);
+        compareUnexpectedSlots(applied);
     }
 
     /**
-     * If A has a comparison slot where B has an ordinary slot, their logs differ. Such a cluster may never choose
-     * another value, so B cannot wait for a common comparison slot.
+     * Handles hashes that a voter sent for a slot that is not a comparison slot in the local log. The log determines
+     * the comparison slots, so the two logs differ. This member sends and compares a placeholder hash to expose the
+     * difference. It cannot wait for the next comparison slot, because such a cluster may never choose another value.
      */
-    private void contradictUnexpectedSlots(long applied) {
-        for (TreeMap<Long, StateDigest> ofVoter : received.values()) {
-            for (Long slot : ofVoter.keySet()) {
+    private void compareUnexpectedSlots(long applied) {
+        for (TreeMap<Long, StateDigest> voterHashes : received.values()) {
+            for (Long slot : voterHashes.keySet()) {
                 if (slot > Math.max(completeAbove, floor) && slot <= applied && !own.containsKey(slot)) {
                     onApplied(StateDigest.ofOrdinarySlot(slot));
                 }
@@ -153,8 +158,8 @@ final class DivergenceDetector {
             return;
         }
         for (MemberId voter : membership.voters()) {
-            TreeMap<Long, StateDigest> ofVoter = received.get(voter);
-            boolean missing = ofVoter == null || !ofVoter.containsKey(digest.slot());
+            TreeMap<Long, StateDigest> voterHashes = received.get(voter);
+            boolean missing = voterHashes == null || !voterHashes.containsKey(digest.slot());
             if (!voter.node().equals(self.node()) && (missing || !onlyIfMissing)) {
                 send.accept(voter.node(), toMessage(digest, missing));
             }

@@ -71,8 +71,8 @@ public final class Driver {
     private final ChosenValueDispatcher chosen;
 
     /**
-     * Why this node stops in the next iteration, or null. A stopped node flushes no frames, and the other members need
-     * its hashes to report the difference too.
+     * The reason to stop because this node's state has diverged, or null. The stop waits for the next iteration, so
+     * that this node's hashes are still sent. The other members need them to report the difference too.
      */
     private @Nullable String divergedReason;
 
@@ -172,12 +172,12 @@ public final class Driver {
             core.stop(divergedReason);
         }
         snapshots.setTime(nowMillis);
-        boolean moved = clock.advance(nowMillis);
+        boolean timeAdvanced = clock.advance(nowMillis);
         if (!begun) {
             begun = true;
             snapshots.begin(); // needs the clock for its writes, and must precede the first chosen slot
         }
-        if (moved && !clock.wasPaused()) {
+        if (timeAdvanced && !clock.wasPaused()) {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
     }
@@ -368,9 +368,9 @@ public final class Driver {
         }
         disk.observe();
         reportHealth();
-        String slowDisk = disk.reasonToStop();
-        if (slowDisk != null) {
-            core.stop(slowDisk);
+        String stopReason = disk.reasonToStop();
+        if (stopReason != null) {
+            core.stop(stopReason);
         }
     }
 
@@ -451,7 +451,7 @@ public final class Driver {
         nextExpiry(report.nothingExpiresBeforeMillis());
     }
 
-    /** Passes the effects of the core to the parts that are created after it. */
+    /** Receives the callbacks of the {@link EffectExecutor} and passes them to the driver's other components. */
     private final class Host implements EffectExecutor.Host {
         @Override
         public void adopts(Founding founding) {

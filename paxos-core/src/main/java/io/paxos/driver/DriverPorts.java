@@ -52,7 +52,10 @@ public interface DriverPorts {
     /** Reports an event of interest to the operator or the application. */
     void notice(Notice notice);
 
-    /** This member differs from another one, and continues. Called once while the difference lasts. */
+    /**
+     * Reports that this member's state differs from another member's. The node keeps running. The call is not repeated
+     * while the same difference lasts.
+     */
     void diverged(Divergence divergence);
 
     /**
@@ -63,8 +66,8 @@ public interface DriverPorts {
     void mustStop(String reason);
 
     /**
-     * Prevents later starts on this directory. Precedes {@link #mustStop}, and may wait for the disk, because an
-     * application may exit as soon as the node stops.
+     * Marks the data directory as a copy, which prevents later starts on it. Called before {@link #mustStop}. Unlike
+     * the other methods it may wait for the disk, because an application may exit as soon as the node stops.
      */
     default void markAsCopy() {}
 }

@@ -3,13 +3,15 @@ package io.paxos.driver;
 
 /** Why a frame was dropped before it reached the core. The protocol retransmits the messages that it needs. */
 public enum DropReason {
-    /** The sender and this node do not share a founding. */
+    /**
+     * The sender and this node have not adopted the same {@link io.paxos.model.Founding}, which identifies a cluster.
+     */
     OTHER_FOUNDING,
     /** The sender is not a voter, but the message is reserved for voters, such as a promise or a vote. */
     NO_VOTE,
-    /** The frame belongs to a group that this node does not host. */
+    /** The frame belongs to a log other than group 0, the only one that a node hosts. */
     OTHER_GROUP,
-    /** A frame from a later boot of the sender has already arrived. */
+    /** The frame comes from an earlier process of a sender that has since restarted. */
     OLDER_BOOT,
     /** The sender uses this node's id. */
     OWN_NAME,

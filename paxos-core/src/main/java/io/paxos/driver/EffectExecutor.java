@@ -149,9 +149,9 @@ final class EffectExecutor {
     }
 
     private void releaseHeld() {
-        for (List<Effects.Envelope> free = release.poll(); free != null; free = release.poll()) {
-            for (int i = 0; i < free.size(); i++) {
-                dispatch(free.get(i));
+        for (List<Effects.Envelope> released = release.poll(); released != null; released = release.poll()) {
+            for (int i = 0; i < released.size(); i++) {
+                dispatch(released.get(i));
             }
         }
     }

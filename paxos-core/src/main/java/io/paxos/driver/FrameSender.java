@@ -12,8 +12,9 @@ import io.paxos.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages in frames that carry this member's id, boot and founding. Frames name a founding only once its
- * adoption is durable, because a crash could otherwise undo it.
+ * Wraps messages in frames and sends them. A frame carries this member's id, its boot number (the count of its starts),
+ * and the id of the {@link Founding} that identifies its cluster. The founding's id is included only once it is
+ * durable, because a crash could otherwise make the member forget it.
  *
  * <p>Used only by the driver's thread.
  */
@@ -35,12 +36,12 @@ final class FrameSender {
     }
 
     void send(NodeId to, Message message) {
-        Founding held = founding;
-        FoundingId id = held == null ? FoundingId.NONE : held.id();
+        Founding durable = founding;
+        FoundingId id = durable == null ? FoundingId.NONE : durable.id();
         ports.send(to, new Frame(id, 0, self, boot, message));
     }
 
-    /** Sends a message of a frame version above 1, unless the receiver cannot read it. */
+    /** Sends the message if the receiver supports the frame version that it needs. Otherwise drops it. */
     void sendIfReadable(NodeId to, Message message) {
         if (ports.frameVersion(to) >= FrameCodec.versionOf(message)) {
             send(to, message);
@@ -48,8 +49,8 @@ final class FrameSender {
     }
 
     /** Records the write that adopts a founding. */
-    void adopts(Founding by, long writeSequence) {
-        pendingFounding = by;
+    void adopts(Founding adopted, long writeSequence) {
+        pendingFounding = adopted;
         foundingWrite = writeSequence;
     }
 

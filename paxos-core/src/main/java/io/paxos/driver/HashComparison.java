@@ -44,7 +44,7 @@ final class HashComparison {
     private static final class Finding {
         private final Subject subject;
 
-        /** Members whose difference was reported and lasts. Prevents a new report at every comparison. */
+        /** Members that were reported as different and still differ. Prevents a new report at every comparison. */
         private final Set<MemberId> reported = new TreeSet<>();
 
         private @Nullable Divergence open;
@@ -156,7 +156,9 @@ final class HashComparison {
         return null;
     }
 
-    /** Returns the hash to compare, if there is one. A digest replaces the results. */
+    /**
+     * Returns the hash to compare, if there is one. If the state machine provides a digest, results are not compared.
+     */
     private static OptionalLong hashOf(StateDigest hashes, Divergence.Subject subject) {
         return switch (subject) {
             case LOG -> hashes.log();

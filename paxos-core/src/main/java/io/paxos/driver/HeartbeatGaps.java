@@ -15,7 +15,7 @@ final class HeartbeatGaps {
     private static final int SECONDS = 10;
 
     private final long lateAfterMillis;
-    private Ballot from = Ballot.NONE;
+    private Ballot leaderBallot = Ballot.NONE;
     private long lastContactMillis;
     private long late;
 
@@ -31,27 +31,27 @@ final class HeartbeatGaps {
 
     /** Records a heartbeat. Ignores lower ballots, which belong to former leaders. */
     void onHeartbeat(Ballot ballot, long nowMillis) {
-        if (ballot.equals(from)) {
-            ended(nowMillis - lastContactMillis, nowMillis);
-        } else if (!ballot.isAbove(from)) {
+        if (ballot.equals(leaderBallot)) {
+            recordGap(nowMillis - lastContactMillis, nowMillis);
+        } else if (!ballot.isAbove(leaderBallot)) {
             return;
         }
-        from = ballot;
+        leaderBallot = ballot;
         lastContactMillis = nowMillis;
     }
 
     /** Ends the open gap when the leader changes, because no further heartbeat of the old leader is expected. */
     void leader(Ballot now, long nowMillis) {
-        if (!from.isNone() && !now.equals(from)) {
-            ended(nowMillis - lastContactMillis, nowMillis);
-            from = Ballot.NONE;
+        if (!leaderBallot.isNone() && !now.equals(leaderBallot)) {
+            recordGap(nowMillis - lastContactMillis, nowMillis);
+            leaderBallot = Ballot.NONE;
         }
     }
 
-    private void ended(long gapMillis, long nowMillis) {
+    private void recordGap(long gapMillis, long nowMillis) {
         forgetOld(nowMillis);
-        int at = (int) (second % SECONDS);
-        longest[at] = Math.max(longest[at], gapMillis);
+        int index = (int) (second % SECONDS);
+        longest[index] = Math.max(longest[index], gapMillis);
         if (gapMillis > lateAfterMillis) {
             late++;
         }
@@ -68,8 +68,8 @@ final class HeartbeatGaps {
     /** Returns the longest gap of the last ten seconds, including the time since the last heartbeat. */
     long longestMillis(long nowMillis) {
         forgetOld(nowMillis);
-        long open = from.isNone() ? 0 : nowMillis - lastContactMillis;
-        return Math.max(open, Arrays.stream(longest).max().orElse(0));
+        long currentGapMillis = leaderBallot.isNone() ? 0 : nowMillis - lastContactMillis;
+        return Math.max(currentGapMillis, Arrays.stream(longest).max().orElse(0));
     }
 
     /** Returns the number of heartbeats since startup that were more than one interval late. */

@@ -36,7 +36,8 @@ final class LeaderMonitor {
     }
 
     /**
-     * Records a received heartbeat. For staleness it counts from the previous iteration, as it may have been queued.
+     * Records a received heartbeat. The heartbeat may have waited in a queue, so the staleness estimate assumes that it
+     * arrived when the driver's previous iteration began.
      */
     void onLeaderContact(Heartbeat heartbeat) {
         gaps.onHeartbeat(heartbeat.ballot(), clock.iterationMillis());
@@ -52,7 +53,7 @@ final class LeaderMonitor {
         }
     }
 
-    /** Records the prefix of a sole voter, which has no other voter to send heartbeats to. */
+    /** Records that the log is current, on a leader that is the only voter and sends no heartbeats to other voters. */
     void leadsAlone(long knownChosen) {
         staleness.record(knownChosen, clock.iterationMillis());
     }

@@ -57,14 +57,14 @@ final class NodeSession {
     /** Where the cursor resumes after a probe; 0 if no probe is in progress. */
     private long cursorAfterProbe;
 
-    private boolean leaderTakes;
+    private boolean leaderTakesCommands;
     private boolean leaderWasFull;
     private long notBeforeMillis = Long.MIN_VALUE;
     private long probeAtMillis = Long.MAX_VALUE;
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
     /** The last gap that caused a resend. Every command after a gap reports it, and one resend is enough. */
-    private long gapSentFor;
+    private long lastResentGap;
 
     private boolean open;
 
@@ -101,10 +101,10 @@ final class NodeSession {
      * @param takesCommands whether a leader is known and takes commands
      */
     void leaderChanged(boolean takesCommands) {
-        leaderTakes = takesCommands;
+        leaderTakesCommands = takesCommands;
         if (takesCommands) {
             // The old leader may have lost any command. The session table skips duplicates of chosen ones.
-            sendAgainFrom(head());
+            sendAgainFrom(firstUnapplied());
             backoff.reset();
             notBeforeMillis = Long.MIN_VALUE;
             leaderWasFull = false;
@@ -116,18 +116,18 @@ final class NodeSession {
      * the result with {@link #chunkAccepted} or {@link #chunkRejected} before it asks again.
      */
     List<Command> nextChunk(long nowMillis) {
-        if (!leaderTakes || nowMillis < notBeforeMillis) {
+        if (!leaderTakesCommands || nowMillis < notBeforeMillis) {
             return List.of();
         }
         if (nowMillis >= probeAtMillis && cursor == nextSequence && !sent.isEmpty()) {
             cursorAfterProbe = cursor;
-            cursor = head();
+            cursor = firstUnapplied();
             probeAtMillis = nowMillis + backoff.nextMillis();
         }
         List<Command> chunk = new ArrayList<>();
         long bytes = 0;
         if (cursor < nextSequence) {
-            long skip = cursor - head();
+            long skip = cursor - firstUnapplied();
             for (Pending pending : sent) {
                 if (skip-- > 0) {
                     continue;
@@ -160,7 +160,7 @@ final class NodeSession {
     private Command commandOf(Pending pending) {
         Command command = pending.command;
         if (command == null) {
-            command = new Command(pending.kind, id, boot, pending.sequence, head(), pending.payload);
+            command = new Command(pending.kind, id, boot, pending.sequence, firstUnapplied(), pending.payload);
             pending.command = command;
         }
         return command;
@@ -205,7 +205,7 @@ final class NodeSession {
 
     /** Handles a refusal by another member. The commands stay sent, because another copy may have been accepted. */
     void rejectedRemotely(long firstSequence, RefusalReason reason, long nowMillis) {
-        if (firstSequence >= head() && firstSequence < nextSequence) {
+        if (firstSequence >= firstUnapplied() && firstSequence < nextSequence) {
             sendAgainFrom(firstSequence);
             pause(reason, nowMillis);
         }
@@ -225,12 +225,18 @@ final class NodeSession {
 
     // ---- outcomes -------------------------------------------------------------------------------------------
 
-    /** Whether the log shows another process of this member. The results in the report are then not this session's. */
+    /**
+     * Whether the log shows that another process has run as this member, on a copy of its directory. The results in the
+     * report may then belong to that process.
+     */
     boolean showsAnotherProcess(AppliedReport report) {
         return report.superseded() || isAnotherProcess(report.ownProcessId());
     }
 
-    /** The same for a snapshot. One without process ids can still contain commands that this process never sent. */
+    /**
+     * Whether an installed snapshot shows that another process has run as this member. A snapshot may lack process ids,
+     * so this also checks for sequence numbers that this process has never used.
+     */
     boolean showsAnotherProcess(InstallResult report) {
         return report.superseded() || isAnotherProcess(report.ownProcessId()) || report.ownDue() > nextSequence;
     }
@@ -239,7 +245,7 @@ final class NodeSession {
         return opener != NodeProcesses.UNKNOWN && opener != processId;
     }
 
-    /** The message of a node that stops because of another process. */
+    /** Returns the error message for a node that stops because another process has run as this member. */
     String copyReason() {
         return "another process of this member has used boot " + boot
                 + " or a later one: this process runs on a copy of"
@@ -260,7 +266,7 @@ final class NodeSession {
             finish(pending, CommandOutcome.of(result));
         }
         if (!report.results().isEmpty()) {
-            cursor = Math.max(cursor, head());
+            cursor = Math.max(cursor, firstUnapplied());
             backoff.reset();
             if (notBeforeMillis > nowMillis) {
                 notBeforeMillis = Math.min(notBeforeMillis, nowMillis + backoff.nextMillis());
@@ -268,8 +274,8 @@ final class NodeSession {
             probeAtMillis = sent.isEmpty() ? Long.MAX_VALUE : nowMillis + backoff.nextMillis();
         }
         long gap = report.gapExpected();
-        if (gap >= head() && gap < nextSequence && gap != gapSentFor) {
-            gapSentFor = gap;
+        if (gap >= firstUnapplied() && gap < nextSequence && gap != lastResentGap) {
+            lastResentGap = gap;
             sendAgainFrom(gap);
         }
     }
@@ -283,7 +289,7 @@ final class NodeSession {
     void restored(long due, List<SessionResult> kept, long nowMillis) {
         Iterator<SessionResult> results = kept.iterator();
         SessionResult next = results.hasNext() ? results.next() : null;
-        while (!sent.isEmpty() && head() < due) {
+        while (!sent.isEmpty() && firstUnapplied() < due) {
             Pending pending = sent.removeFirst();
             while (next != null && next.sequence() < pending.sequence) {
                 next = results.hasNext() ? results.next() : null;
@@ -296,9 +302,9 @@ final class NodeSession {
                             : new CommandOutcome.ResultGone(null));
         }
         open = due > 1;
-        cursor = Math.max(cursor, head());
+        cursor = Math.max(cursor, firstUnapplied());
         cursorAfterProbe = 0;
-        gapSentFor = 0;
+        lastResentGap = 0;
         probeAtMillis = sent.isEmpty() ? Long.MAX_VALUE : nowMillis + backoff.nextMillis();
     }
 
@@ -379,7 +385,7 @@ final class NodeSession {
             completion.complete(known);
             return true;
         }
-        if (sequence < head() || sequence >= nextSequence) {
+        if (sequence < firstUnapplied() || sequence >= nextSequence) {
             return false;
         }
         for (Pending pending : sent) {
@@ -406,7 +412,7 @@ final class NodeSession {
     }
 
     /** The lowest sequence that is not applied yet. */
-    private long head() {
+    private long firstUnapplied() {
         return nextSequence - sent.size();
     }
 

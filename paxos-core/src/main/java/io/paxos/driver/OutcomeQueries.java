@@ -6,8 +6,8 @@ import java.util.Iterator;
 import java.util.TreeMap;
 
 /**
- * Enforces deadlines for outcome lookups, because the applying thread that runs them may be stalled. Each caller gets
- * the result, or a fallback outcome at its deadline.
+ * Enforces deadlines for callers that look up the outcome of an earlier command. The applying thread runs the lookups,
+ * and it may be stalled. Each caller gets the result, or a fallback outcome at its deadline.
  *
  * <p>Used only by the driver's thread.
  */

@@ -51,7 +51,7 @@ final class ReadScheduler {
     /** Steps the core, which may call {@link #ready} during the step. */
     private final Consumer<Event.ReadPointWanted> step;
 
-    /** Passes reads to the apply side. */
+    /** Passes reads to the applying thread. */
     private final Consumer<ApplyTask.Reads> execute;
 
     private final long retryMillis;
@@ -66,7 +66,7 @@ final class ReadScheduler {
     private long firstNonce;
     private long leaseNonce;
     private long retryAtMillis;
-    private long lastId;
+    private long lastGroupId;
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
     /**
@@ -159,7 +159,7 @@ final class ReadScheduler {
             requestLeaseRead();
         }
         if (leaderKnown) {
-            ask(nowMillis);
+            requestReadPoint(nowMillis);
         }
         dispatch(fedSlot, freshMillis);
     }
@@ -172,7 +172,7 @@ final class ReadScheduler {
         byLease.clear();
     }
 
-    private void ask(long nowMillis) {
+    private void requestReadPoint(long nowMillis) {
         if (asking.isEmpty() && !arrived.isEmpty()) {
             asking = arrived;
             arrived = new ArrayList<>();
@@ -197,8 +197,8 @@ final class ReadScheduler {
         for (Waiting each : group) {
             ready.add(new ApplyTask.Reads.Ready(each.read, each.leaseEndMillis, freshMillis));
         }
-        dispatched.put(++lastId, group);
-        execute.accept(new ApplyTask.Reads(lastId, ready));
+        dispatched.put(++lastGroupId, group);
+        execute.accept(new ApplyTask.Reads(lastGroupId, ready));
     }
 
     // ---- failures --------------------------------------------------------------------------------------------

@@ -44,7 +44,7 @@ public final class SnapshotCoordinator {
     private final SnapshotSchedule schedule;
     private final SnapshotServer server;
     private final SnapshotFetch fetch;
-    private final long coreBeganAt;
+    private final long knownChosenAtStart;
 
     /** The last slot that was trimmed from the journal and exists only in snapshots. */
     private long floor;
@@ -73,7 +73,7 @@ public final class SnapshotCoordinator {
         this.feed = feed;
         this.session = session;
         this.floor = remembered.floor();
-        this.coreBeganAt = Math.max(remembered.floor(), remembered.knownChosen());
+        this.knownChosenAtStart = Math.max(remembered.floor(), remembered.knownChosen());
         this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
         this.server = new SnapshotServer(options.snapshots().pieceBytes());
         this.fetch = new SnapshotFetch(
@@ -105,10 +105,11 @@ public final class SnapshotCoordinator {
 
     /** Reports the restored state to the core, in the first iteration. */
     void begin() {
-        boolean knowsMore = restored.slot() > coreBeganAt;
-        boolean knowsTheTime = restored.slot() > 0 && restored.slot() == floor; // The log may have no timestamp left.
+        boolean knowsMore = restored.slot() > knownChosenAtStart;
+        boolean knowsTheTime = restored.slot() > 0 && restored.slot() == floor; // Only the snapshot may have a
+        // timestamp.
         if (knowsMore || knowsTheTime) {
-            replaced(restored);
+            reportInstalled(restored);
         } else if (restored.slot() < floor) {
             fetch.needed(NodeId.NONE, floor, restored.slot(), nowMillis);
         }
@@ -161,11 +162,11 @@ public final class SnapshotCoordinator {
     }
 
     private void take() {
-        Founding of = founding;
-        if (of == null) {
+        Founding current = founding;
+        if (current == null) {
             throw new IllegalStateException("slots were applied before there was a founding");
         }
-        ports.take(of);
+        ports.take(current);
     }
 
     /**
@@ -270,11 +271,11 @@ public final class SnapshotCoordinator {
         schedule.installed(report.restored().slot(), report.restored().bytes());
         session.restored(report.ownDue(), report.ownResults(), nowMillis);
         if (report.restored().slot() >= floor) {
-            replaced(report.restored());
+            reportInstalled(report.restored());
         }
     }
 
-    private void replaced(RestorePoint by) {
+    private void reportInstalled(RestorePoint by) {
         floor = Math.max(floor, by.slot());
         core.stepAndDrain(new Event.SnapshotInstalled(by.slot(), by.agreedTimeMillis()));
     }

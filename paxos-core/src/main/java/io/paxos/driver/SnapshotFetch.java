@@ -80,15 +80,15 @@ final class SnapshotFetch {
     private long progressMillis;
     private long notBeforeMillis;
     private long startedMillis;
-    private long startedAt;
+    private long startOffset;
     private long budgetMillis;
     private long budgetBytes;
 
-    /** The part of the budget below one byte, in thousandths. */
+    /** The fraction of a byte that the rate limit allows in addition to {@link #budgetBytes}, in thousandths. */
     private long budgetFraction;
 
     /** Outstanding requests by offset. {@link #arrived} holds the pieces that wait for an earlier one. */
-    private final TreeMap<Long, Asked> asked = new TreeMap<>();
+    private final TreeMap<Long, Asked> requests = new TreeMap<>();
 
     private final TreeMap<Long, Value> arrived = new TreeMap<>();
 
@@ -114,8 +114,8 @@ final class SnapshotFetch {
     }
 
     /** Records a partial snapshot found at startup, so that its transfer can resume. */
-    void resumeFrom(SnapshotId which) {
-        partial = which;
+    void resumeFrom(SnapshotId snapshot) {
+        partial = snapshot;
     }
 
     /** Sets the members that can serve snapshots. */
@@ -124,8 +124,8 @@ final class SnapshotFetch {
     }
 
     /** Sets the leader, which is asked last to spare it the load. */
-    void leader(NodeId now) {
-        leader = now;
+    void leader(NodeId current) {
+        leader = current;
     }
 
     /**
@@ -139,7 +139,7 @@ final class SnapshotFetch {
         }
         floor = Math.max(floor, atLeast);
         if (state == State.NONE && nowMillis >= notBeforeMillis) {
-            ask(from.isNone() || from.equals(leader) ? next(from) : from, nowMillis);
+            ask(from.isNone() || from.equals(leader) ? nextSource(from) : from, nowMillis);
         }
     }
 
@@ -166,12 +166,12 @@ final class SnapshotFetch {
         sourcesTried = 0;
         stored = 0;
         floor = 0;
-        asked.clear();
+        requests.clear();
         arrived.clear();
     }
 
     /** Returns the next source in cyclic order. The leader is included last, because it may be the only source. */
-    private NodeId next(NodeId after) {
+    private NodeId nextSource(NodeId after) {
         List<NodeId> order = new ArrayList<>(members);
         if (order.remove(leader)) {
             order.add(leader);
@@ -185,7 +185,7 @@ final class SnapshotFetch {
         }
         state = State.ASKING;
         source = target;
-        asked.clear();
+        requests.clear();
         arrived.clear();
         if (!opened) {
             id = partial.slot() >= floor ? partial : SnapshotId.NONE;
@@ -208,19 +208,19 @@ final class SnapshotFetch {
             onSourceSnapshot(piece, nowMillis);
         } else if (state == State.FETCHING && piece.id().isNone()) {
             // This answer has no offset, so only its nonce identifies the request.
-            if (asked.values().stream().anyMatch(request -> request.nonces().contains(piece.nonce()))) {
-                ask(next(source), nowMillis);
+            if (requests.values().stream().anyMatch(request -> request.nonces().contains(piece.nonce()))) {
+                ask(nextSource(source), nowMillis);
             }
         } else if (state == State.FETCHING) {
-            Asked request = asked.get(piece.offset());
+            Asked request = requests.get(piece.offset());
             if (request == null || !request.nonces().contains(piece.nonce())) {
                 return;
             }
             if (!piece.id().equals(id) || piece.piece().length() == 0) {
-                ask(next(source), nowMillis); // the source cannot serve this snapshot
+                ask(nextSource(source), nowMillis); // the source cannot serve this snapshot
                 return;
             }
-            asked.remove(piece.offset());
+            requests.remove(piece.offset());
             progressMillis = nowMillis;
             if (request.nonces().indexOf(piece.nonce()) == request.nonces().size() - 1) {
                 askForLost(request.atMillis(), nowMillis);
@@ -244,7 +244,7 @@ final class SnapshotFetch {
             requestMore(nowMillis);
         } else if (!id.isNone() && !piece.id().equals(id)) {
             if (sourcesTried < members.size()) {
-                ask(next(source), nowMillis); // another member may have the partly stored snapshot
+                ask(nextSource(source), nowMillis); // another member may have the partly stored snapshot
                 return;
             }
             partial = SnapshotId.NONE; // no member has it, so fetch the newest instead
@@ -260,30 +260,30 @@ final class SnapshotFetch {
             startedMillis = nowMillis;
             ports.receive(id);
         } else if (++failedAttempts < members.size()) {
-            ask(next(source), nowMillis); // try each member once, then wait for the timeout
+            ask(nextSource(source), nowMillis); // try each member once, then wait for the timeout
         }
     }
 
     private void request(long offset, int length, long nowMillis) {
-        Asked before = asked.get(offset);
+        Asked before = requests.get(offset);
         List<Long> nonces = new ArrayList<>(before == null ? List.of() : before.nonces());
         if (nonces.size() == NONCES_MAX) {
             nonces.remove(0);
         }
         long nonce = newNonce();
         nonces.add(nonce);
-        asked.put(offset, new Asked(nonces, length, nowMillis));
+        requests.put(offset, new Asked(nonces, length, nowMillis));
         send.accept(source, new SnapshotRequest(nonce, id, offset, length));
     }
 
     private void requestMore(long nowMillis) {
         refillBudget(nowMillis);
-        if (asked.isEmpty()) {
-            progressMillis = nowMillis; // a wait for the rate limit or the disk is no silence of the source
+        if (requests.isEmpty()) {
+            progressMillis = nowMillis; // no request is outstanding, so the source is not overdue
         }
         while (state == State.FETCHING
                 && nextOffset < id.bytes()
-                && asked.size() + arrived.size() + piecesStoring() < options.piecesMax()
+                && requests.size() + arrived.size() + piecesStoring() < options.piecesMax()
                 && budgetBytes > 0) {
             int length = (int) Math.min(options.pieceBytes(), id.bytes() - nextOffset);
             request(nextOffset, length, nowMillis);
@@ -320,13 +320,13 @@ final class SnapshotFetch {
     }
 
     /** Records that all bytes before the offset are stored. */
-    void stored(SnapshotId which, long offset, long nowMillis) {
-        if (!which.equals(id)) {
+    void stored(SnapshotId snapshot, long offset, long nowMillis) {
+        if (!snapshot.equals(id)) {
             return;
         }
         stored = offset;
         if (state == State.OPENING) {
-            startedAt = offset;
+            startOffset = offset;
             storing = offset;
             nextOffset = offset;
             state = State.FETCHING;
@@ -335,7 +335,7 @@ final class SnapshotFetch {
         if (state == State.FETCHING || state == State.ASKING) {
             if (stored == id.bytes()) {
                 state = State.INSTALLING;
-                asked.clear();
+                requests.clear();
                 ports.install(id);
             } else {
                 requestMore(nowMillis);
@@ -344,8 +344,8 @@ final class SnapshotFetch {
     }
 
     /** Restarts the fetch after a delay, because storing or verifying the snapshot failed. */
-    void notStored(SnapshotId which, long nowMillis) {
-        if (which.equals(id)) {
+    void notStored(SnapshotId snapshot, long nowMillis) {
+        if (snapshot.equals(id)) {
             long needed = floor;
             NodeId from = source;
             reset();
@@ -356,8 +356,8 @@ final class SnapshotFetch {
     }
 
     /** Ends the fetch after the snapshot was installed or skipped as too old. */
-    void installed(SnapshotId which) {
-        if (which.equals(id)) {
+    void installed(SnapshotId snapshot) {
+        if (snapshot.equals(id)) {
             reset();
         }
     }
@@ -367,9 +367,9 @@ final class SnapshotFetch {
             failedAttempts = nowMillis - askedMillis >= timeoutMillis ? 0 : failedAttempts;
         }
         if (state == State.ASKING && nowMillis - askedMillis >= timeoutMillis) {
-            ask(next(source), nowMillis);
+            ask(nextSource(source), nowMillis);
         } else if (state == State.NONE && floor > 0 && nowMillis >= notBeforeMillis) {
-            ask(next(source), nowMillis);
+            ask(nextSource(source), nowMillis);
         } else if (state == State.FETCHING) {
             askOverdueAgain(nowMillis);
             requestMore(nowMillis);
@@ -382,22 +382,23 @@ final class SnapshotFetch {
     }
 
     private void askOverdueAgain(long nowMillis) {
-        Map.Entry<Long, Asked> first = asked.firstEntry();
+        Map.Entry<Long, Asked> first = requests.firstEntry();
         if (first == null) {
             return;
         }
         if (nowMillis - progressMillis >= 4 * timeoutMillis) {
-            ask(next(source), nowMillis); // another member may have the same snapshot
+            ask(nextSource(source), nowMillis); // another member may have the same snapshot
             return;
         }
-        // While pieces arrive, later ones may only be slow, but an overtaken one is lost. If none arrives, repeating
-        // the first request is enough to detect the losses: see askForLost.
+        // Repeat an overdue request if a later piece has arrived, because its answer was then lost. If no pieces arrive
+        // at all, repeat only the first request. Its answer makes askForLost repeat the others.
         boolean stalled = nowMillis - progressMillis >= timeoutMillis;
-        long overtaken = arrived.isEmpty() ? 0 : arrived.lastKey();
-        for (Map.Entry<Long, Asked> each : List.copyOf(asked.entrySet())) {
+        long highestArrivedOffset = arrived.isEmpty() ? 0 : arrived.lastKey();
+        for (Map.Entry<Long, Asked> each : List.copyOf(requests.entrySet())) {
             boolean overdue = nowMillis - each.getValue().atMillis() >= timeoutMillis;
             if (overdue
-                    && (each.getKey() < overtaken || (stalled && each.getKey().equals(first.getKey())))) {
+                    && (each.getKey() < highestArrivedOffset
+                            || (stalled && each.getKey().equals(first.getKey())))) {
                 request(each.getKey(), each.getValue().length(), nowMillis);
             }
         }
@@ -405,7 +406,7 @@ final class SnapshotFetch {
 
     /** Repeats the requests sent before an answered one. Answers arrive in order, so these requests are lost. */
     private void askForLost(long beforeMillis, long nowMillis) {
-        for (Map.Entry<Long, Asked> each : List.copyOf(asked.entrySet())) {
+        for (Map.Entry<Long, Asked> each : List.copyOf(requests.entrySet())) {
             if (each.getValue().atMillis() < beforeMillis) {
                 request(each.getKey(), each.getValue().length(), nowMillis);
             }
@@ -439,6 +440,6 @@ final class SnapshotFetch {
     }
 
     long bytesPerSecond(long nowMillis) {
-        return id.isNone() ? 0 : (stored - startedAt) * 1_000 / Math.max(1, nowMillis - startedMillis);
+        return id.isNone() ? 0 : (stored - startOffset) * 1_000 / Math.max(1, nowMillis - startedMillis);
     }
 }

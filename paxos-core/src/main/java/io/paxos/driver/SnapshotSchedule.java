@@ -11,15 +11,15 @@ import java.util.SplittableRandom;
  *   counting ── enough bytes or slots, or a request ──▶ taking ── durable or failed ──▶ counting
  * </pre>
  *
- * <p>The floor is the older of the two retained snapshots. If the newer one is damaged, the older one and the log still
- * give the state.
+ * <p>The log is trimmed only up to the older of the two retained snapshots. If the newer one is damaged, the node can
+ * still restore the older one and replay the log.
  *
  * <p>While another member fetches a snapshot, this member retains that snapshot and the later log, up to a limit.
  * Otherwise the fetch might never finish, or be outdated when it does.
  */
 final class SnapshotSchedule {
 
-    private static final long FETCHED_LATELY_MILLIS = 5_000;
+    private static final long RETENTION_MILLIS = 5_000;
 
     private final SnapshotOptions options;
     private final SplittableRandom random;
@@ -79,10 +79,13 @@ final class SnapshotSchedule {
         newestBytes = size;
     }
 
-    /** Ends a failed attempt. The argument false disables further attempts. */
-    void notTaken(boolean everSupported) {
+    /**
+     * Ends an attempt that produced no snapshot. If the application does not support snapshots, disables further
+     * attempts.
+     */
+    void notTaken(boolean snapshotsSupported) {
         taking = false;
-        supported = everSupported;
+        supported = snapshotsSupported;
     }
 
     /** Resets the counters, because an installed snapshot covers everything that they counted. */
@@ -106,8 +109,9 @@ final class SnapshotSchedule {
     }
 
     /**
-     * Records that a member reads the log from the given slot. If the member may have just installed the retained
-     * snapshot, extends the retention. Once the member has passed a newer snapshot, it no longer needs the retention.
+     * Records that another member reads the log from the given slot. That member may have just installed the retained
+     * snapshot and need the log after it, so the retention is extended. A read that starts after a newer snapshot does
+     * not extend it.
      */
     void catchesUp(long first, long nowMillis) {
         SnapshotId held = held(nowMillis);
@@ -118,12 +122,14 @@ final class SnapshotSchedule {
 
     /** Returns the snapshot that is retained for another member, or {@link SnapshotId#NONE}. */
     SnapshotId held(long nowMillis) {
-        boolean wanted =
-                nowMillis - servedMillis <= FETCHED_LATELY_MILLIS && bytesSinceServed <= options.retainedBytesMax();
+        boolean wanted = nowMillis - servedMillis <= RETENTION_MILLIS && bytesSinceServed <= options.retainedBytesMax();
         return wanted ? served : SnapshotId.NONE;
     }
 
-    /** Limits the allowed floor to the slot of the retained snapshot. */
+    /**
+     * Returns the slot up to which the log may be trimmed: at most {@code allowed}, and not beyond a snapshot that
+     * another member is fetching.
+     */
     long floorWithin(long allowed, long nowMillis) {
         SnapshotId held = held(nowMillis);
         return held.isNone() ? allowed : Math.min(allowed, held.slot());

@@ -23,7 +23,7 @@ final class SnapshotServer {
     private final TreeMap<Long, Asked> asked = new TreeMap<>();
     private long lastId;
 
-    private record Asked(NodeId by, long nonce) {}
+    private record Asked(NodeId requester, long nonce) {}
 
     /** @param to the requesting node */
     record Answer(NodeId to, SnapshotPiece piece) {}
@@ -34,12 +34,12 @@ final class SnapshotServer {
 
     /** Returns the read for a request, or null if too many are in progress. The requester then retries. */
     @Nullable
-    SnapshotReadRequest read(NodeId by, SnapshotRequest request) {
+    SnapshotReadRequest read(NodeId requester, SnapshotRequest request) {
         if (asked.size() >= READS_MAX) {
             return null;
         }
         lastId++;
-        asked.put(lastId, new Asked(by, request.nonce()));
+        asked.put(lastId, new Asked(requester, request.nonce()));
         return new SnapshotReadRequest(
                 lastId, request.wanted(), request.offset(), Math.min(request.length(), pieceBytesMax));
     }
@@ -47,10 +47,11 @@ final class SnapshotServer {
     /** Returns the answer for a finished read, or null if the read is unknown. */
     @Nullable
     Answer answer(SnapshotReadRequest read, SnapshotId id, Value piece) {
-        Asked by = asked.remove(read.id());
-        if (by == null) {
+        Asked request = asked.remove(read.id());
+        if (request == null) {
             return null;
         }
-        return new Answer(by.by(), new SnapshotPiece(by.nonce(), id, id.isNone() ? 0 : read.offset(), piece));
+        return new Answer(
+                request.requester(), new SnapshotPiece(request.nonce(), id, id.isNone() ? 0 : read.offset(), piece));
     }
 }

@@ -4,8 +4,9 @@ package io.paxos.driver;
 import java.util.ArrayDeque;
 
 /**
- * Estimates the staleness of the local state. Tracks the latest time at which a leader with a quorum reported a prefix
- * that this node has applied.
+ * Estimates how stale the local state is. A leader with a quorum regularly reports its known-chosen prefix (Raft:
+ * commit index), and each report is a <em>sample</em>. Once this node has applied a sample's prefix, its state is at
+ * least as recent as that sample.
  */
 final class StalenessTracker {
 

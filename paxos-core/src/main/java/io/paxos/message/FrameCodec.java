@@ -263,16 +263,16 @@ public final class FrameCodec {
     }
 
     /** Moves the position and limit to {@code to}, which avoids allocating a view for each checksum. */
-    private static int checksumOf(ByteBuffer whole, int from, int to) {
+    private static int checksumOf(ByteBuffer buffer, int from, int to) {
         CRC32C crc = new CRC32C();
-        crc.update(whole.limit(to).position(from));
+        crc.update(buffer.limit(to).position(from));
         return (int) crc.getValue();
     }
 
-    private static void requireChecksum(String of, int expected, int actual) {
+    private static void requireChecksum(String part, int expected, int actual) {
         if (actual != expected) {
             throw new MalformedFrameException(
-                    String.format("frame: checksum of the %s is %08x, expected %08x", of, actual, expected));
+                    String.format("frame: checksum of the %s is %08x, expected %08x", part, actual, expected));
         }
     }
 

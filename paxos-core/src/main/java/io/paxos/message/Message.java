@@ -569,11 +569,12 @@ public sealed interface Message {
     // ---- comparing state ------------------------------------------------------------------------------------
 
     /**
-     * The state hash that members of frame version 1 send. This library decodes and ignores it, because the hash covers
-     * all results since slot 1, which an upgrade of the state machine may change. See {@link StateHashes}.
+     * The state hash sent by library versions that support only frame version 1. This version decodes and ignores it,
+     * and uses {@link StateHashes} instead. The hash covers all results since slot 1, so an upgrade of the state
+     * machine could cause a false alarm.
      *
-     * @param slot everything up to here is applied
-     * @param digest hash of what was applied, of its results and of the state
+     * @param slot the sender's last applied slot
+     * @param digest hash of the applied values, their results and the state
      */
     record AppliedDigest(long slot, long digest) implements Message {
         public AppliedDigest {

@@ -4,7 +4,8 @@ package io.paxos.model;
 import java.util.Arrays;
 
 /**
- * One command of a batch. Its session, boot and sequence number identify it, so that it takes effect at most once.
+ * One command of a {@link Batch}. Its session, boot number and sequence number identify it, so that it takes effect at
+ * most once. The <em>boot number</em> counts the starts of the node that owns the session, and is 1 for a client.
  *
  * <p>The command takes ownership of the payload array, which must not be modified afterwards.
  */
@@ -21,11 +22,11 @@ public final class Command {
         NO_OP(2),
         /** Reserved for membership changes. This version cannot apply it. */
         MEMBERSHIP(3),
-        /** Opens a session; closes earlier boots' sessions of the same owner. */
+        /** Opens a session. Commands from earlier boots of its owner can no longer take effect. */
         SESSION_OPEN(4),
         /** Closes a session. */
         SESSION_CLOSE(5),
-        /** Advances agreed time in an idle cluster. */
+        /** Adds a timestamp to the log of an idle cluster, so that sessions can expire. */
         TICK(6),
         /** Reserved for raising the feature level. This version cannot apply it. */
         FEATURE_LEVEL(7);

@@ -19,7 +19,8 @@ public sealed interface DurableRecord {
     record Chosen(Proposal proposal) implements DurableRecord {}
 
     /**
-     * Marks the known-chosen prefix. The journal holds the chosen value of each slot in it above the floor.
+     * Marks the known-chosen prefix (Raft: commit index). The journal holds the chosen value of each slot in it, except
+     * for the {@link Trimmed} slots.
      *
      * @param slot the last slot of the prefix
      */

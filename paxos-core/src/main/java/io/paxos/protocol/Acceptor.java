@@ -100,9 +100,11 @@ final class Acceptor {
     }
 
     /**
-     * Builds one bounded page of the promise. The page states the known-chosen prefix and omits the votes within it,
-     * because the proposer fetches those values. The stated prefix ends before the first
-     * {@linkplain LostValues lost value}. The remaining slots of the real prefix are reported as unknown.
+     * Builds one bounded page of the promise. The page states the known-chosen prefix (Raft: commit index). It omits
+     * the votes within that prefix, because the proposer fetches those values.
+     *
+     * <p>If the journal has {@linkplain LostValues lost a value}, the stated prefix ends before that slot. The page
+     * then reports the remaining slots of the real prefix as unknown.
      */
     private Promise page(Prepare prepare) {
         List<Proposal> reportedVotes = new ArrayList<>();

@@ -32,7 +32,7 @@ final class CatchUp {
     private final Learner learner;
     private final PageRequests requests;
     private final TreeMap<NodeId, Long> prefixes = new TreeMap<>();
-    private long wanted;
+    private long highestReported;
     private boolean urgent;
     private NodeId source = NodeId.NONE;
     private long lastPrefix;
@@ -50,21 +50,21 @@ final class CatchUp {
     void onPeerPrefix(MemberId member, long knownChosen) {
         if (!member.equals(self)) {
             prefixes.merge(member.node(), knownChosen, Math::max);
-            wanted = Math.max(wanted, knownChosen);
+            highestReported = Math.max(highestReported, knownChosen);
         }
     }
 
     /** Marks a chosen slot as missing, so it is fetched without the usual delay. */
     void requestSoon(long slot) {
         if (slot > learner.knownChosen()) {
-            wanted = Math.max(wanted, slot);
+            highestReported = Math.max(highestReported, slot);
             urgent = true;
         }
     }
 
     /** Returns the highest slot that any member reported as chosen, or 0. */
     long highestReported() {
-        return wanted;
+        return highestReported;
     }
 
     /** Sends a request if one is due. Called at the end of each step. */
@@ -75,7 +75,7 @@ final class CatchUp {
             lastPrefix = prefix;
             prefixMovedMillis = now;
         }
-        if (wanted <= prefix || !learner.canStoreValues()) {
+        if (highestReported <= prefix || !learner.canStoreValues()) {
             urgent = false;
             requests.end();
             prefixMovedMillis = now;

@@ -9,17 +9,20 @@ import io.paxos.model.SlotSet;
 import java.util.List;
 
 /**
- * Collects the chosen slots that the leader has not yet announced to the other voters.
+ * Collects the chosen slots that the leader has not yet announced to the other voters in a {@link ChosenNotice}.
  *
- * <p>Voting does not depend on the notice, so it travels with the next accepts. A separate notice would wake each
- * follower once more per slot. If no accept follows, the notice is sent alone after a few milliseconds. It is sent at
- * once while callers wait at a follower, because a follower answers from its own log.
+ * <p>Followers can vote without the notice, so the leader delays it and sends it together with the next accept
+ * messages. A separate notice would wake each follower once more per slot. If no accept follows, the notice is sent
+ * alone after a few milliseconds.
+ *
+ * <p>While callers wait at a follower, the notice is sent at once. The follower can answer them only after it has
+ * applied the slot itself.
  */
 final class ChosenNotifier {
 
     private final long delayMillis;
     private SlotSet unannounced = new SlotSet();
-    private long sinceMillis;
+    private long oldestChosenMillis;
 
     /** @param delayMillis how long a notice may wait for the next accept */
     ChosenNotifier(long delayMillis) {
@@ -29,13 +32,13 @@ final class ChosenNotifier {
     /** Adds a slot to the next announcement. */
     void chosen(long slot, long nowMillis) {
         if (unannounced.isEmpty()) {
-            sinceMillis = nowMillis;
+            oldestChosenMillis = nowMillis;
         }
         unannounced.add(new SlotRange(slot, slot));
     }
 
     boolean isDue(boolean atOnce, long nowMillis) {
-        return !unannounced.isEmpty() && (atOnce || nowMillis - sinceMillis >= delayMillis);
+        return !unannounced.isEmpty() && (atOnce || nowMillis - oldestChosenMillis >= delayMillis);
     }
 
     /** Announces all collected slots, with one notice per consecutive range. */

@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Routes commands to the leader. A leader queues them, and a follower forwards them through at most one relay. This
- * class neither stores nor retries commands, because sessions resend lost ones.
+ * Routes commands to the leader. A leader queues them, and a follower forwards them. A follower that cannot reach the
+ * leader sends them to a <em>relay</em>: another member that can. A command passes through at most one relay.
+ *
+ * <p>This class neither stores nor retries commands, because sessions resend lost ones.
  */
 final class CommandForwarder {
 
@@ -58,8 +60,8 @@ final class CommandForwarder {
         return List.copyOf(first.values());
     }
 
-    static void refuseHere(List<Command> firsts, RefusalReason reason, EffectsBuilder out) {
-        for (Command first : firsts) {
+    static void refuseHere(List<Command> firstPerSession, RefusalReason reason, EffectsBuilder out) {
+        for (Command first : firstPerSession) {
             out.notice(new Notice.CommandsRefused(first.session(), first.sequence(), reason));
         }
     }
@@ -85,8 +87,8 @@ final class CommandForwarder {
         return proposer.isElected() ? proposer.ballot() : followed.liveBallot(out.nowMillis());
     }
 
-    private void refuse(NodeId to, RefusalReason reason, List<Command> firsts, EffectsBuilder out) {
-        for (Command first : firsts) {
+    private void refuse(NodeId to, RefusalReason reason, List<Command> firstPerSession, EffectsBuilder out) {
+        for (Command first : firstPerSession) {
             Ballot leader = leader(out);
             out.sendNow(
                     to,
@@ -103,8 +105,8 @@ final class CommandForwarder {
     }
 
     private MemberId originOf(SessionId session) {
-        boolean node = session.owner() > 0 && session.owner() <= NodeId.NUMBER_MAX && session.tag() != 0;
-        return node
+        boolean isNodeSession = session.owner() > 0 && session.owner() <= NodeId.NUMBER_MAX && session.tag() != 0;
+        return isNodeSession
                 ? new MemberId(new NodeId((int) session.owner()), new Incarnation(session.tag()))
                 : memberships.self();
     }

@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects duplicates of commands that this leader has queued or proposed. Stores the latest <em>run</em> of consecutive
- * sequence numbers for each session.
+ * sequence numbers for each session. A command within that run is a duplicate.
  *
  * <p>A duplicate would use log space and then be skipped when applied. Sessions retry more often when answers are slow,
  * so duplicates would overload a slow cluster.
  *
- * <p>Skipped commands must be accepted again. Suppose 1, 2 and 3 are lost, and 4, 5 and 6 arrive. All members skip 4, 5
- * and 6, and the session resends from 1. That starts a new run, so 4 is accepted again after 3. A command is skipped
- * only if the first of its run was, and then the session resends from before the run.
+ * <p>A command that reached the log out of order has no effect, so the filter must let its retry pass. Suppose commands
+ * 1 to 3 are lost, and 4 to 6 arrive. All members skip 4 to 6 when they apply the log, and the session resends from 1.
+ * Command 1 starts a new run, which replaces the run 4 to 6. So command 4 passes again.
  *
- * <p>The opening of a client session is always accepted and starts a new run. A client resends it as a keepalive, or to
- * reopen an expired session, whose numbering then restarts.
+ * <p>The command that opens a client session always passes and starts a new run. A client resends it as a keepalive, or
+ * to reopen an expired session, whose numbering then restarts.
  */
 final class DuplicateFilter {
 
@@ -36,7 +36,7 @@ final class DuplicateFilter {
 
     private final Map<Session, Run> runs = new LinkedHashMap<>(16, 0.75f, true);
 
-    private @Nullable Session lastNamed;
+    private @Nullable Session lastKey;
 
     boolean contains(Command command) {
         if (command.session().isNone() || isOpeningOfClient(command)) {
@@ -48,10 +48,10 @@ final class DuplicateFilter {
 
     /** Reuses the last key, because consecutive calls usually concern the same session. */
     private Session sessionOf(Command command) {
-        Session last = lastNamed;
+        Session last = lastKey;
         if (last == null || last.boot != command.boot() || !last.id.equals(command.session())) {
             last = new Session(command.session(), command.boot());
-            lastNamed = last;
+            lastKey = last;
         }
         return last;
     }

@@ -27,13 +27,13 @@ final class EffectsBuilder {
         return nowMillis;
     }
 
-    /** Allocates a list on first use. Most lists stay empty or hold one element per peer. */
-    private static <T> List<T> open(List<T> part) {
-        return part.isEmpty() ? new ArrayList<>(2) : part;
+    /** Returns the list, or a new mutable one if it is still empty. Most lists stay empty and cost no allocation. */
+    private static <T> List<T> mutable(List<T> list) {
+        return list.isEmpty() ? new ArrayList<>(2) : list;
     }
 
     void write(DurableRecord write) {
-        writes = open(writes);
+        writes = mutable(writes);
         writes.add(write);
     }
 
@@ -43,23 +43,26 @@ final class EffectsBuilder {
 
     /** Sends a message that reveals no promise or vote of this acceptor. */
     void sendNow(NodeId to, Message message) {
-        sendNow = open(sendNow);
+        sendNow = mutable(sendNow);
         sendNow.add(new Envelope(to, message));
     }
 
-    /** Sends a message that reveals a promise or a vote, or that is addressed to this replica. */
+    /**
+     * Sends a message once all writes so far are durable. Use it for a message that reveals a promise or a vote, or
+     * that is addressed to this replica.
+     */
     void sendAfterWrites(NodeId to, Message message) {
-        sendAfterWrites = open(sendAfterWrites);
+        sendAfterWrites = mutable(sendAfterWrites);
         sendAfterWrites.add(new Envelope(to, message));
     }
 
     void chosen(Proposal proposal) {
-        chosen = open(chosen);
+        chosen = mutable(chosen);
         chosen.add(proposal);
     }
 
     void notice(Notice notice) {
-        notices = open(notices);
+        notices = mutable(notices);
         notices.add(notice);
     }
 

@@ -39,8 +39,8 @@ final class Election {
     private long failuresSeen;
     private long nonce;
     private VoterSet granted = VoterSet.EMPTY;
-    private Ballot askedBallot = Ballot.NONE;
-    private long askedFrom;
+    private Ballot lastPrepareBallot = Ballot.NONE;
+    private long lastPrepareSlot;
 
     Election(
             Timing timing,
@@ -101,12 +101,13 @@ final class Election {
      * {@linkplain FollowedLeader#isLive live} leader.
      */
     void onCanvass(MemberId from, Canvass canvass, EffectsBuilder out) {
-        boolean yes = health.mayVote() && !followed.isLive(out.nowMillis()) && !grants.isBound(out.nowMillis());
+        boolean wouldPromise =
+                health.mayVote() && !followed.isLive(out.nowMillis()) && !grants.isBound(out.nowMillis());
         out.sendAfterWrites(
                 from.node(),
                 new CanvassReply(
                         canvass.nonce(),
-                        yes,
+                        wouldPromise,
                         acceptor.promised(),
                         followed.liveBallot(out.nowMillis()),
                         learner.knownChosen()));
@@ -127,8 +128,8 @@ final class Election {
 
     private void campaignIfGranted(EffectsBuilder out) {
         long slot = learner.knownChosen() + 1;
-        boolean suffices = memberships.isPhase1Quorum(slot, granted) && memberships.isPhase2Quorum(slot, granted);
-        if (suffices && !grants.isBound(out.nowMillis())) {
+        boolean hasQuorums = memberships.isPhase1Quorum(slot, granted) && memberships.isPhase2Quorum(slot, granted);
+        if (hasQuorums && !grants.isBound(out.nowMillis())) {
             nonce = 0;
             proposer.begin(out);
         }
@@ -145,9 +146,9 @@ final class Election {
      * pages can take longer than one timeout. A repeated request is no progress and does not reset the timer.
      */
     void onCandidateProgress(Prepare page, long nowMillis) {
-        if (page.ballot().isAbove(askedBallot) || page.from() > askedFrom) {
-            askedBallot = page.ballot();
-            askedFrom = page.from();
+        if (page.ballot().isAbove(lastPrepareBallot) || page.from() > lastPrepareSlot) {
+            lastPrepareBallot = page.ballot();
+            lastPrepareSlot = page.from();
             postpone(nowMillis);
         }
     }

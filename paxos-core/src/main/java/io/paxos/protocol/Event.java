@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Event {
 
     /**
-     * A message arrived, possibly late, twice or out of order. The driver has checked the founding and the group.
+     * A message arrived, possibly late, twice or out of order. The driver has already filtered out messages that are
+     * meant for another cluster or log.
      *
      * @param from the sender, which may be the replica itself
      * @param message the received message
@@ -22,9 +23,9 @@ public sealed interface Event {
     record MessageArrived(MemberId from, Message message) implements Event {}
 
     /**
-     * A member has restarted, as its higher boot number shows. Precedes the first message of that boot.
+     * A member has restarted. This event precedes the first message of its new process.
      *
-     * @param peer the member, whose incarnation is unchanged
+     * @param peer the member, which still runs on the same data directory
      */
     record PeerStarted(MemberId peer) implements Event {}
 
@@ -87,8 +88,8 @@ public sealed interface Event {
     }
 
     /**
-     * The time of the next session expiry, according to the applied log. An idle leader proposes a tick at that time,
-     * so that the sessions expire.
+     * The time of the next session expiry, according to the applied log. Sessions expire by <em>agreed time</em>, which
+     * is the highest timestamp in the log. So an idle leader proposes a {@link Command#tick() tick} at that time.
      *
      * @param agreedMillis agreed time; {@link Long#MAX_VALUE} if no session can expire
      */

@@ -51,7 +51,7 @@ final class FoundingAgreement {
 
     private final MemberId self;
     private final FoundingPlan plan;
-    private final FoundingId candidate;
+    private final FoundingId idIfFounder;
     private final Timing timing;
     private final TreeMap<NodeId, MemberId> greeted = new TreeMap<>();
     private final TreeSet<NodeId> confirmed = new TreeSet<>();
@@ -62,12 +62,12 @@ final class FoundingAgreement {
 
     private boolean activated;
     private boolean active;
-    private long greetMillis = Long.MIN_VALUE;
+    private long nextGreetingMillis = Long.MIN_VALUE;
 
-    FoundingAgreement(DurableState remembered, FoundingPlan plan, FoundingId candidate, Timing timing) {
+    FoundingAgreement(DurableState remembered, FoundingPlan plan, FoundingId idIfFounder, Timing timing) {
         this.self = remembered.self();
         this.plan = plan;
-        this.candidate = candidate;
+        this.idIfFounder = idIfFounder;
         this.timing = timing;
         this.adopted = remembered.founding();
         this.activated = remembered.activated();
@@ -96,8 +96,8 @@ final class FoundingAgreement {
             return waiting;
         }
         for (NodeId node : plan.voters()) {
-            boolean confirms = isFounder() && adopted != null;
-            boolean done = confirms ? confirmed.contains(node) : greeted.containsKey(node);
+            boolean awaitsConfirmations = isFounder() && adopted != null;
+            boolean done = awaitsConfirmations ? confirmed.contains(node) : greeted.containsKey(node);
             if (!done) {
                 waiting.add(node);
             }
@@ -113,10 +113,10 @@ final class FoundingAgreement {
     }
 
     void onTime(EffectsBuilder out) {
-        if (activated || out.nowMillis() < greetMillis) {
+        if (activated || out.nowMillis() < nextGreetingMillis) {
             return;
         }
-        greetMillis = out.nowMillis() + timing.retransmitMillis();
+        nextGreetingMillis = out.nowMillis() + timing.retransmitMillis();
         for (NodeId node : plan.voters()) {
             if (!node.equals(self.node())) {
                 out.sendAfterWrites(node, new FoundingGreeting(adoptedId(), plan.checksum()));
@@ -145,10 +145,10 @@ final class FoundingAgreement {
             return;
         }
         List<MemberId> voters = plan.voters().stream().map(greeted::get).toList();
-        Founding minted =
-                new Founding(candidate, new Membership(1, voters, plan.learners(), plan.quorums(), plan.alpha()));
-        adopt(minted, out);
-        offer(minted, out);
+        Founding created =
+                new Founding(idIfFounder, new Membership(1, voters, plan.learners(), plan.quorums(), plan.alpha()));
+        adopt(created, out);
+        offer(created, out);
     }
 
     private void adopt(Founding founding, EffectsBuilder out) {
@@ -184,7 +184,7 @@ final class FoundingAgreement {
 
     private void onGreeting(MemberId from, FoundingGreeting greeting, EffectsBuilder out) {
         if (activated) {
-            answerLateComer(from, greeting, out);
+            answerGreetingAfterActivation(from, greeting, out);
         } else if (!plan.voters().contains(from.node())) {
             mustStop(out, from + " greets as a founding voter but is not among the founding voters " + plan.voters());
         } else if (greeting.configuration() != plan.checksum()) {
@@ -210,7 +210,7 @@ final class FoundingAgreement {
         }
     }
 
-    private void answerLateComer(MemberId from, FoundingGreeting greeting, EffectsBuilder out) {
+    private void answerGreetingAfterActivation(MemberId from, FoundingGreeting greeting, EffectsBuilder out) {
         Founding mine = requireAdopted();
         boolean ofThisFounding =
                 mine.membership().isVoter(from) && greeting.adopted().equals(mine.id());
@@ -290,7 +290,10 @@ final class FoundingAgreement {
         }
     }
 
-    /** Writes the activation. The member becomes active when its message to itself arrives after the force. */
+    /**
+     * Writes the activation. The member also sends itself a message, which arrives once that write is durable. Only
+     * then does the member become active.
+     */
     private void activate(Founding founding, EffectsBuilder out) {
         activated = true;
         out.write(new DurableRecord.FoundingActivated(founding.id()));

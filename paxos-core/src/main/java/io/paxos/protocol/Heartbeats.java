@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Heartbeats {
 
-    private static final int REMEMBERED_MAX = 256;
+    private static final int SEND_TIMES_MAX = 256;
 
     private final Timing timing;
     private final Memberships memberships;
@@ -71,16 +71,16 @@ final class Heartbeats {
         }
         sequence++;
         sentMillis.put(sequence, out.nowMillis());
-        if (sentMillis.size() > REMEMBERED_MAX) {
+        if (sentMillis.size() > SEND_TIMES_MAX) {
             sentMillis.pollFirstEntry();
         }
         boolean quorum = hasQuorum(nextSlot, timing.electionTimeoutMinMillis(), out.nowMillis());
-        Heartbeat beat = new Heartbeat(ballot, sequence, quorum, knownChosen);
+        Heartbeat heartbeat = new Heartbeat(ballot, sequence, quorum, knownChosen);
         for (NodeId other : memberships.others()) {
-            out.sendNow(other, beat);
+            out.sendNow(other, heartbeat);
         }
         for (NodeId learner : memberships.learners()) {
-            out.sendNow(learner, beat);
+            out.sendNow(learner, heartbeat);
         }
         dueMillis = out.nowMillis() + timing.heartbeatMillis();
         return true;
@@ -122,10 +122,10 @@ final class Heartbeats {
         long bestKnown = -1;
         for (MemberId voter : memberships.forSlot(slot).voters()) {
             Confirmed latest = confirmed.get(voter);
-            boolean asWanted = wanted == null || wanted.equals(voter.node());
+            boolean matchesRequest = wanted == null || wanted.equals(voter.node());
             boolean other = !voter.equals(memberships.self());
             if (other
-                    && asWanted
+                    && matchesRequest
                     && latest != null
                     && latest.fit
                     && nowMillis - latest.sentMillis < withinMillis

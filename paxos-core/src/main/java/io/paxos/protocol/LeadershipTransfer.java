@@ -55,8 +55,8 @@ final class LeadershipTransfer {
     private Ballot ballot = Ballot.NONE;
     private long nonce;
     private long beganMillis;
-    private long repeatMillis;
-    private @Nullable NodeId wanted;
+    private long nextOfferMillis;
+    private @Nullable NodeId requestedTarget;
     private NodeId target = NodeId.NONE;
 
     /** Nonce of the last accepted offer. Repetitions of that offer are ignored. */
@@ -117,10 +117,10 @@ final class LeadershipTransfer {
         } else if (out.nowMillis() - beganMillis >= timing.electionTimeoutMaxMillis()) {
             end(Result.NOT_TAKEN, out);
             proposer.stepDown();
-        } else if (state == State.OFFERED && out.nowMillis() >= repeatMillis) {
+        } else if (state == State.OFFERED && out.nowMillis() >= nextOfferMillis) {
             if (responsiveSuccessor(target, out) == null) {
-                MemberId instead = responsiveSuccessor(wanted, out);
-                target = instead == null ? target : instead.node();
+                MemberId replacement = responsiveSuccessor(requestedTarget, out);
+                target = replacement == null ? target : replacement.node();
             }
             offer(out);
         }
@@ -144,7 +144,7 @@ final class LeadershipTransfer {
         ballot = proposer.ballot();
         nonce = random.nextLong(1, Long.MAX_VALUE);
         beganMillis = out.nowMillis();
-        wanted = to;
+        requestedTarget = to;
         target = NodeId.NONE;
         proposer.drain(true);
         out.notice(new Notice.TransferStarted(ballot));
@@ -166,7 +166,7 @@ final class LeadershipTransfer {
     }
 
     private void chooseTarget(boolean drainTimedOut, EffectsBuilder out) {
-        MemberId best = successor(wanted, out);
+        MemberId best = successor(requestedTarget, out);
         if (best != null) {
             state = State.OFFERED;
             target = best.node();
@@ -186,7 +186,7 @@ final class LeadershipTransfer {
         readRounds.surrender(out);
         long needed = lostValues.servablePrefix(1, learner.knownChosen()); // this member can serve only this prefix
         out.sendNow(target, new LeadershipOffer(ballot, nonce, needed));
-        repeatMillis = out.nowMillis() + timing.heartbeatMillis();
+        nextOfferMillis = out.nowMillis() + timing.heartbeatMillis();
     }
 
     private boolean stillLeads() {

@@ -28,7 +28,7 @@ final class Learner {
     private final MemberHealth health;
     private final TreeMap<Long, Proposal> chosenAbove = new TreeMap<>();
     private long knownChosen;
-    private long marked;
+    private long lastWrittenMark;
     private long lastTimeMillis;
     private long floor;
     private long markDueMillis;
@@ -38,7 +38,7 @@ final class Learner {
         this.openSlotsMax = openSlotsMax;
         this.health = health;
         this.knownChosen = remembered.knownChosen();
-        this.marked = remembered.knownChosen();
+        this.lastWrittenMark = remembered.knownChosen();
         this.floor = remembered.floor();
         this.lastTimeMillis = remembered.lastChosenTimeMillis();
         for (Proposal chosen : remembered.chosen()) {
@@ -81,7 +81,7 @@ final class Learner {
      */
     long onChosenNotice(ChosenNotice notice, EffectsBuilder out) {
         SlotRange slots = notice.slots();
-        long unproven = 0;
+        long highestToFetch = 0;
         long last = Math.min(slots.last(), knownChosen + openSlotsMax);
         for (long slot = Math.max(slots.first(), knownChosen + 1); slot <= last; slot++) {
             if (knows(slot)) {
@@ -91,10 +91,10 @@ final class Learner {
             if (vote != null && vote.ballot().equals(notice.ballot())) {
                 learn(vote, out);
             } else {
-                unproven = slot;
+                highestToFetch = slot;
             }
         }
-        return Math.max(unproven, slots.last() > last ? slots.last() : 0);
+        return Math.max(highestToFetch, slots.last() > last ? slots.last() : 0);
     }
 
     /** Records a chosen proposal. The proof is a phase-2 quorum, or a member that knows the value is chosen. */
@@ -170,15 +170,16 @@ final class Learner {
     }
 
     /**
-     * Writes the known-chosen mark together with other writes. After {@code idleMillis} without writes, the mark is
-     * written alone, so that a restart finds it.
+     * Records the end of the known-chosen prefix in the journal, so that a restart finds it. To save an fsync, this
+     * <em>mark</em> normally joins the other writes of a step. After {@code idleMillis} without writes, it is written
+     * alone.
      */
     void mark(EffectsBuilder out, long idleMillis) {
-        boolean markIsStale = knownChosen > marked && health.mayVote();
+        boolean markIsStale = knownChosen > lastWrittenMark && health.mayVote();
         boolean due = markIsStale && out.nowMillis() >= markDueMillis;
         if (markIsStale && (out.hasWrites() || due)) {
             out.write(new DurableRecord.KnownChosen(knownChosen));
-            marked = knownChosen;
+            lastWrittenMark = knownChosen;
         }
         if (!markIsStale || out.hasWrites()) {
             markDueMillis = out.nowMillis() + idleMillis;

@@ -66,14 +66,14 @@ final class LearnerReplication {
         learners.forEach((learner, state) -> {
             boolean live = state.lastContactMillis >= 0
                     && out.nowMillis() - state.lastContactMillis < timing.electionTimeoutMinMillis();
-            List<Proposal> sent = live ? takenBy(state, chosen) : List.of();
+            List<Proposal> sent = live ? reserveInFlight(state, chosen) : List.of();
             if (!sent.isEmpty()) {
                 out.sendNow(learner, new ChosenValues(sent, knownChosen));
             }
         });
     }
 
-    private List<Proposal> takenBy(PushState state, List<Proposal> chosen) {
+    private List<Proposal> reserveInFlight(PushState state, List<Proposal> chosen) {
         List<Proposal> sent = new ArrayList<>();
         for (Proposal each : chosen) {
             int length = each.value().length();

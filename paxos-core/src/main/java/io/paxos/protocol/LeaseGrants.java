@@ -21,21 +21,24 @@ final class LeaseGrants {
     private Ballot granted = Ballot.NONE;
     private long untilMillis;
 
-    /** The grant has no start time yet. It starts at the next time event, which cannot be too early. */
+    /** Whether the timer of the latest grant has yet to start. {@link #onTime} starts it. */
     private boolean fresh;
 
     private boolean started;
-    private long startedUntilMillis;
+    private long startupWaitEndMillis;
 
     LeaseGrants(LeaseTerms terms) {
         this.terms = terms;
     }
 
-    /** Starts the timer of a new grant. The time of the granting step is unsafe, because a pause can make it stale. */
+    /**
+     * Starts the timer of a new grant. The timer does not start in {@link #grant}, because the time known there may be
+     * from before a process pause. The grant would then expire too early.
+     */
     void onTime(long nowMillis) {
         if (!started) {
             started = true;
-            startedUntilMillis = nowMillis + terms.leaseMillis();
+            startupWaitEndMillis = nowMillis + terms.leaseMillis();
         }
         if (fresh) {
             fresh = false;
@@ -80,7 +83,7 @@ final class LeaseGrants {
     }
 
     private boolean isJustStarted(long nowMillis) {
-        return !terms.areOff() && (!started || nowMillis < startedUntilMillis);
+        return !terms.areOff() && (!started || nowMillis < startupWaitEndMillis);
     }
 
     private boolean isGranted(long nowMillis) {

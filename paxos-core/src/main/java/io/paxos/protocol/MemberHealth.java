@@ -20,15 +20,15 @@ final class MemberHealth {
     private boolean keepsUp = true;
     private boolean blocksOthers;
 
-    void changed(Event.HealthChanged now) {
-        fitToLead = now.fitToLead();
-        mayVote = now.mayVote();
-        keepsUp = now.keepsUp();
+    void changed(Event.HealthChanged update) {
+        fitToLead = update.fitToLead();
+        mayVote = update.mayVote();
+        keepsUp = update.keepsUp();
     }
 
     /** Sets whether other members are stalled because this one lost a value. See {@link LostValueRepair}. */
-    void setBlocksOthers(boolean now) {
-        blocksOthers = now;
+    void setBlocksOthers(boolean update) {
+        blocksOthers = update;
     }
 
     /** Whether this replica may start an election or continue to lead. */
@@ -37,8 +37,8 @@ final class MemberHealth {
     }
 
     /**
-     * Whether a leader may open slots. The followers can form a quorum without the leader's disk. So a slow leader that
-     * has no successor would otherwise queue writes without bound.
+     * Whether a leader may propose values in new slots. False while too many writes wait for its disk. The followers
+     * can form a quorum without that disk, so nothing else would limit the queue of writes.
      */
     boolean mayOpenSlots() {
         return keepsUp;

@@ -8,8 +8,8 @@ import io.paxos.model.VoterSet;
 import java.util.List;
 
 /**
- * Maps each slot to the membership that governs it. Every quorum check uses this class. The founding membership governs
- * all slots.
+ * Provides the voters and the quorum rules for each slot. Every quorum check uses this class. Membership is fixed, so
+ * all slots use the membership that the cluster was founded with.
  */
 final class Memberships {
 
@@ -55,8 +55,8 @@ final class Memberships {
     }
 
     /**
-     * Whether the member may follow without a vote. This holds for learners and for new incarnations of other voters.
-     * Such a member receives chosen values and may submit commands, but counts in no quorum.
+     * Whether the member may follow without a vote. This holds for learners, and for another voter's node that runs on
+     * a new data directory. Such a member receives chosen values and may submit commands, but counts in no quorum.
      */
     boolean mayFollow(MemberId other) {
         return !isVoter(other) && (others.contains(other.node()) || isLearner(other));

@@ -97,8 +97,8 @@ final class NonVotingReplica {
         this.founding = remembered.founding();
         this.activated = remembered.activated();
         this.active = remembered.activated();
-        FoundingPlan inForce = founding == null ? plan : FoundingPlan.of(founding.membership());
-        this.others = inForce.voters().stream()
+        FoundingPlan effectivePlan = founding == null ? plan : FoundingPlan.of(founding.membership());
+        this.others = effectivePlan.voters().stream()
                 .filter(node -> !node.equals(self.node()))
                 .toList();
         followed = new FollowedLeader(timing);
@@ -117,7 +117,7 @@ final class NonVotingReplica {
                 answered && !leaderIsLive ? timing.heartbeatMillis() : timing.electionTimeoutMinMillis();
         if (!asked || now - askedMillis >= pollIntervalMillis) {
             if (!answered || leaderIsLive || followed.ballot().isNone()) {
-                source = next();
+                source = nextVoter();
             }
             asked = true;
             answered = false;
@@ -135,7 +135,7 @@ final class NonVotingReplica {
     }
 
     /** The next node after the one asked last, in cyclic order. */
-    private NodeId next() {
+    private NodeId nextVoter() {
         for (NodeId node : others) {
             if (node.compareTo(source) > 0) {
                 return node;
@@ -298,9 +298,9 @@ final class NonVotingReplica {
     }
 
     ReplicaStatus status() {
-        boolean learns = founding == null ? plan.isLearner(self.node()) : isLearner();
+        boolean hasLearnerRole = founding == null ? plan.isLearner(self.node()) : isLearner();
         return new ReplicaStatus(
-                learns ? ReplicaStatus.Role.LEARNER : ReplicaStatus.Role.FOLLOWER_WITHOUT_VOTE,
+                hasLearnerRole ? ReplicaStatus.Role.LEARNER : ReplicaStatus.Role.FOLLOWER_WITHOUT_VOTE,
                 adoptedId(),
                 active ? List.of() : others,
                 Ballot.NONE,

@@ -6,11 +6,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Tracks the current page request and the last few that timed out. Late answers are still accepted.
+ * Tracks requests to other members for a <em>page</em>, which is a bounded list of chosen values. Remembers the current
+ * request and the last few that timed out, so that late answers are still accepted.
  *
- * <p>The timeout is twice the last response time, between the minimum and {@link #TIMEOUT_FACTOR_MAX} times the
- * minimum. With a fixed timeout, a slow page would be requested repeatedly, and each copy would delay the others. A
- * lost request does not change the timeout.
+ * <p>The timeout is twice the last response time. It stays between a given minimum and {@link #TIMEOUT_FACTOR_MAX}
+ * times that minimum. With a fixed timeout, a slow page would be requested repeatedly, and each copy would delay the
+ * others. A lost request does not change the timeout.
  */
 final class PageRequests {
 

@@ -65,25 +65,26 @@ final class PendingCommands {
     }
 
     private boolean offerRun(List<Command> run) {
-        int known = 0;
-        while (known < run.size() && duplicates.contains(run.get(known))) {
-            known++;
+        int leadingDuplicates = 0;
+        while (leadingDuplicates < run.size() && duplicates.contains(run.get(leadingDuplicates))) {
+            leadingDuplicates++;
         }
-        // Skip only leading duplicates. A new command may start a new run, so its successors must be queued again.
-        List<Command> fresh = run.subList(known, run.size());
-        long more = 0;
-        for (Command command : fresh) {
+        // Skip only the duplicates at the front. If a session resends from an earlier command, the commands after that
+        // one must be queued again too. DuplicateFilter has an example.
+        List<Command> toQueue = run.subList(leadingDuplicates, run.size());
+        long addedBytes = 0;
+        for (Command command : toQueue) {
             if (command.encodedLength() + Batch.HEADER_BYTES > limits.batchBytesMax()) {
                 return false;
             }
-            more += command.encodedLength();
+            addedBytes += command.encodedLength();
         }
-        if (bytes + more > limits.pendingBytesMax()) {
+        if (bytes + addedBytes > limits.pendingBytesMax()) {
             return false;
         }
-        fresh.forEach(duplicates::add);
-        queue.addAll(fresh);
-        bytes += more;
+        toQueue.forEach(duplicates::add);
+        queue.addAll(toQueue);
+        bytes += addedBytes;
         return true;
     }
 
@@ -111,7 +112,10 @@ final class PendingCommands {
         return batch;
     }
 
-    /** Forgets proposed commands at a new ballot, because they may have lost their slots. Queued commands stay. */
+    /**
+     * Lets retries of already proposed commands into the queue again. Called when the ballot changes, because proposals
+     * of the old ballot may never be chosen. Queued commands stay.
+     */
     void forgetProposed() {
         duplicates.clear();
         queue.forEach(duplicates::add);

@@ -10,17 +10,17 @@ public final class PlanMismatch {
 
     private PlanMismatch() {}
 
-    /** The message of a member, which continues with the stored membership. */
-    public static String ofMember(FoundingPlan configured, Membership inForce) {
+    /** Returns the text for an existing member, which ignores its configuration and uses the stored membership. */
+    public static String ofMember(FoundingPlan configured, Membership actual) {
         return "the configured membership has no effect: this node is configured with " + configured.describe()
                 + ", but the cluster was founded with "
-                + FoundingPlan.of(inForce).describe()
+                + FoundingPlan.of(actual).describe()
                 + ". These settings are fixed at the first start. Configure the original values";
     }
 
-    /** The message of a node with a new directory, which cannot take part. */
-    public static String ofNewNode(NodeId self, NodeId reporter, Membership inForce) {
-        FoundingPlan founded = FoundingPlan.of(inForce);
+    /** Returns the text for a node with a new data directory, which cannot join with its configuration. */
+    public static String ofNewNode(NodeId self, NodeId reporter, Membership actual) {
+        FoundingPlan founded = FoundingPlan.of(actual);
         String report = reporter + " reports that the cluster was founded with another plan: " + founded.describe();
         if (founded.voters().contains(self)) {
             return "this directory is not the one that " + self + " founded the cluster with, and " + report

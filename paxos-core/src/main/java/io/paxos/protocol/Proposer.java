@@ -57,23 +57,23 @@ final class Proposer {
     private final Heartbeats heartbeats;
     private final SlotWindow window;
     private final SplittableRandom random;
-    private final ElectionBackoff restarts;
+    private final ElectionBackoff restartBackoff;
 
     private State state = State.IDLE;
     private Ballot ballot = Ballot.NONE;
     private Ballot highestSeen = Ballot.NONE;
     private long attempt;
-    private @Nullable PromiseTally tally;
+    private @Nullable PromiseTally promises;
     private long progressMillis;
     private long progressPrefix;
-    private long repeatMillis;
-    private long repeatAfterMillis;
+    private long nextPrepareMillis;
+    private long prepareIntervalMillis;
     private long restartMillis = Long.MAX_VALUE;
     private long failures;
     private boolean draining;
 
     /** Until this time, the leader assumes that commands or reads are waiting at other members. */
-    private long waitedForUntilMillis;
+    private long announcePromptlyUntilMillis;
 
     /** The slot that lacked a quorum in the last phase 1 because of lost votes, or 0. */
     private long undecidableSlot;
@@ -100,7 +100,7 @@ final class Proposer {
         this.pending = pending;
         this.health = health;
         this.random = random;
-        this.restarts = new ElectionBackoff(random);
+        this.restartBackoff = new ElectionBackoff(random);
         this.heartbeats = new Heartbeats(timing, memberships);
         this.window =
                 new SlotWindow(limits, timing, memberships, acceptor, learner, pending, replication, expiry, health);
@@ -122,11 +122,11 @@ final class Proposer {
         ballot = new Ballot(round + 1, memberships.self());
         attempt = random.nextLong(1, Long.MAX_VALUE);
         long from = learner.knownChosen() + 1;
-        tally = new PromiseTally(ballot, attempt, from, memberships);
+        promises = new PromiseTally(ballot, attempt, from, memberships);
         state = State.PREPARING;
         restartMillis = Long.MAX_VALUE;
         progressMillis = out.nowMillis();
-        repeatAfterMillis = timing.retransmitMillis();
+        prepareIntervalMillis = timing.retransmitMillis();
         acceptor.onPrepare(memberships.self(), new Prepare(ballot, attempt, from), out);
         prepareOthers(out);
     }
@@ -142,8 +142,8 @@ final class Proposer {
                 out.sendAfterWrites(voter.node(), new Prepare(ballot, attempt, pages.nextPage(voter)));
             }
         }
-        repeatMillis = out.nowMillis() + repeatAfterMillis;
-        repeatAfterMillis = Math.min(2 * repeatAfterMillis, timing.electionTimeoutMinMillis());
+        nextPrepareMillis = out.nowMillis() + prepareIntervalMillis;
+        prepareIntervalMillis = Math.min(2 * prepareIntervalMillis, timing.electionTimeoutMinMillis());
     }
 
     void onPromise(MemberId from, Promise page, EffectsBuilder out) {
@@ -188,8 +188,8 @@ final class Proposer {
         long last = Math.max(pages.highestReported(), learner.knownChosen());
         for (long slot = learner.knownChosen() + 1; slot <= last; slot++) {
             Proposal known = learner.knownFrom(slot).get(slot);
-            // The learner may have dropped a chosen value for lack of capacity. Its reporter sent no vote for the slot,
-            // so use the reported value.
+            // The learner may have dropped a chosen value because its buffer was full. A promise that reports a slot as
+            // chosen contains no vote for that slot. So take the chosen value from the promises.
             Proposal chosen = known != null ? known : pages.chosen().get(slot);
             Proposal demanded = chosen != null ? chosen : pages.highestVotes().get(slot);
             if (demanded != null) {
@@ -203,7 +203,7 @@ final class Proposer {
                                 : Batch.noOp(timestamp).encode());
             }
         }
-        tally = null;
+        promises = null;
         state = State.LEADING;
         window.start(ballot, values, last + 1, timestamp, out.nowMillis());
     }
@@ -223,7 +223,7 @@ final class Proposer {
                 }
             }
         } else if (rejected.promised().isAbove(ballot)) {
-            refusedAbove(rejected.promised(), rejected.leader(), out);
+            onHigherPromise(rejected.promised(), rejected.leader(), out);
         } else {
             catchUp.requestSoon(Math.min(rejected.slot(), rejected.knownChosen()));
         }
@@ -235,7 +235,7 @@ final class Proposer {
             return;
         }
         if (ack.promised().isAbove(ballot)) {
-            refusedAbove(ack.promised(), ack.leader(), out);
+            onHigherPromise(ack.promised(), ack.leader(), out);
         } else if (ballot.isAbove(ack.promised())) {
             // The member missed phase 1. Its acknowledgements count only after it has promised.
             out.sendNow(from.node(), new Prepare(ballot, attempt, learner.knownChosen() + 1));
@@ -244,13 +244,13 @@ final class Proposer {
         }
     }
 
-    private void refusedAbove(Ballot promisedThere, Ballot leaderThere, EffectsBuilder out) {
+    private void onHigherPromise(Ballot promisedThere, Ballot leaderThere, EffectsBuilder out) {
         boolean liveLeaderThere = leaderThere.compareTo(promisedThere) >= 0;
         if (liveLeaderThere || draining || !health.canLead()) {
             resign();
         } else if (restartMillis == Long.MAX_VALUE) {
-            restartMillis = out.nowMillis() + restarts.drawMillis(0, timing.heartbeatMillis());
-            restarts.failed();
+            restartMillis = out.nowMillis() + restartBackoff.drawMillis(0, timing.heartbeatMillis());
+            restartBackoff.failed();
         }
     }
 
@@ -271,7 +271,7 @@ final class Proposer {
 
     /** Announces chosen slots without delay for one heartbeat interval, because callers wait at another member. */
     void announcePromptly(EffectsBuilder out) {
-        waitedForUntilMillis = out.nowMillis() + timing.heartbeatMillis();
+        announcePromptlyUntilMillis = out.nowMillis() + timing.heartbeatMillis();
     }
 
     /** Announces chosen slots, then fills the window. Called at the end of each step. */
@@ -279,13 +279,13 @@ final class Proposer {
         if (state == State.LEADING) {
             window.removeChosen();
             // The notice precedes the accepts, because it frees capacity at members that hold too many open votes.
-            boolean atOnce = draining || window.hasWork() || out.nowMillis() < waitedForUntilMillis;
+            boolean atOnce = draining || window.hasWork() || out.nowMillis() < announcePromptlyUntilMillis;
             window.announce(atOnce, out);
             if (!draining) {
                 window.fill(out);
             }
             if (window.isRecovered()) {
-                restarts.succeeded();
+                restartBackoff.succeeded();
             }
         }
     }
@@ -299,7 +299,7 @@ final class Proposer {
             case PREPARING -> {
                 if (now - progressMillis >= timing.electionTimeoutMaxMillis() || !health.canLead()) {
                     fail();
-                } else if (now >= repeatMillis) {
+                } else if (now >= nextPrepareMillis) {
                     prepareOthers(out);
                 }
             }
@@ -328,7 +328,7 @@ final class Proposer {
             resign();
         } else if (out.nowMillis() >= restartMillis) {
             begin(out);
-        } else if (heartbeats.hasLostQuorum(governedSlot(), out.nowMillis())) {
+        } else if (heartbeats.hasLostQuorum(slotForQuorumChecks(), out.nowMillis())) {
             resign();
         } else {
             sendHeartbeatIfDue(out);
@@ -336,14 +336,14 @@ final class Proposer {
     }
 
     private void sendHeartbeatIfDue(EffectsBuilder out) {
-        long slot = governedSlot();
+        long slot = slotForQuorumChecks();
         if (heartbeats.sendIfDue(slot, learner.knownChosen(), out)) {
             boolean quorum = heartbeats.hasQuorum(slot, timing.electionTimeoutMinMillis(), out.nowMillis());
             followed.onHeartbeat(ballot, quorum, out.nowMillis());
         }
     }
 
-    private long governedSlot() {
+    private long slotForQuorumChecks() {
         return state == State.LEADING ? window.nextSlot() : learner.knownChosen() + 1;
     }
 
@@ -361,7 +361,7 @@ final class Proposer {
 
     private void resign() {
         state = State.IDLE;
-        tally = null;
+        promises = null;
         draining = false;
         restartMillis = Long.MAX_VALUE;
         window.clear();
@@ -386,7 +386,7 @@ final class Proposer {
     /** Returns the best next leader, or null. See {@link Heartbeats#successor}. */
     @Nullable
     MemberId successor(@Nullable NodeId wanted, long withinMillis, long nowMillis) {
-        return heartbeats.successor(governedSlot(), wanted, withinMillis, nowMillis);
+        return heartbeats.successor(slotForQuorumChecks(), wanted, withinMillis, nowMillis);
     }
 
     /** Returns the highest ballot that any member is known to have promised. */
@@ -438,7 +438,7 @@ final class Proposer {
     }
 
     private PromiseTally requireTally() {
-        PromiseTally pages = tally;
+        PromiseTally pages = promises;
         if (pages == null) {
             throw new InvariantViolation("no promises are collected in state " + state);
         }

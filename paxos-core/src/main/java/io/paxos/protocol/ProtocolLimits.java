@@ -37,8 +37,8 @@ public record ProtocolLimits(
     }
 
     /**
-     * Maximum bytes in the leader's window; the last opened slot may exceed it. This is half of a transport's default
-     * queue per peer, because an overflow drops frames and costs a retransmission.
+     * Maximum total size of the values that a leader has proposed and that are not yet chosen. The last proposed value
+     * may exceed it. The limit is half of a transport's default queue per peer, because a full queue drops frames.
      */
     long inFlightBytesMax() {
         return 8L * batchBytesMax;

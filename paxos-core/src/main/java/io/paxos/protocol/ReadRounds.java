@@ -78,7 +78,7 @@ final class ReadRounds {
         boolean confirmed;
 
         /** False after a pause, when the age of the round is unknown. */
-        boolean timed = true;
+        boolean ageKnown = true;
 
         Round(long number, long point, long beganMillis, List<Request> requests) {
             this.number = number;
@@ -190,7 +190,7 @@ final class ReadRounds {
                 answer(request, round.point, out);
             }
         }
-        if (round.timed && !terms.areOff() && isQuorum(slot, round.granted)) {
+        if (round.ageKnown && !terms.areOff() && isQuorum(slot, round.granted)) {
             leased = round;
         }
     }
@@ -284,7 +284,7 @@ final class ReadRounds {
     void onPause() {
         leased = null;
         if (current != null) {
-            current.timed = false;
+            current.ageKnown = false;
         }
     }
 
@@ -301,10 +301,10 @@ final class ReadRounds {
         announceSurrender(leader, out);
     }
 
-    private void announceSurrender(Ballot of, EffectsBuilder out) {
+    private void announceSurrender(Ballot leaseBallot, EffectsBuilder out) {
         if (!terms.areOff()) {
             for (NodeId other : memberships.others()) {
-                out.sendNow(other, new LeaseSurrender(of));
+                out.sendNow(other, new LeaseSurrender(leaseBallot));
             }
         }
     }

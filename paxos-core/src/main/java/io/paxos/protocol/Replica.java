@@ -47,7 +47,7 @@ public final class Replica {
     private final @Nullable NonVotingReplica follower;
     private @Nullable VotingReplica member;
     private long nowMillis;
-    private boolean dead;
+    private boolean failed;
 
     /** A replica without leases. */
     public Replica(
@@ -102,7 +102,7 @@ public final class Replica {
      * @throws IllegalStateException if this step or an earlier one violated an invariant
      */
     public Effects step(Event event) {
-        if (dead) {
+        if (failed) {
             throw new IllegalStateException("this replica is dead: an earlier step failed");
         }
         boolean completed = false;
@@ -141,7 +141,7 @@ public final class Replica {
             completed = true;
             return out.toEffects();
         } finally {
-            dead = !completed;
+            failed = !completed;
         }
     }
 

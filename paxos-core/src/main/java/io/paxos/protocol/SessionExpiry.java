@@ -2,8 +2,9 @@
 package io.paxos.protocol;
 
 /**
- * Tracks when the leader must propose a tick to expire sessions. Sessions expire only through the timestamps of
- * batches. Without ticks, an idle cluster would keep its sessions indefinitely.
+ * Tracks when the leader must propose a <em>tick</em>: an empty command that only adds a timestamp to the log. Sessions
+ * expire by <em>agreed time</em>, which is the highest timestamp in the log. Without ticks, an idle cluster would keep
+ * its sessions indefinitely.
  */
 final class SessionExpiry {
 

@@ -39,7 +39,7 @@ final class SlotWindow {
     private final PendingCommands pending;
     private final SessionExpiry expiry;
     private final MemberHealth health;
-    private final TreeMap<Long, OpenSlot> flights = new TreeMap<>();
+    private final TreeMap<Long, OpenSlot> inFlight = new TreeMap<>();
     private final TreeMap<Long, Value> recovered = new TreeMap<>();
     private final LearnerReplication replication;
     private final List<Proposal> chosenInStep = new ArrayList<>();
@@ -115,7 +115,7 @@ final class SlotWindow {
     }
 
     void clear() {
-        flights.clear();
+        inFlight.clear();
         bytesInFlight = 0;
         recovered.clear();
         chosenInStep.clear();
@@ -123,12 +123,12 @@ final class SlotWindow {
     }
 
     private boolean hasCapacity() {
-        return flights.size() < limits.inFlightSlotsMax()
+        return inFlight.size() < limits.inFlightSlotsMax()
                 && bytesInFlight < limits.inFlightBytesMax()
                 && health.mayOpenSlots();
     }
 
-    /** Whether {@link #fill} would open a slot for anything but a tick. */
+    /** Whether {@link #fill} would propose a recovered value or queued commands. */
     boolean hasWork() {
         return hasCapacity() && (!recovered.isEmpty() || (!pending.isEmpty() && mayPropose(nextSlot)));
     }
@@ -167,13 +167,13 @@ final class SlotWindow {
         return timeBaseMillis + (out.nowMillis() - startedMillis);
     }
 
-    /** A leader proposes slot s only when it knows every slot ≤ s − α chosen. */
+    /** Whether the slot is at most {@code alpha} slots after the known-chosen prefix (Raft: commit index). */
     private boolean mayPropose(long slot) {
         return slot <= learner.knownChosen() + memberships.forSlot(slot).alpha();
     }
 
     private void open(Proposal proposal, EffectsBuilder out) {
-        flights.put(proposal.slot(), new OpenSlot(proposal, out.nowMillis()));
+        inFlight.put(proposal.slot(), new OpenSlot(proposal, out.nowMillis()));
         bytesInFlight += proposal.value().length();
         Accept accept = new Accept(proposal);
         for (NodeId other : memberships.others()) {
@@ -189,12 +189,12 @@ final class SlotWindow {
         }
         SlotRange slots = accepted.slots();
         List<OpenSlot> voted = new ArrayList<>(
-                flights.subMap(slots.first(), true, slots.last(), true).values());
+                inFlight.subMap(slots.first(), true, slots.last(), true).values());
         for (OpenSlot openSlot : voted) {
             long slot = openSlot.proposal.slot();
             openSlot.votes = memberships.add(slot, openSlot.votes, from);
             if (memberships.isPhase2Quorum(slot, openSlot.votes)) {
-                flights.remove(slot);
+                inFlight.remove(slot);
                 bytesInFlight -= openSlot.proposal.value().length();
                 recordDuration(out.nowMillis() - openSlot.openedMillis);
                 learner.learn(openSlot.proposal, out);
@@ -210,22 +210,23 @@ final class SlotWindow {
 
     /** Closes slots that were learned through catch-up or a notice. */
     void removeChosen() {
-        while (!flights.isEmpty() && flights.firstKey() <= learner.knownChosen()) {
+        while (!inFlight.isEmpty() && inFlight.firstKey() <= learner.knownChosen()) {
             bytesInFlight -=
-                    flights.pollFirstEntry().getValue().proposal.value().length();
+                    inFlight.pollFirstEntry().getValue().proposal.value().length();
         }
     }
 
     /** Pushes the values chosen in this step to the learners, and notifies the voters if a notice is due. */
     void announce(boolean atOnce, EffectsBuilder out) {
-        boolean recovers = false; // announce recovery at once, because callers have already waited for a leader
+        boolean includesRecoveredSlot =
+                false; // announce recovery at once, because callers have already waited for a leader
         for (Proposal each : chosenInStep) {
             notifier.chosen(each.slot(), out.nowMillis());
-            recovers |= each.slot() <= recoveryEnd;
+            includesRecoveredSlot |= each.slot() <= recoveryEnd;
         }
         replication.push(chosenInStep, learner.knownChosen(), out);
         chosenInStep.clear();
-        if (notifier.isDue(atOnce || recovers, out.nowMillis())) {
+        if (notifier.isDue(atOnce || includesRecoveredSlot, out.nowMillis())) {
             notifier.send(ballot, learner.knownChosen(), memberships.others(), out);
         }
     }
@@ -233,7 +234,7 @@ final class SlotWindow {
     /** Resends overdue accepts to the voters that have not voted. */
     void retransmit(EffectsBuilder out) {
         int resends = 0;
-        for (OpenSlot openSlot : flights.values()) {
+        for (OpenSlot openSlot : inFlight.values()) {
             if (out.nowMillis() - openSlot.sentMillis < timeoutMillis) {
                 continue;
             }
@@ -263,7 +264,7 @@ final class SlotWindow {
     }
 
     int openSlots() {
-        return flights.size();
+        return inFlight.size();
     }
 
     /** Whether the open slots of earlier leaders and one new slot of this ballot are known chosen. */

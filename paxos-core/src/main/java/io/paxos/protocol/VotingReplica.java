@@ -73,7 +73,7 @@ final class VotingReplica {
     private final CommandForwarder forwarder;
     private final LeaseGrants grants;
     private final ReadRounds readRounds;
-    private final RollbackDetector peers;
+    private final RollbackDetector rollbackDetector;
     private final LearnerReplication replication;
     private final Invariants invariants;
     private Ballot reportedLeader = Ballot.NONE;
@@ -97,7 +97,7 @@ final class VotingReplica {
         followed = new FollowedLeader(timing);
         LostValues lostValues = new LostValues();
         acceptor = new Acceptor(remembered, limits, votes, learner, followed, health, lostValues);
-        peers = new RollbackDetector(timing, acceptor, learner);
+        rollbackDetector = new RollbackDetector(timing, acceptor, learner);
         catchUp = new CatchUp(timing, limits, remembered.self(), learner, random.split());
         pending = new PendingCommands(limits);
         replication = new LearnerReplication(timing, limits, memberships);
@@ -148,7 +148,7 @@ final class VotingReplica {
     }
 
     void onPeerStarted(MemberId peer, EffectsBuilder out) {
-        peers.onPeerStarted(peer, out);
+        rollbackDetector.onPeerStarted(peer, out);
     }
 
     /** Lets a leader or candidate react at once to a change of disk health. */
@@ -176,11 +176,11 @@ final class VotingReplica {
         } else if (message instanceof ReadPointRequest request) {
             readRounds.onRequest(from, request, out);
         } else if (memberships.isLearner(from)) {
-            onLearner(from, message, out);
+            onLearnerMessage(from, message, out);
         }
     }
 
-    private void onLearner(MemberId from, Message message, EffectsBuilder out) {
+    private void onLearnerMessage(MemberId from, Message message, EffectsBuilder out) {
         if (message instanceof Learned learned) {
             replication.onProgress(from.node(), learned.knownChosen(), out.nowMillis());
             catchUp.onPeerPrefix(from, learned.knownChosen());
@@ -206,8 +206,8 @@ final class VotingReplica {
             out.sendNow(from.node(), new FollowAnswer(founding, Ballot.NONE, 0));
             return;
         }
-        boolean counts =
-                memberships.isVoter(from) && (from.equals(memberships.self()) || peers.admits(from, message, out));
+        boolean counts = memberships.isVoter(from)
+                && (from.equals(memberships.self()) || rollbackDetector.admits(from, message, out));
         if (!counts) {
             return;
         }
@@ -256,7 +256,7 @@ final class VotingReplica {
             catchUp.onPeerPrefix(from, refused.knownChosen());
             CommandForwarder.onRefused(refused, out);
         } else if (message instanceof Remembered seen) {
-            peers.onRemembered(from, seen, out);
+            rollbackDetector.onRemembered(from, seen, out);
         } else if (!onReadMessage(from, message, out) && !isNonVoterMessage(message)) {
             throw new InvariantViolation("no role for " + message);
         }

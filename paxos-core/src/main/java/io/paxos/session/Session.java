@@ -11,13 +11,19 @@ final class Session {
 
     final SessionId id;
 
-    /** The owner's boot; 0 while the session is not in the table. */
+    /**
+     * The owner's boot number, which counts a node's starts and is 1 for a client; 0 while the session is not in the
+     * table.
+     */
     long boot;
 
-    /** The last sequence that took effect. */
+    /** The sequence number of the last command that took effect. */
     long last;
 
-    /** The previous boot. With {@link #lastBefore}, it answers outcome queries after the owner restarts. */
+    /**
+     * The owner's previous boot number. {@link #lastBefore} is the last sequence number that took effect in that boot.
+     * Together they answer outcome queries after the owner restarts.
+     */
     long bootBefore;
 
     long lastBefore;
@@ -25,7 +31,7 @@ final class Session {
     /** The parameters of a client session. Unused for a node's session. */
     SessionOpening opening = NONE;
 
-    /** Agreed time of the session's last activity in the log. */
+    /** The log's timestamp (agreed time) at the session's last command. */
     long activeMillis;
 
     /** Whether the client closed it. The entry stays, so that a late duplicate of the opening cannot reopen it. */

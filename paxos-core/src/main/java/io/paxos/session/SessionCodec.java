@@ -33,10 +33,10 @@ final class SessionCodec {
     }
 
     /** Returns the position of a cached result, which is never null. */
-    static Position positionOf(SessionResult kept) {
-        Position position = kept.position();
+    static Position positionOf(SessionResult cached) {
+        Position position = cached.position();
         if (position == null) {
-            throw new IllegalStateException("a result without a position was kept: " + kept);
+            throw new IllegalStateException("a result without a position was kept: " + cached);
         }
         return position;
     }
@@ -86,8 +86,8 @@ final class SessionCodec {
             if (level > 1) {
                 readRest(session, in);
             }
-            boolean possible = session.boot >= 1 && session.last >= 1 && !session.id.isNone();
-            if (!possible || !into.test(session)) {
+            boolean valid = session.boot >= 1 && session.last >= 1 && !session.id.isNone();
+            if (!valid || !into.test(session)) {
                 throw new IOException("session table: entry " + i + " of " + count + ", session " + session.id
                         + " at boot " + session.boot + " with sequence " + session.last + " is invalid");
             }

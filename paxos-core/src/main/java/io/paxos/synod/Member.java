@@ -47,13 +47,13 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
     /**
      * Abandons any previous attempt and begins one at a new ballot. Does nothing if the chosen value is known.
      *
-     * @param wish the value to propose if phase 1 finds no vote; null for a read
+     * @param preferredValue the value to propose if phase 1 finds no vote; null for a read
      */
-    public Step<Member> begin(@Nullable Value wish) {
+    public Step<Member> begin(@Nullable Value preferredValue) {
         if (learner.chosen() != null) {
             return new Step<>(this, Effects.NONE);
         }
-        Step<Proposer> begun = proposer.begin(self, acceptor.memory().promised(), wish);
+        Step<Proposer> begun = proposer.begin(self, acceptor.memory().promised(), preferredValue);
         Prepare own = new Prepare(begun.next().ballot());
         Step<Acceptor> promised = acceptor.onPrepare(self, own);
         return new Step<>(
@@ -71,9 +71,9 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
             return new Step<>(this, Effects.NONE);
         }
         if (message instanceof Prepare prepare) {
-            return isOwn(prepare.ballot(), from) ? with(acceptor.onPrepare(from, prepare)) : ignore();
+            return isOwnedBy(prepare.ballot(), from) ? withAcceptor(acceptor.onPrepare(from, prepare)) : ignore();
         } else if (message instanceof Accept accept) {
-            return isOwn(accept.ballot(), from) ? with(acceptor.onAccept(from, accept)) : ignore();
+            return isOwnedBy(accept.ballot(), from) ? withAcceptor(acceptor.onAccept(from, accept)) : ignore();
         } else if (message instanceof Promise promise) {
             return withProposer(proposer.onPromise(self, from, promise));
         } else if (message instanceof Rejected rejected) {
@@ -87,7 +87,7 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
     }
 
     /** Only the owner of a ballot may send requests at it. */
-    private static boolean isOwn(Ballot ballot, MemberId from) {
+    private static boolean isOwnedBy(Ballot ballot, MemberId from) {
         return ballot.owner().equals(from);
     }
 
@@ -100,7 +100,7 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
         return new Step<>(this, Effects.NONE);
     }
 
-    private Step<Member> with(Step<Acceptor> step) {
+    private Step<Member> withAcceptor(Step<Acceptor> step) {
         return new Step<>(new Member(self, step.next(), proposer, learner), step.effects());
     }
 

@@ -61,11 +61,12 @@ public record Proposer(
     }
 
     /** Sends prepares to the others after the local promise is forced. Otherwise a restart could reuse the ballot. */
-    Step<Proposer> begin(MemberId self, Ballot promisedHere, @Nullable Value wish) {
+    Step<Proposer> begin(MemberId self, Ballot promisedHere, @Nullable Value preferredValue) {
         Ballot known = Ballot.max(ballot, Ballot.max(highestSeen, promisedHere));
         Ballot next = new Ballot(known.round() + 1, self);
         Effects ask = Effects.afterWrites(toOthers(self, new Prepare(next)));
-        return new Step<>(new Proposer(group, Phase.PREPARING, next, highestSeen, wish, VoterSet.EMPTY, null), ask);
+        return new Step<>(
+                new Proposer(group, Phase.PREPARING, next, highestSeen, preferredValue, VoterSet.EMPTY, null), ask);
     }
 
     Step<Proposer> onPromise(MemberId self, MemberId from, Promise promise) {
@@ -85,10 +86,10 @@ public record Proposer(
     }
 
     Step<Proposer> onRejected(Rejected rejected) {
-        Proposer informed = new Proposer(
+        Proposer updated = new Proposer(
                 group, phase, ballot, Ballot.max(highestSeen, rejected.promised()), value, promised, highest);
-        boolean mine = phase != Phase.FOUND_EMPTY && rejected.ballot().equals(ballot);
-        return new Step<>(mine ? informed.ended(Phase.IDLE, null) : informed, Effects.NONE);
+        boolean endsAttempt = phase != Phase.FOUND_EMPTY && rejected.ballot().equals(ballot);
+        return new Step<>(endsAttempt ? updated.ended(Phase.IDLE, null) : updated, Effects.NONE);
     }
 
     private static @Nullable Vote higher(@Nullable Vote a, @Nullable Vote b) {

@@ -34,7 +34,7 @@ public final class WriteOnceRegister {
 
     /** Tries to write the value. Another value may be chosen instead. */
     public Effects propose(Value value) {
-        return take(member.begin(value));
+        return advance(member.begin(value));
     }
 
     /**
@@ -42,7 +42,7 @@ public final class WriteOnceRegister {
      * if the register was empty at some moment between this call and the answer.
      */
     public Effects read() {
-        return take(member.begin(null));
+        return advance(member.begin(null));
     }
 
     /**
@@ -51,10 +51,10 @@ public final class WriteOnceRegister {
      * @throws IllegalStateException if two different values are reported as chosen, which is a protocol violation
      */
     public Effects onMessage(MemberId from, SynodMessage message) {
-        return take(member.onMessage(from, message));
+        return advance(member.onMessage(from, message));
     }
 
-    private Effects take(Step<Member> step) {
+    private Effects advance(Step<Member> step) {
         member = step.next();
         return step.effects();
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A command gets its sequence number when it is first sent. It keeps that number while any copy can take effect. The
  * home reports all results of the session, whichever node forwarded the command. To change its home, the session
- * attaches to another node, and resends from the sequence that is due there.
+ * attaches to another node, and resends from the sequence number that this node expects.
  *
  * <p>Not thread-safe. The caller passes the time in milliseconds, which must never decrease.
  */
@@ -87,7 +87,7 @@ public final class ClientSession {
     /** Whether the home drops new commands, because it has rejected one. The next attachment ends this. */
     private boolean fenced;
 
-    /** Whether the session takes no new commands, and is replaced when its window is empty. */
+    /** Whether the session takes no new commands, and is replaced once no command is in flight. */
     private boolean retiring;
 
     /** Maximum window size. It shrinks after a rejection, because each rejection resends the rest of the window. */
@@ -348,7 +348,7 @@ public final class ClientSession {
         if (commands.window().get(sequence) == null) {
             attach(nowMillis);
         } else if (neverForwarded && sequence >= exclusiveFrom) {
-            // A sequence that a caller holds as a token must never name another command.
+            // A caller with an unknown outcome may query its sequence number later, so it must not be reused.
             retiring |= commands.hasReportedSequenceFrom(sequence);
             commands.refuse(sequence, new Refused(Reason.INVALID, detail));
             windowSizeMax = 1;

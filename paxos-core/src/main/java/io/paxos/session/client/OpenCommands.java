@@ -74,7 +74,7 @@ final class OpenCommands {
         late.query(query, query.session().equals(session) && window.get(query.sequence()) != null);
     }
 
-    /** Returns whether a caller knows a sequence from this one on, because its outcome was reported as unknown. */
+    /** Returns whether a command from this sequence number on was already reported to its caller as unknown. */
     boolean hasReportedSequenceFrom(long first) {
         for (long sequence = first; sequence < window.next(); sequence++) {
             PendingCommand command = window.get(sequence);
@@ -85,7 +85,7 @@ final class OpenCommands {
         return false;
     }
 
-    /** Refuses a command in flight, and queues all later ones again. None of them may be able to reach the log. */
+    /** Refuses a command in flight, and queues all later ones again. Call it only if none can reach the log. */
     void refuse(long sequence, CommandOutcome.Refused refusal) {
         requeueFrom(sequence + 1);
         complete(Objects.requireNonNull(window.removeLast()), refusal);

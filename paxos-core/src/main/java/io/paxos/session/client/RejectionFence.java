@@ -2,7 +2,8 @@
 package io.paxos.session.client;
 
 /**
- * The node's part of rejecting an invalid command, for one attachment of a session. After a rejection, the node drops
+ * Blocks a client's commands on a node after that node has rejected one of them as invalid. Each <em>attachment</em>
+ * (a session's subscription at a node) has its own fence. After the rejection of a sequence number, the node drops
  * that sequence and all later ones until the client attaches again. {@link ClientSession#onRejected} relies on this
  * when it reuses the sequences. Not thread-safe.
  */

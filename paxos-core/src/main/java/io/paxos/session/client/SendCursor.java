@@ -4,7 +4,7 @@ package io.paxos.session.client;
 import io.paxos.model.Command;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks which command of the window the home node needs next, and limits how fast commands are resent. */
+/** Tracks which command of the {@link SequenceWindow} to send next, and limits how fast commands are resent. */
 final class SendCursor {
 
     /**

@@ -48,7 +48,7 @@ final class SequenceWindow {
         if (size() == ring.length) {
             grow();
         }
-        ring[at(next)] = command;
+        ring[indexOf(next)] = command;
         next++;
         bytes += command.bytes();
     }
@@ -56,7 +56,7 @@ final class SequenceWindow {
     private void grow() {
         @Nullable PendingCommand[] larger = new PendingCommand[2 * ring.length];
         for (long sequence = first; sequence < next; sequence++) {
-            larger[(int) (sequence & (larger.length - 1))] = ring[at(sequence)];
+            larger[(int) (sequence & (larger.length - 1))] = ring[indexOf(sequence)];
         }
         ring = larger;
     }
@@ -64,7 +64,7 @@ final class SequenceWindow {
     /** Returns the command with this sequence, or null if it is not in flight. */
     @Nullable
     PendingCommand get(long sequence) {
-        return sequence < first || sequence >= next ? null : ring[at(sequence)];
+        return sequence < first || sequence >= next ? null : ring[indexOf(sequence)];
     }
 
     /** Removes and returns the command with this sequence. Returns null if it is not in flight. */
@@ -74,9 +74,9 @@ final class SequenceWindow {
         if (command == null) {
             return null;
         }
-        ring[at(sequence)] = null;
+        ring[indexOf(sequence)] = null;
         bytes -= command.bytes();
-        while (first < next && ring[at(first)] == null) {
+        while (first < next && ring[indexOf(first)] == null) {
             first++;
         }
         return command;
@@ -93,13 +93,13 @@ final class SequenceWindow {
     /** Replaces the command with this sequence, which must be inside the window. Returns the previous command. */
     @Nullable
     PendingCommand replace(long sequence, @Nullable PendingCommand command) {
-        PendingCommand previous = ring[at(sequence)];
-        ring[at(sequence)] = command;
+        PendingCommand previous = ring[indexOf(sequence)];
+        ring[indexOf(sequence)] = command;
         bytes += (command == null ? 0 : command.bytes()) - (previous == null ? 0 : previous.bytes());
         return previous;
     }
 
-    private int at(long sequence) {
+    private int indexOf(long sequence) {
         return (int) (sequence & (ring.length - 1));
     }
 }

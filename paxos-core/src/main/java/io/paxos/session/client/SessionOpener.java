@@ -49,7 +49,10 @@ final class SessionOpener {
         return inFlight;
     }
 
-    /** If the session is not open at the node, it is new, it has expired, or the node lags. The opening shows which. */
+    /**
+     * Schedules the opening command if the node reports that the session is not open. The session may be new, it may
+     * have expired, or the node may lag. The result of the opening shows whether the session can be used.
+     */
     void onAttached(boolean openAtNode, long agreedTimeMillis) {
         if (opening == null) {
             byte[] payload = SessionOpening.at(agreedTimeMillis, random.getAsLong(), random.getAsLong(), timeoutMillis)

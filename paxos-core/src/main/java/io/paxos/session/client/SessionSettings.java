@@ -6,7 +6,8 @@ package io.paxos.session.client;
  *
  * @param commandsMax maximum number of commands in flight
  * @param bytesMax maximum sum of their payload bytes
- * @param sessionTimeoutMillis the session expires if the log applies none of its commands for this much agreed time
+ * @param sessionTimeoutMillis the session expires if the log applies none of its commands for this long, measured by
+ *     the timestamps in the log
  * @param answerMillis how long the client waits for any answer before it resends
  */
 public record SessionSettings(int commandsMax, int bytesMax, long sessionTimeoutMillis, int answerMillis) {
