@@ -6,9 +6,12 @@ import io.paxos.protocol.Timing;
 /**
  * Limits on the latency of the disk.
  *
- * @param resignAfterMillis age of an unforced write at which the node gives up leadership and starts no election
- * @param healthyAfterMillis how long all writes must take under half of that before the node may lead again
- * @param stopAfterMillis age of an unforced write at which the node stops; at least {@code resignAfterMillis}
+ * @param resignAfterMillis how long a write may wait for its fsync before the node gives up leadership and stops
+ *     starting elections
+ * @param healthyAfterMillis how long the disk must be fast before the node may lead again. It is fast if each write
+ *     takes under half of {@code resignAfterMillis}
+ * @param stopAfterMillis how long a write may wait for its fsync before the node stops; at least
+ *     {@code resignAfterMillis}
  */
 public record DiskTimeouts(long resignAfterMillis, long healthyAfterMillis, long stopAfterMillis) {
 

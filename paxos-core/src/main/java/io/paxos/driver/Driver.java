@@ -375,8 +375,10 @@ public final class Driver {
     }
 
     private void startReads() {
-        Founding of = outbox.founding();
-        if (leader.isHere() && of != null && of.membership().voters().size() == 1) {
+        Founding founding = outbox.founding();
+        if (leader.isHere()
+                && founding != null
+                && founding.membership().voters().size() == 1) {
             leader.leadsAlone(feed.knownChosen());
         }
         reads.endIteration(

@@ -56,12 +56,12 @@ final class FrameFilter {
         return false;
     }
 
-    /** Returns the highest boot that {@link #admits} has seen of the member, or 0. */
+    /** Returns the member's highest boot number (count of starts) that {@link #admits} has seen, or 0. */
     long bootOf(MemberId member) {
         return boots.getOrDefault(member, 0L);
     }
 
-    /** Returns the voters whose node has sent frames with another incarnation. */
+    /** Returns the voters whose node has sent frames from another data directory (incarnation). */
     List<NodeId> replacedVoters(Membership membership) {
         return membership.voters().stream()
                 .filter(voter -> boots.keySet().stream()
@@ -123,7 +123,7 @@ final class FrameFilter {
                 || message instanceof Message.SnapshotPiece;
     }
 
-    /** Whether any non-voter of the founding may send the message. Its hashes do not count, but they get a reply. */
+    /** Whether a non-voter may send the message. A non-voter's hashes get a reply, but never count for a majority. */
     private static boolean isNonVoterMessage(Message message) {
         return message instanceof Message.StateHashes
                 || message instanceof Message.AppliedDigest

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares this member's hashes of a slot with those of the other voters, and stops the node or reports a difference.
- *
  * <pre>
  *   value      compared between              if a majority of the voters agrees on another hash
  *   log        all members                   stop
@@ -26,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   results    members of the same release   stop if the release is above 0, otherwise report
  * </pre>
  *
- * <p>Release 0 tolerates other results, because the application may have been upgraded without declaring it. Results
- * never decide which commands take effect.
+ * <p>The release is the version that the application declares. At release 0, different results do not stop the node,
+ * because the application may have been upgraded without declaring it. Results never decide which commands take effect.
  *
  * <p>A report about digests or results ends when later slots agree. Later slots do not repair a log. A report about the
  * log therefore lasts until one of the two members restarts, even if this member belongs to the majority.

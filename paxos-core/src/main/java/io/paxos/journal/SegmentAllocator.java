@@ -173,7 +173,7 @@ final class SegmentAllocator implements Closeable {
         }
         try {
             requireFreeIfCopyOnWrite(bytes + metadataBytes());
-            // The free space does not reflect quotas, so it only counts while preallocation works.
+            // A quota can fail a write despite free space. Trust the free space only while preallocation succeeds.
             boolean isAmple = freeBytes() - bytes >= AMPLE_BYTES && !extensionRetry.hasFailed() && !space.isShort();
             if (!isCopyOnWrite && !isAmple) {
                 current.preallocate(end, fullBytes);

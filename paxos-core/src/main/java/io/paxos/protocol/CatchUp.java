@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
  * driver to read the journal.
  * <pre>
  *   idle ───── another member knows more, and the prefix is stalled for 2 heartbeats ──▶ asking
- *      ▲    ── a notice could not be proven, or a rejection reports a chosen slot ──────▶ asking
+ *      ▲    ── a notice or a rejection reports a chosen slot whose value is missing ────▶ asking
  *      │                                                                                   │
  *      └── page with the nonce of the request, prefix reached ─────────────────────────────┤
  *          page, more to come: ask the same member again; empty or no page: ask another ───┘
  * </pre>
+ *
+ * <p>The prefix is the known-chosen part of the log (Raft: up to the commit index).
  *
  * <p>A late page is still used, even if another member has already been asked ({@link PageRequests}).
  */

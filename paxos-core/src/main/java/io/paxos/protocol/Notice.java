@@ -103,7 +103,7 @@ public sealed interface Notice {
     record FoundingActivated(FoundingId id) implements Notice {}
 
     /**
-     * This replica has joined a founding as a permanent non-voter that replaces a lost directory.
+     * This replica replaces a voter whose directory was lost. It has joined the cluster, but will never vote.
      *
      * @param id the founding
      */
@@ -141,7 +141,7 @@ public sealed interface Notice {
     record Refused(
             MemberId by, FoundingId founding, @Nullable Membership membership) implements Notice {
 
-        /** A refusal by a member that has the same plan. */
+        /** Creates a refusal by a member whose membership matches this replica's configuration. */
         public Refused(MemberId by, FoundingId founding) {
             this(by, founding, null);
         }

@@ -171,7 +171,7 @@ final class Proposer {
         }
     }
 
-    /** Starts phase 2 once this replica has fetched the longest prefix that the quorum reported. */
+    /** Starts phase 2 once this replica has fetched all slots up to the highest commit index in the promises. */
     void leadWhenFetched(EffectsBuilder out) {
         if (state != State.FETCHING || learner.knownChosen() < requireTally().prefix()) {
             return;
@@ -278,7 +278,7 @@ final class Proposer {
     void propose(EffectsBuilder out) {
         if (state == State.LEADING) {
             window.removeChosen();
-            // The notice precedes the accepts, because it frees capacity at members that hold too many open votes.
+            // Announce first. A member at its limit of open votes can vote again once it learns which slots are chosen.
             boolean atOnce = draining || window.hasWork() || out.nowMillis() < announcePromptlyUntilMillis;
             window.announce(atOnce, out);
             if (!draining) {

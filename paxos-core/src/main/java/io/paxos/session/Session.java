@@ -11,10 +11,7 @@ final class Session {
 
     final SessionId id;
 
-    /**
-     * The owner's boot number, which counts a node's starts and is 1 for a client; 0 while the session is not in the
-     * table.
-     */
+    /** The owner's boot number: a node's count of starts, or 1 for a client. It is 0 until the session begins. */
     long boot;
 
     /** The sequence number of the last command that took effect. */

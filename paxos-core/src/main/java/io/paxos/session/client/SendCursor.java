@@ -13,7 +13,10 @@ final class SendCursor {
      */
     static final int PROBES = 16;
 
-    /** Minimum time between two resends for the same gap. The node reports a gap once for each later command. */
+    /**
+     * Minimum time between two resends of a command that the node reports as missing. Each later command triggers the
+     * same report.
+     */
     static final int GAP_QUIET_MILLIS = 100;
 
     private final OpenCommands commands;

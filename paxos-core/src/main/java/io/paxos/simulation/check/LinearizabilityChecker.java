@@ -132,7 +132,8 @@ public final class LinearizabilityChecker<S, I, O> {
     /**
      * Asserts that the history is linearizable.
      *
-     * @throws AssertionError with the verdict's explanation, if it is not linearizable or undecided
+     * @throws AssertionError with the verdict's explanation, if the history is not linearizable or the check is
+     *     undecided
      */
     public void assertLinearizable(History<I, O> history) {
         Verdict<I, O> verdict = check(history);

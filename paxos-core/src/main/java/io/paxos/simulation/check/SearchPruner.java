@@ -38,14 +38,14 @@ final class SearchPruner<S, I, O> {
     private final boolean knowsProducers;
     private final @Nullable S representative;
 
-    /** A state, and the numbers of the answered operations that need it. */
+    /** A state, and the indexes of the answered operations that need it. */
     private static final class Need<S> {
         private final S state;
-        private final int[] numbers;
+        private final int[] answers;
 
-        private Need(S state, int[] numbers) {
+        private Need(S state, int[] answers) {
             this.state = state;
-            this.numbers = numbers;
+            this.answers = answers;
         }
     }
 
@@ -146,8 +146,8 @@ final class SearchPruner<S, I, O> {
             return null;
         }
         NavigableMap<S, List<Need<S>>> sorted = new TreeMap<>(order);
-        dependents.forEach((state, numbers) ->
-                sorted.computeIfAbsent(state, none -> new ArrayList<>(1)).add(new Need<>(state, numbers)));
+        dependents.forEach((state, answers) ->
+                sorted.computeIfAbsent(state, none -> new ArrayList<>(1)).add(new Need<>(state, answers)));
         return sorted;
     }
 
@@ -217,7 +217,7 @@ final class SearchPruner<S, I, O> {
     private boolean isDeadEnd(NavigableMap<S, List<Need<S>>> needs, S from, S to, int explained, long[] placed) {
         for (List<Need<S>> passed : needs.subMap(from, true, to, false).values()) {
             for (Need<S> need : passed) {
-                if (isAnyUnplaced(need.numbers, explained, placed)) {
+                if (isAnyUnplaced(need.answers, explained, placed)) {
                     return true;
                 }
             }
@@ -226,7 +226,7 @@ final class SearchPruner<S, I, O> {
         for (List<Need<S>> ahead : needs.tailMap(to, true).values()) {
             boolean isNearest = false;
             for (Need<S> need : ahead) {
-                if (isAnyUnplaced(need.numbers, explained, placed)) {
+                if (isAnyUnplaced(need.answers, explained, placed)) {
                     if (!model.mayLead(to, need.state)) {
                         return true;
                     }
@@ -240,10 +240,10 @@ final class SearchPruner<S, I, O> {
         return false;
     }
 
-    private boolean isAnyUnplaced(int[] numbers, int explained, long[] placed) {
+    private boolean isAnyUnplaced(int[] answers, int explained, long[] placed) {
         // The last operation is the most likely to be unplaced.
-        for (int i = numbers.length - 1; i >= 0; i--) {
-            int j = numbers[i];
+        for (int i = answers.length - 1; i >= 0; i--) {
+            int j = answers[i];
             if (j >= explained && !(timeline.isInFlight(j, explained) && BitSets.has(placed, timeline.bitIndex(j)))) {
                 return true;
             }

@@ -6,7 +6,7 @@ import java.io.IOException;
 /** Writes commands until the log has the requested length. */
 final class Prefill {
 
-    private static final int OUTSTANDING = 1_024;
+    private static final int IN_FLIGHT_COMMANDS = 1_024;
 
     /** Fits within a node's default limits. */
     private static final int IN_FLIGHT_BYTES = 8 << 20;
@@ -26,11 +26,11 @@ final class Prefill {
     }
 
     void run(long commands, int sizeBytes) throws IOException, InterruptedException {
-        int outstanding = Math.min(OUTSTANDING, IN_FLIGHT_BYTES / sizeBytes);
+        int outstanding = Math.min(IN_FLIGHT_COMMANDS, IN_FLIGHT_BYTES / sizeBytes);
         progress.begin("prefill: " + commands + " commands of " + sizeBytes + " B");
-        long span = FIRST_SPAN_MILLIS;
+        long spanMillis = FIRST_SPAN_MILLIS;
         for (long left = commands - cluster.applied(); left > 0; left = commands - cluster.applied()) {
-            LoadSpec spec = LoadSpec.closed(Operation.WRITE, sizeBytes, outstanding, 0, span);
+            LoadSpec spec = LoadSpec.closed(Operation.WRITE, sizeBytes, outstanding, 0, spanMillis);
             long before = commands - left;
             LoadResult result = source.run(spec, new LoadWatcher() {
                 @Override
@@ -45,7 +45,7 @@ final class Prefill {
                 public void ended() {}
             });
             double remainingMillis = (left - result.operations()) / Math.max(1, result.perSecond()) * MILLIS_PER_SECOND;
-            span = Math.round(Math.max(1, Math.min(SPAN_MILLIS_MAX, remainingMillis)));
+            spanMillis = Math.round(Math.max(1, Math.min(SPAN_MILLIS_MAX, remainingMillis)));
         }
     }
 }

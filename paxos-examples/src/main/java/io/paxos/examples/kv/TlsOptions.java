@@ -71,7 +71,7 @@ final class TlsOptions {
         }
     }
 
-    /** Names the options for an unprotected port, because the transport's warning names builder methods. */
+    /** If the port is unprotected, logs which options to set. The transport's own warning names only Java methods. */
     void adviseIfUnprotected(NettyTransport started) {
         InetSocketAddress address = started.localAddress();
         if (mode == null

@@ -2,8 +2,8 @@
 package io.paxos.examples.kv.resp;
 
 /**
- * The limits of one request. A request above one of the first three is refused, and the connection continues. A line
- * above the last limit closes the connection.
+ * The limits of one request. Exceeding {@code inlineBytesMax} closes the connection. A request that exceeds another
+ * limit is refused, and the connection stays open.
  *
  * @param argumentsMax maximum number of arguments, including the command's name
  * @param argumentBytesMax maximum length of one argument, in bytes
