@@ -32,7 +32,7 @@ public record DiskTimeouts(long resignAfterMillis, long healthyAfterMillis, long
     public DiskTimeouts {
         require("stopAfterMillis", stopAfterMillis, 1, DAY_MILLIS);
         require("resignAfterMillis", resignAfterMillis, 1, stopAfterMillis);
-        require("wellAfterMillis", healthyAfterMillis, 1, DAY_MILLIS);
+        require("healthyAfterMillis", healthyAfterMillis, 1, DAY_MILLIS);
     }
 
     /** Returns the default limits for the given timing. */

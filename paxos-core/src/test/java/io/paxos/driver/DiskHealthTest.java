@@ -84,7 +84,7 @@ class DiskHealthTest {
                 assertThrows(IllegalArgumentException.class, () -> new DiskTimeouts(31, 1, 30))
                         .getMessage());
         assertEquals(
-                "wellAfterMillis: 0 is outside the allowed range 1..86400000",
+                "healthyAfterMillis: 0 is outside the allowed range 1..86400000",
                 assertThrows(IllegalArgumentException.class, () -> new DiskTimeouts(1, 0, 30))
                         .getMessage());
     }
