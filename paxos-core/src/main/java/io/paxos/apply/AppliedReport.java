@@ -5,7 +5,8 @@ import io.paxos.session.SessionResult;
 import java.util.List;
 
 /**
- * The report that the driver receives after slots have been applied.
+ * The report that the driver receives after slots have been applied. A <em>boot</em> is one run of a node, numbered by
+ * its count of starts. <em>Agreed time</em> is the highest timestamp in the log.
  *
  * @param slot the last applied slot
  * @param bytes size of the values applied since the last report

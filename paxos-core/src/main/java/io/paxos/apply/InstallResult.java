@@ -6,16 +6,17 @@ import io.paxos.session.SessionResult;
 import java.util.List;
 
 /**
- * The result of restoring from a snapshot.
+ * The result of restoring from a snapshot. The <em>own session</em> is the one through which this node has submitted
+ * commands since its start.
  *
  * @param id the snapshot
  * @param older whether the snapshot was skipped because it is not newer than the applied state
  * @param restored the new position of the state machine; meaningless if {@code older}
- * @param ownDue the next sequence number of this boot's node session in the restored table; 1 if it is not open
- * @param ownResults the cached results of that session, in sequence order
- * @param nothingExpiresBeforeMillis the earliest agreed time at which a session can expire
- * @param superseded whether a later boot of this node has opened its session
- * @param ownProcessId the process that opened the session of this boot; see {@link NodeProcesses#processOf}
+ * @param ownDue the next sequence number that the restored state expects from the own session; 1 if it is not open
+ * @param ownResults the cached results of the own session, in sequence order
+ * @param nothingExpiresBeforeMillis the earliest log timestamp at which any session can expire
+ * @param superseded whether a process with a higher boot number (count of starts) has run as this node
+ * @param ownProcessId the process that opened the own session; see {@link NodeProcesses#processOf}
  */
 public record InstallResult(
         SnapshotId id,

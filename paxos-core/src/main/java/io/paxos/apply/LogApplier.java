@@ -202,8 +202,9 @@ public final class LogApplier {
     }
 
     /**
-     * Returns the client's result for a skipped command, or null if it needs no answer or must be resent. A client
-     * sends commands only after its opening is confirmed, so a session that is not open has expired.
+     * Returns the result for a skipped client command, or null if the command needs no answer or must be resent.
+     * {@code NOT_OPEN} is reported as expired: a client sends commands only after its session was opened, so the
+     * session must have ended since.
      */
     private @Nullable SessionResult refusal(SessionTable.Verdict verdict, Position position, Command command) {
         if (command.session().owner() != 0) {

@@ -126,21 +126,21 @@ public final class SnapshotFiles {
 
     /** Stores a piece. Returns false if the transfer of that snapshot has ended. */
     public boolean store(SnapshotId id, long offset, Value piece) throws IOException {
-        IncomingSnapshot into = incoming;
-        if (into == null || !into.id().equals(id)) {
+        IncomingSnapshot transfer = incoming;
+        if (transfer == null || !transfer.id().equals(id)) {
             return false;
         }
-        into.write(offset, piece.buffer());
+        transfer.write(offset, piece.buffer());
         return true;
     }
 
     /** Verifies the received snapshot and makes it durable. Returns false if its transfer has ended. */
     public boolean finish(SnapshotId id) throws IOException {
-        IncomingSnapshot whole = incoming;
-        if (whole == null || !whole.id().equals(id)) {
+        IncomingSnapshot transfer = incoming;
+        if (transfer == null || !transfer.id().equals(id)) {
             return false;
         }
-        whole.finish();
+        transfer.finish();
         incoming = null;
         return true;
     }

@@ -22,8 +22,8 @@ public record StateDigest(long slot, int release, OptionalLong log, OptionalLong
     public static final long EVERY_SLOTS = 256;
 
     /**
-     * Returns a placeholder for a slot that another member compares, but that is not a comparison slot in the local
-     * log.
+     * Returns placeholder hashes for a slot that is a comparison slot in another member's log, but not in the local
+     * one. The logs then differ, and the placeholder makes the comparison fail.
      */
     public static StateDigest ofOrdinarySlot(long slot) {
         return new StateDigest(slot, 0, OptionalLong.of(0), OptionalLong.empty(), OptionalLong.empty());

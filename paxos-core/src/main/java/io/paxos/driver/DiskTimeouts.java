@@ -16,8 +16,8 @@ import io.paxos.protocol.Timing;
 public record DiskTimeouts(long resignAfterMillis, long healthyAfterMillis, long stopAfterMillis) {
 
     /**
-     * Lower bound of the default {@code resignAfterMillis}. It exceeds the occasional stall of a healthy disk, during
-     * which the followers can form a quorum without the leader.
+     * Lower bound of the default {@code resignAfterMillis}. Even a healthy disk stalls briefly at times. Such a stall
+     * should not end a leadership, because the followers can form a quorum without the leader's vote.
      */
     private static final long RESIGN_AFTER_MILLIS_MIN = 500;
 

@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Exchanges {@link StateDigest}s with the voters, and passes those of equal slots to the {@link HashComparison}.
  *
- * <p>Members compute hashes at the same <em>comparison slots</em>. A hash covers only the interval between two of them,
- * so the next hash does not make up for a lost one. A member therefore asks again for missing hashes: a few times after
- * it applied the slot, and a few times after a voter returns.
+ * <p>Members compute hashes at the same <em>comparison slots</em>. A hash covers only the slots since the last regular
+ * comparison. If its message is lost, later hashes may not reveal a difference in those slots. A member therefore asks
+ * again for missing hashes: a few times after it applied the slot, and a few times after a voter restarts.
  *
  * <p>A member neither resends hashes nor answers requests for slots that it has trimmed from its log. This lets an
- * operator repair a diverged node. That node applies its own log again at its start, and must keep running until it has
- * a new snapshot.
+ * operator repair a diverged node by trimming the logs of the healthy ones. At its restart, the diverged node replays
+ * its log and computes the wrong hashes again. No member answers them, so the node keeps running until it has fetched a
+ * healthy snapshot.
  *
- * <p>Members that read only frame version 1 get no hashes. Owned by the driver's thread.
+ * <p>Members that read only frame version 1 get no hashes. Used only by the driver's thread.
  */
 final class DivergenceDetector {
 
@@ -55,7 +56,7 @@ final class DivergenceDetector {
     /** {@link #own} contains every applied comparison slot above this slot. */
     private long completeAbove;
 
-    /** @param send drops a message that the receiver cannot read */
+    /** @param send sends a message, or drops it if the receiver's version cannot read it */
     DivergenceDetector(MemberId self, long repeatMillis, BiConsumer<NodeId, Message> send, HashComparison comparison) {
         this.self = self;
         this.repeatMillis = repeatMillis;

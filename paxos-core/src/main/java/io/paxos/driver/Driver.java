@@ -80,7 +80,7 @@ public final class Driver {
     private @Nullable MemberId refusedBy;
     private @Nullable Membership refusingMembership;
 
-    /** Agreed time of the next session expiry, as last reported to the core. */
+    /** Log timestamp (agreed time) at which the next session expires, as last reported to the core. */
     private long nextExpiryMillis = Long.MAX_VALUE;
 
     /**
@@ -116,7 +116,7 @@ public final class Driver {
                 options.applyBacklogBytesMax(),
                 options.limits().pageBytesMax(),
                 options.limits().pageSlotsMax());
-        // A leader accepts a session's chunk only as a whole, so the chunk must fit into its queue.
+        // Commands travel in chunks. A leader accepts a chunk only as a whole, so it must fit into the leader's queue.
         int chunkBytesMax =
                 (int) Math.min(options.limits().pageBytesMax(), options.limits().pendingBytesMax());
         this.session = new NodeSession(
@@ -302,7 +302,7 @@ public final class Driver {
     }
 
     /**
-     * Requests the outcome of an earlier command from this boot of the node's session.
+     * Requests the outcome of a command that was submitted through this node's session since the node started.
      *
      * @return whether the completion will be called; false if the session cannot answer
      */

@@ -75,9 +75,9 @@ final class EffectExecutor {
     }
 
     /**
-     * Steps with commands of one session.
+     * Passes commands of one session to the core.
      *
-     * @return the reason if this step refused them, so that they never left this node; otherwise null
+     * @return the reason if the core refused them at once, without sending them; otherwise null
      */
     @Nullable
     RefusalReason submit(SessionId session, List<Command> commands) {

@@ -40,9 +40,9 @@ final class HeartbeatGaps {
         lastContactMillis = nowMillis;
     }
 
-    /** Ends the open gap when the leader changes, because no further heartbeat of the old leader is expected. */
-    void leader(Ballot now, long nowMillis) {
-        if (!leaderBallot.isNone() && !now.equals(leaderBallot)) {
+    /** When the leader changes, records the time since the old leader's last heartbeat as its final gap. */
+    void leader(Ballot newLeader, long nowMillis) {
+        if (!leaderBallot.isNone() && !newLeader.equals(leaderBallot)) {
             recordGap(nowMillis - lastContactMillis, nowMillis);
             leaderBallot = Ballot.NONE;
         }
@@ -58,11 +58,11 @@ final class HeartbeatGaps {
     }
 
     private void forgetOld(long nowMillis) {
-        long now = nowMillis / 1_000;
-        for (long each = Math.max(second + 1, now - SECONDS + 1); each <= now; each++) {
+        long currentSecond = nowMillis / 1_000;
+        for (long each = Math.max(second + 1, currentSecond - SECONDS + 1); each <= currentSecond; each++) {
             longest[(int) (each % SECONDS)] = 0;
         }
-        second = Math.max(second, now);
+        second = Math.max(second, currentSecond);
     }
 
     /** Returns the longest gap of the last ten seconds, including the time since the last heartbeat. */

@@ -63,7 +63,10 @@ final class NodeSession {
     private long probeAtMillis = Long.MAX_VALUE;
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
-    /** The last gap that caused a resend. Every command after a gap reports it, and one resend is enough. */
+    /**
+     * The missing sequence number that caused the last resend. Each later command that reaches the log reports the same
+     * number as missing, but one resend is enough.
+     */
     private long lastResentGap;
 
     private boolean open;
@@ -203,7 +206,10 @@ final class NodeSession {
         pause(reason, nowMillis);
     }
 
-    /** Handles a refusal by another member. The commands stay sent, because another copy may have been accepted. */
+    /**
+     * Handles a refusal by another member. The commands stay in {@link #sent}, because a leader may have accepted an
+     * earlier transmission of them.
+     */
     void rejectedRemotely(long firstSequence, RefusalReason reason, long nowMillis) {
         if (firstSequence >= firstUnapplied() && firstSequence < nextSequence) {
             sendAgainFrom(firstSequence);

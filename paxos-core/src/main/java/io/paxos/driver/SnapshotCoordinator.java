@@ -106,8 +106,9 @@ public final class SnapshotCoordinator {
     /** Reports the restored state to the core, in the first iteration. */
     void begin() {
         boolean knowsMore = restored.slot() > knownChosenAtStart;
-        boolean knowsTheTime = restored.slot() > 0 && restored.slot() == floor; // Only the snapshot may have a
-        // timestamp.
+        // If the log starts right after the snapshot, it may be empty. The core then needs the snapshot to learn the
+        // latest timestamp.
+        boolean knowsTheTime = restored.slot() > 0 && restored.slot() == floor;
         if (knowsMore || knowsTheTime) {
             reportInstalled(restored);
         } else if (restored.slot() < floor) {
@@ -124,11 +125,11 @@ public final class SnapshotCoordinator {
     }
 
     /** Records the founding, whose members can provide snapshots. */
-    void adopted(Founding by) {
-        founding = by;
+    void adopted(Founding adopted) {
+        founding = adopted;
         List<NodeId> others = new ArrayList<>();
-        by.membership().voters().forEach(voter -> others.add(voter.node()));
-        others.addAll(by.membership().learners());
+        adopted.membership().voters().forEach(voter -> others.add(voter.node()));
+        others.addAll(adopted.membership().learners());
         others.remove(self.node());
         fetch.members(others);
     }
@@ -137,7 +138,9 @@ public final class SnapshotCoordinator {
         fetch.leader(leader);
     }
 
-    /** Counts applied slots. Call it before the feed receives the same report. */
+    /**
+     * Counts newly applied slots. Call it before {@link ApplyFeed#applied}, because it needs the previous applied slot.
+     */
     void applied(AppliedReport report) {
         schedule.applied(report.slot() - feed.applied(), report.bytes());
         fetch.applied(report.slot());
@@ -176,9 +179,9 @@ public final class SnapshotCoordinator {
      */
     public void taken(SnapshotId id, long allowedFloor) {
         schedule.taken(id.slot(), id.bytes());
-        long now = schedule.floorWithin(allowedFloor, nowMillis);
-        if (now > floor) {
-            floor = now;
+        long newFloor = schedule.floorWithin(allowedFloor, nowMillis);
+        if (newFloor > floor) {
+            floor = newFloor;
             core.stepAndDrain(new Event.SnapshotTaken(floor));
         }
     }
@@ -275,9 +278,9 @@ public final class SnapshotCoordinator {
         }
     }
 
-    private void reportInstalled(RestorePoint by) {
-        floor = Math.max(floor, by.slot());
-        core.stepAndDrain(new Event.SnapshotInstalled(by.slot(), by.agreedTimeMillis()));
+    private void reportInstalled(RestorePoint point) {
+        floor = Math.max(floor, point.slot());
+        core.stepAndDrain(new Event.SnapshotInstalled(point.slot(), point.agreedTimeMillis()));
     }
 
     // ---- status ---------------------------------------------------------------------------------------------

@@ -234,7 +234,7 @@ final class SnapshotFetch {
         }
     }
 
-    /** Handles a source's first answer, which names its snapshot. The bytes are discarded and requested again. */
+    /** Handles a source's first answer. Only its snapshot id is used; its bytes are requested again later. */
     private void onSourceSnapshot(SnapshotPiece piece, long nowMillis) {
         if (opened && piece.id().equals(id)) {
             state = State.FETCHING; // this member has the same snapshot, so resume
@@ -404,7 +404,10 @@ final class SnapshotFetch {
         }
     }
 
-    /** Repeats the requests sent before an answered one. Answers arrive in order, so these requests are lost. */
+    /**
+     * Repeats the unanswered requests that were sent before the one just answered. Answers arrive in order, so the
+     * earlier requests or their answers were lost.
+     */
     private void askForLost(long beforeMillis, long nowMillis) {
         for (Map.Entry<Long, Asked> each : List.copyOf(requests.entrySet())) {
             if (each.getValue().atMillis() < beforeMillis) {

@@ -110,8 +110,8 @@ final class SnapshotSchedule {
 
     /**
      * Records that another member reads the log from the given slot. That member may have just installed the retained
-     * snapshot and need the log after it, so the retention is extended. A read that starts after a newer snapshot does
-     * not extend it.
+     * snapshot and need the log after it, so the retention is extended. If the reader is already past a newer snapshot,
+     * the log that it needs is kept anyway, and the retention is not extended.
      */
     void catchesUp(long first, long nowMillis) {
         SnapshotId held = held(nowMillis);

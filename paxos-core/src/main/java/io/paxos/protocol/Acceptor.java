@@ -190,11 +190,12 @@ final class Acceptor {
             InvariantViolation.requireNoConflict(
                     vote.value().equals(proposal.value()), "two values at one ballot", vote, proposal);
         } else if (learner.knows(proposal.slot())) {
-            // Voting would be wrong: if the slot was chosen at a ballot above this one, the value may differ.
+            // The slot is already chosen. If a higher ballot chose it, this proposal may hold another value, so it must
+            // not get a vote.
             reject(from, ballot, 0, proposal.slot(), out);
             return;
         } else if (vote == null && isFull() && proposal.slot() > learner.knownChosen() + 1) {
-            return; // the leader retransmits; the slot that extends the prefix is always accepted
+            return; // full; the leader retransmits. The first open slot is exempt, so that the log can advance
         } else {
             vote(proposal, out);
         }

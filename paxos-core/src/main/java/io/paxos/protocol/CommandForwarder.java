@@ -42,7 +42,7 @@ final class CommandForwarder {
         this.learner = learner;
     }
 
-    /** Handles commands of sessions that are attached to this node. */
+    /** Handles commands submitted at this node, by the node itself or by its clients. */
     void onSubmitted(List<Command> commands, EffectsBuilder out) {
         if (proposer.takesCommands()) {
             refuseHere(pending.offer(commands), RefusalReason.OVERLOADED, out);

@@ -104,7 +104,9 @@ public sealed interface Event {
      */
     record ReadPointWanted(long nonce, boolean byLease) implements Event {}
 
-    /** The node was paused. The following {@link TimeIsNow} reports less time than has really passed. */
+    /**
+     * The process was paused, for example by garbage collection. The next {@link TimeIsNow} omits most of the pause.
+     */
     record PauseDetected() implements Event {}
 
     /**

@@ -128,7 +128,10 @@ final class FoundingAgreement {
         createIfAllGreeted(out);
     }
 
-    /** Sends the offer after the adoption is forced. No member may hold a founding that its founder can forget. */
+    /**
+     * Sends the offer once the founder's own adoption is durable. Otherwise the founder could crash and forget a
+     * founding that other members have already adopted.
+     */
     private void offer(Founding founding, EffectsBuilder out) {
         for (MemberId voter : founding.membership().voters()) {
             if (!confirmed.contains(voter.node()) && !voter.equals(self)) {
@@ -218,7 +221,8 @@ final class FoundingAgreement {
             out.sendAfterWrites(from.node(), new FoundingActivation(mine.id()));
         } else {
             if (greeting.configuration() != FoundingPlan.of(mine.membership()).checksum()) {
-                // A refusal has no field for its reason, so the sender gets the membership first.
+                // A refusal has no field for its reason. Send the real membership first, so that the refused node can
+                // report how its configuration differs.
                 out.sendAfterWrites(from.node(), new FollowAnswer(mine, Ballot.NONE, 0));
             }
             out.sendAfterWrites(from.node(), new FoundingRefusal(mine.id()));

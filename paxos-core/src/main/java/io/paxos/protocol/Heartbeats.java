@@ -56,8 +56,9 @@ final class Heartbeats {
     }
 
     /**
-     * Whether no phase-2 quorum for the slot has answered within an election timeout. A new leader gets one full
-     * timeout, because its phase-1 quorum may be smaller than a phase-2 quorum.
+     * Whether no phase-2 quorum for the slot has answered within an election timeout. Always false during a new
+     * leader's first timeout. The members that elected it may be too few for a phase-2 quorum, and the others need time
+     * to answer.
      */
     boolean hasLostQuorum(long slot, long nowMillis) {
         long timeoutMillis = timing.electionTimeoutMaxMillis();
@@ -86,7 +87,7 @@ final class Heartbeats {
         return true;
     }
 
-    /** Counts an acknowledgement whose promise is this ballot. */
+    /** Counts an acknowledgement if its sender has promised exactly this leader's ballot. */
     void confirm(MemberId from, HeartbeatAck ack) {
         Long sent = sentMillis.get(ack.sequence());
         if (ack.ballot().equals(ballot) && ack.promised().equals(ballot) && sent != null) {

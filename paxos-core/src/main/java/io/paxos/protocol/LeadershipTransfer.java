@@ -150,7 +150,7 @@ final class LeadershipTransfer {
         out.notice(new Notice.TransferStarted(ballot));
     }
 
-    /** Ends the transfer if leadership is lost, or sends the offer once the window has drained. */
+    /** Ends the transfer if leadership is lost, or sends the offer once all proposed slots are chosen. */
     void finishStep(EffectsBuilder out) {
         if (state == State.NONE) {
             return;
@@ -184,7 +184,7 @@ final class LeadershipTransfer {
     /** Surrenders the lease before sending the offer, because the successor may then choose values at any time. */
     private void offer(EffectsBuilder out) {
         readRounds.surrender(out);
-        long needed = lostValues.servablePrefix(1, learner.knownChosen()); // this member can serve only this prefix
+        long needed = lostValues.servablePrefix(1, learner.knownChosen()); // ends before the first lost value
         out.sendNow(target, new LeadershipOffer(ballot, nonce, needed));
         nextOfferMillis = out.nowMillis() + timing.heartbeatMillis();
     }
@@ -205,8 +205,8 @@ final class LeadershipTransfer {
     // ---- the successor's side --------------------------------------------------------------------------------
 
     /**
-     * Starts phase 1 if the offer comes from the directly followed leader at its current ballot. This replica first
-     * catches up with that leader, because the cluster would otherwise wait while it fetches.
+     * Starts phase 1 if the offer comes from the directly followed leader at its current ballot. A lagging replica
+     * first fetches the missing values. If it were elected first, no command could be chosen until it had them.
      */
     void onOffer(MemberId from, LeadershipOffer offer, EffectsBuilder out) {
         boolean ofOwnLeader = offer.ballot().equals(followed.ballot())
@@ -221,7 +221,7 @@ final class LeadershipTransfer {
         }
         readRounds.surrenderedBy(offer.ballot(), out);
         if (grants.isBound(out.nowMillis())) {
-            return; // after a restart, a forgotten lease may still be valid
+            return; // this member may have granted a lease before its restart, and must wait until that one ends
         }
         takenNonce = offer.nonce();
         proposer.begin(out);

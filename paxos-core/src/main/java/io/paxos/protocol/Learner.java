@@ -97,7 +97,10 @@ final class Learner {
         return Math.max(highestToFetch, slots.last() > last ? slots.last() : 0);
     }
 
-    /** Records a chosen proposal. The proof is a phase-2 quorum, or a member that knows the value is chosen. */
+    /**
+     * Records a chosen proposal. The caller has counted a phase-2 quorum for it, or another member reported it as
+     * chosen.
+     */
     void learn(Proposal proposal, EffectsBuilder out) {
         long slot = proposal.slot();
         if (slot <= knownChosen) {

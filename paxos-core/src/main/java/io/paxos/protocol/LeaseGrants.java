@@ -32,8 +32,8 @@ final class LeaseGrants {
     }
 
     /**
-     * Starts the timer of a new grant. The timer does not start in {@link #grant}, because the time known there may be
-     * from before a process pause. The grant would then expire too early.
+     * Starts the timer of a new grant. {@link #grant} cannot start it, because it knows only the last reported time. If
+     * the process was paused since that report, the timer would start in the past and the grant would end too early.
      */
     void onTime(long nowMillis) {
         if (!started) {

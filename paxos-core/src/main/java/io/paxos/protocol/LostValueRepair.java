@@ -66,7 +66,10 @@ final class LostValueRepair {
         remembered.unknown().forEach(this::addLost);
     }
 
-    /** Records lost values within the prefix. Normal catch-up or new votes replace those above it. */
+    /**
+     * Records the lost slots that are known to be chosen. Later slots need no repair, because normal catch-up or new
+     * votes fill them.
+     */
     void addLost(SlotRange slots) {
         long last = Math.min(slots.last(), learner.knownChosen());
         if (last >= slots.first()) {

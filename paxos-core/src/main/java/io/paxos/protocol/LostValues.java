@@ -50,8 +50,8 @@ final class LostValues {
     }
 
     /**
-     * Returns the end of the prefix that this member can serve without a gap, starting at {@code from}. If {@code from}
-     * is above the known-chosen prefix, every lost value counts.
+     * Returns the last slot that this member can serve without a gap to a reader that starts at {@code from}. If
+     * {@code from} is above {@code knownChosen}, returns the answer for a reader that starts at slot 1.
      */
     long servablePrefix(long from, long knownChosen) {
         long firstLost = lowestFrom(from > knownChosen ? 1 : from);

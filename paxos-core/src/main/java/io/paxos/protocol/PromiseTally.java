@@ -153,12 +153,15 @@ final class PromiseTally {
         return set;
     }
 
-    /** Returns the highest reported prefix or floor. Slots up to it must be fetched and are never free. */
+    /**
+     * Returns the highest slot up to which a member reported the whole log as chosen or covered by a snapshot. The new
+     * leader must fetch these slots, and must not propose in them.
+     */
     long prefix() {
         return prefix;
     }
 
-    /** Returns the highest reported slot, and at least the prefix. */
+    /** Returns the highest slot with a reported vote or chosen value, and at least {@link #prefix()}. */
     long highestReported() {
         long highest = Math.max(prefix, from - 1);
         if (!highestVotes.isEmpty()) {

@@ -72,7 +72,7 @@ final class Proposer {
     private long failures;
     private boolean draining;
 
-    /** Until this time, the leader assumes that commands or reads are waiting at other members. */
+    /** Until this time, chosen slots are announced without delay. See {@link #announcePromptly}. */
     private long announcePromptlyUntilMillis;
 
     /** The slot that lacked a quorum in the last phase 1 because of lost votes, or 0. */
@@ -188,8 +188,9 @@ final class Proposer {
         long last = Math.max(pages.highestReported(), learner.knownChosen());
         for (long slot = learner.knownChosen() + 1; slot <= last; slot++) {
             Proposal known = learner.knownFrom(slot).get(slot);
-            // The learner may have dropped a chosen value because its buffer was full. A promise that reports a slot as
-            // chosen contains no vote for that slot. So take the chosen value from the promises.
+            // A promise may have reported this slot as chosen although the learner does not know it: the learner drops
+            // values when its buffer is full. That promise lists no vote for the slot, so the highest reported vote
+            // could be the wrong value. The value reported as chosen therefore comes first.
             Proposal chosen = known != null ? known : pages.chosen().get(slot);
             Proposal demanded = chosen != null ? chosen : pages.highestVotes().get(slot);
             if (demanded != null) {

@@ -45,8 +45,9 @@ public record ProtocolLimits(
     }
 
     /**
-     * Maximum bytes of an acceptor's votes above its known-chosen prefix; further accepts are dropped. A lagging member
-     * continues to vote, and its prefix may be stalled for a whole snapshot transfer.
+     * Maximum total size of an acceptor's votes above its known-chosen prefix (Raft: commit index). Further accepts are
+     * dropped. These votes stay in memory until the prefix passes them. A member that fetches a snapshot keeps voting
+     * while its prefix is stalled, so it could otherwise run out of memory.
      */
     long openVotesBytesMax() {
         return 128L * batchBytesMax;

@@ -158,7 +158,10 @@ final class ReadRounds {
 
     // ---- the follower's side ---------------------------------------------------------------------------------
 
-    /** Confirms unless a higher ballot is promised. The answer reveals no promise, so it waits for no force. */
+    /**
+     * Confirms the sender's leadership unless this member has promised a higher ballot. The answer states only that no
+     * such promise exists. A crash cannot make that false, so the answer does not wait for an fsync.
+     */
     void onRound(MemberId from, ReadRound round, EffectsBuilder out) {
         if (!round.ballot().owner().equals(from) || acceptor.promised().isAbove(round.ballot())) {
             return;
@@ -173,7 +176,7 @@ final class ReadRounds {
     void onAnswer(MemberId from, ReadRoundAnswer answer, EffectsBuilder out) {
         Round round = current;
         if (round == null || !answer.ballot().equals(ballot) || answer.round() != round.number) {
-            return; // an answer to an earlier round may predate this round
+            return; // a late answer to an earlier round does not prove that this replica still leads
         }
         round.answered.add(from);
         if (answer.granted()) {
@@ -295,7 +298,10 @@ final class ReadRounds {
         announceSurrender(surrendered, out);
     }
 
-    /** Ends the grant to the old leader, and forwards its surrender before this member requests promises. */
+    /**
+     * Ends the lease that this member granted to the old leader, and asks the other voters to do the same. A voter that
+     * is still bound by that lease would ignore this member's prepare.
+     */
     void surrenderedBy(Ballot leader, EffectsBuilder out) {
         grants.surrendered(leader);
         announceSurrender(leader, out);

@@ -79,7 +79,8 @@ final class RollbackDetector {
         Seen seen = peers.computeIfAbsent(from, member -> new Seen());
         boolean forgot = message instanceof Promise page && omitsVote(page, seen);
         if (forgot || seen.promised.isAbove(promised)) {
-            // Either the message is late or the sender has lost state. Only the sender can decide which.
+            // The message shows less than the sender has promised or voted before. Either the message was delayed, or
+            // the sender has lost state. Send it what was observed, so that it can check its current state.
             if (seen.reportedMillis < 0 || out.nowMillis() - seen.reportedMillis >= timing.heartbeatMillis()) {
                 sendRemembered(from, seen, out);
             }

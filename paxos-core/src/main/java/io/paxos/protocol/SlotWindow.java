@@ -218,8 +218,8 @@ final class SlotWindow {
 
     /** Pushes the values chosen in this step to the learners, and notifies the voters if a notice is due. */
     void announce(boolean atOnce, EffectsBuilder out) {
-        boolean includesRecoveredSlot =
-                false; // announce recovery at once, because callers have already waited for a leader
+        // Slots inherited from earlier leaders are announced at once. Their callers have waited through an election.
+        boolean includesRecoveredSlot = false;
         for (Proposal each : chosenInStep) {
             notifier.chosen(each.slot(), out.nowMillis());
             includesRecoveredSlot |= each.slot() <= recoveryEnd;
@@ -248,7 +248,8 @@ final class SlotWindow {
                 if (!voter.equals(memberships.self())) {
                     out.sendNow(voter.node(), new Accept(openSlot.proposal));
                 } else if (!acceptor.hasVoted(openSlot.proposal)) {
-                    // The local acceptor had no capacity when the slot opened, and the quorum may need its vote.
+                    // The local acceptor skipped this vote, for example because it held too many votes. Ask it again,
+                    // because the quorum may need its vote.
                     acceptor.onAccept(voter, new Accept(openSlot.proposal), out);
                 }
             }

@@ -202,7 +202,8 @@ final class VotingReplica {
             return;
         }
         if (message instanceof FollowRequest request && request.adopted().isNone() && !memberships.isVoter(from)) {
-            // The founding shows the sender that it is not a member.
+            // The sender is not a member. The answer contains the membership, so the sender can report why it cannot
+            // join.
             out.sendNow(from.node(), new FollowAnswer(founding, Ballot.NONE, 0));
             return;
         }
@@ -319,7 +320,7 @@ final class VotingReplica {
             return;
         }
         if (acceptor.onPrepare(from, prepare, out)) {
-            if (!followed.ballot().equals(prepare.ballot())) { // equal if this member missed its leader's phase 1
+            if (!followed.ballot().equals(prepare.ballot())) { // equal if the current leader repeats its prepare
                 followed.forget();
             }
         }

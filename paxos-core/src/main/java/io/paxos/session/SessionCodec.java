@@ -13,8 +13,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the session table for snapshots ({@code docs/snapshot-format.md}). Format level 1 begins with the number of
- * sessions and holds no results. Later levels begin with the negated level.
+ * Encodes the session table for snapshots ({@code docs/snapshot-format.md}). The <em>level</em> is the version of the
+ * format. Level 1 begins with the number of sessions and holds no results. Later levels begin with the negated level,
+ * so the sign of the first number distinguishes them from level 1.
  */
 final class SessionCodec {
 
@@ -23,7 +24,7 @@ final class SessionCodec {
 
     private SessionCodec() {}
 
-    /** Decodes the parameters of an opening. Returns null if the opening is malformed. */
+    /** Decodes the parameters of a command that opens a client session. Returns null if the command is malformed. */
     static @Nullable SessionOpening openingOf(Command command) {
         try {
             return command.boot() == 1 && command.sequence() == 1 ? SessionOpening.decode(command.payload()) : null;
@@ -130,8 +131,8 @@ final class SessionCodec {
             byte[] result = new byte[length];
             in.readFully(result);
             return new SessionResult(sequence, status, position, result);
-        } catch (IllegalArgumentException impossible) {
-            throw new IOException("session table: " + impossible.getMessage(), impossible);
+        } catch (IllegalArgumentException malformed) {
+            throw new IOException("session table: " + malformed.getMessage(), malformed);
         }
     }
 }

@@ -108,15 +108,15 @@ public final class SessionTable {
     private final Map<SessionId, Session> sessions = new HashMap<>();
 
     /**
-     * Client sessions, ordered by a lower bound of their expiry time. Activity does not reorder them. A session that is
-     * still active when it becomes due is queued again.
+     * Client sessions, ordered by the expiry time that they had when they were queued. A command postpones the expiry
+     * without reordering this set. When the queued time passes, {@link #timeIs} removes the session or queues it again.
      */
     private final TreeSet<Session> byDeadline = new TreeSet<>(BY_DEADLINE);
 
     private int clients;
     private long resultBytes;
 
-    /** The session of the last command, even if absent. Consecutive commands often belong to one session. */
+    /** Caches the last lookup, because consecutive commands often belong to one session. May not be in the table. */
     private Session last = new Session(SessionId.NONE);
 
     /** An empty table. */
@@ -158,16 +158,16 @@ public final class SessionTable {
     /** Caches and returns the result of the command that was just accepted. */
     public SessionResult applied(Position position, byte[] result) {
         Session session = last;
-        SessionResult all = new SessionResult(session.last, Status.APPLIED, position, result);
+        SessionResult full = new SessionResult(session.last, Status.APPLIED, position, result);
         boolean tooLarge = result.length + RESULT_OVERHEAD_BYTES > SESSION_RESULT_BYTES_MAX;
-        keep(session, tooLarge ? new SessionResult(session.last, Status.RESULT_GONE, position, NO_RESULT) : all);
+        keep(session, tooLarge ? new SessionResult(session.last, Status.RESULT_GONE, position, NO_RESULT) : full);
         while (session.results.size() > SESSION_RESULTS_MAX || session.resultBytes > SESSION_RESULT_BYTES_MAX) {
             evictOldest(session);
         }
         if (resultBytes > RESULT_BYTES_MAX) {
-            evictOldest();
+            shrinkCache();
         }
-        return all;
+        return full;
     }
 
     /** Closes the session whose close command was just accepted. */
@@ -260,7 +260,7 @@ public final class SessionTable {
     }
 
     /** Evicts the oldest eighth of the cache at once, so that this scan is not needed for every command. */
-    private void evictOldest() {
+    private void shrinkCache() {
         PriorityQueue<Session> byOldest = new PriorityQueue<>(BY_OLDEST);
         for (Session session : sessions.values()) {
             if (!session.results.isEmpty()) {
@@ -301,7 +301,7 @@ public final class SessionTable {
         }
     }
 
-    /** No session expires before agreed time reaches this; {@link Long#MAX_VALUE} if none can. */
+    /** Returns the earliest agreed time (log timestamp) at which a session can expire, or {@link Long#MAX_VALUE}. */
     public long nothingExpiresBeforeMillis() {
         return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().queuedAtMillis + 1;
     }

@@ -49,7 +49,9 @@ public final class ClientSession {
         String describeMissingHome();
     }
 
-    /** The boot of every client session. A client that restarts uses a new session id instead. */
+    /**
+     * The boot number (count of starts) of every client session. A client that restarts uses a new session id instead.
+     */
     public static final long BOOT = 1;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -78,19 +80,28 @@ public final class ClientSession {
     private State state = State.DISCONNECTED;
     private NodeLimits limits = NodeLimits.NONE;
 
-    /** Commands from this sequence on were sent through the current attachment only. */
+    /**
+     * The first sequence number assigned since the session last attached. Only the current home has received the
+     * commands from this number on, so no other node can have forwarded them.
+     */
     private long exclusiveFrom;
 
-    /** If a command from this sequence on takes effect, the current attachment reports it. */
+    /**
+     * The first sequence number for which the home is certain to report a result if the command takes effect. When the
+     * session expires, unanswered commands from this number on had no effect and can be submitted again.
+     */
     private long observedFrom;
 
-    /** Whether the home drops new commands, because it has rejected one. The next attachment ends this. */
+    /** Whether the home has rejected a command as invalid, and drops later ones until the session attaches again. */
     private boolean fenced;
 
     /** Whether the session takes no new commands, and is replaced once no command is in flight. */
     private boolean retiring;
 
-    /** Maximum window size. It shrinks after a rejection, because each rejection resends the rest of the window. */
+    /**
+     * Maximum number of commands in flight. It drops to 1 after an invalid command, and grows with each result. All
+     * commands sent after an invalid one must be sent again, so a small limit wastes less.
+     */
     private int windowSizeMax;
 
     /** Since when the session waits without any answer, or {@link #NEVER} if it expects none. */
@@ -232,8 +243,8 @@ public final class ClientSession {
     }
 
     /**
-     * Handles the confirmation of an attachment, which follows the stored results. The home repeats both when it
-     * installs a snapshot.
+     * Handles the home's confirmation that the session is attached. The home sends the session's stored results first.
+     * After it installs a snapshot, it sends the results and the confirmation again.
      *
      * @param due the next sequence that the home expects; 1 if the session is not open there
      */
@@ -246,7 +257,8 @@ public final class ClientSession {
             commands.complete(window.first(), new CommandOutcome.ResultGone(null));
         }
         boolean openAtHome = due > SessionOpener.SEQUENCE;
-        // If the session has already expired at the home, no node remembers which of its commands took effect.
+        // If the session is not open at the home, it may have expired, and its results were deleted with it. A missing
+        // result then does not prove that a command already sent had no effect.
         observedFrom = openAtHome ? window.first() : window.next();
         opener.onAttached(openAtHome, agreedTimeMillis);
         cursor.rewind();
@@ -285,7 +297,7 @@ public final class ClientSession {
 
     private void onOpeningRefused(SessionResult result, long nowMillis) {
         if (opener.wasOpened()) {
-            return; // A lagging home reports an early copy of the opening. A later copy succeeded.
+            return; // a lagging home reports the refusal of an early attempt to open; a retry has succeeded
         }
         openNewSession();
         if (result.status() != SessionResult.Status.COLLISION) {
@@ -305,7 +317,7 @@ public final class ClientSession {
         awaitingSinceMillis = NEVER;
     }
 
-    /** Resends from {@code due} on. The log skipped later commands, because that one was missing. */
+    /** Resends from {@code due} on. That command is missing from the log, so the nodes skipped the later ones. */
     public void onGap(SessionId session, long due, long nowMillis) {
         if (isCurrent(session)) {
             cursor.onGap(due, nowMillis);
@@ -335,11 +347,13 @@ public final class ClientSession {
     /**
      * Handles a command that the home's state machine rejects as invalid. See {@link RejectionFence}.
      *
-     * <p>If no copy can reach the log, the command is refused, and later commands get new sequences. Otherwise its
-     * outcome is unknown: node A may have forwarded it, before node B with a stricter release rejected it. The session
-     * then sends its close under the same sequence, and the log applies one of the two.
+     * <p>If no copy can reach the log, the command is refused, and later commands get new sequence numbers. Otherwise
+     * its outcome is unknown: node A may have forwarded it, before node B with stricter validation rejected it. Later
+     * commands cannot take effect while its sequence number is unused. So the session sends a command that closes the
+     * session, with the same number. Only the first of the two to reach the log takes effect.
      *
-     * @param neverForwarded whether this attachment has forwarded neither the command nor a later one
+     * @param neverForwarded whether the home has forwarded neither the command nor a later one since the session
+     *     attached
      */
     public void onRejected(SessionId session, long sequence, boolean neverForwarded, String detail, long nowMillis) {
         if (!isCurrent(session) || state != State.ATTACHED) {
@@ -348,7 +362,8 @@ public final class ClientSession {
         if (commands.window().get(sequence) == null) {
             attach(nowMillis);
         } else if (neverForwarded && sequence >= exclusiveFrom) {
-            // A caller with an unknown outcome may query its sequence number later, so it must not be reused.
+            // The sequence numbers from here on would be given to other commands. But a caller that timed out may still
+            // query its outcome by one of these numbers. In that case, continue in a new session instead.
             retiring |= commands.hasReportedSequenceFrom(sequence);
             commands.refuse(sequence, new Refused(Reason.INVALID, detail));
             windowSizeMax = 1;

@@ -155,7 +155,8 @@ final class OpenCommands {
                 continue;
             }
             if (sent.deadlineMillis() <= nowMillis) {
-                // The command stays in the window, because the log applies no later command without it.
+                // The command stays in the window and is still resent, because later commands cannot take effect before
+                // it.
                 sent.completeAsUnknown("the command was sent, and no result arrived before the deadline");
             }
             watchDeadline(sent);

@@ -8,10 +8,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the id of one session and the command that opens it. The same command keeps an idle session alive.
+ * Holds the id of one session and its <em>opening</em>: the command that opens it. Resending the opening keeps an idle
+ * session alive.
  *
- * <p>The command is created once. A second one with a later time limit could reopen the session after it has expired,
- * and delayed copies of its commands would then take effect twice.
+ * <p>The opening contains a deadline, after which it can no longer open the session. It is created only once. A second
+ * opening with a later deadline could reopen an expired session. Delayed copies of that session's commands would then
+ * take effect twice.
  */
 final class SessionOpener {
 
