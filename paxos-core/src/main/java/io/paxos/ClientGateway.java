@@ -61,11 +61,12 @@ public interface ClientGateway {
     /**
      * Checks a command with {@link StateMachine#validate} on the calling thread. {@link #submit} does the same check.
      *
-     * <p>A refused command uses no sequence number. Later commands of its session take effect only after another
-     * command has used that number.
+     * <p>A refused command leaves its sequence number unused. Later commands of the session wait until the client
+     * submits another command with that number.
      *
-     * <p>A refusal concerns this copy only. A node with another release of the state machine may have accepted an
-     * earlier copy. Do not report a resent command as refused unless you know that no copy can take effect.
+     * <p>A client may have sent the same command to another node before. That node may run another release of the state
+     * machine, and may have accepted the command. Report a resent command as refused only if you know that no earlier
+     * attempt can take effect.
      *
      * @return the reason for the refusal as one line, or empty if the command is valid
      */

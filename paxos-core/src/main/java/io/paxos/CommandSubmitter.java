@@ -61,7 +61,8 @@ final class CommandSubmitter {
         CompletableFuture<Outcome> future = new CompletableFuture<>();
         runtime.ask(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
             Outcome answer = outcomeMapper.outcomeOf(outcome, true);
-            // If this node stops during the lookup, the command itself may still have been applied.
+            // Only LOST proves that the command had no effect. Any other refusal concerns the lookup, for example
+            // because this node has stopped, so the command's outcome stays unknown.
             boolean unknown = answer instanceof Outcome.Unknown
                     || (answer instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.LOST);
             future.complete(

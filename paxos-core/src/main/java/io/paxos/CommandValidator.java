@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 /** Calls {@link StateMachine#validate} for the commands of local callers and remote clients. Thread-safe. */
 final class CommandValidator {
 
-    /** Maximum length of the reason. An exception may quote the whole command, and clients receive the reason. */
+    /**
+     * Maximum length of the reason for a refusal. The reason is the text of an exception, which may quote the whole
+     * command and would then be too long to send to a client.
+     */
     private static final int REASON_CHARS_MAX = 200;
 
     private final StateMachine machine;
@@ -22,7 +25,7 @@ final class CommandValidator {
             machine.validate(command);
             return null;
         } catch (Throwable thrown) {
-            // Malformed input causes errors too: deep nesting overflows the stack, a wrong length exceeds the heap.
+            // Catch Error too, because a malformed command can cause a StackOverflowError or an OutOfMemoryError.
             String reason = thrown.toString();
             if (reason.length() > REASON_CHARS_MAX) {
                 reason = reason.substring(0, REASON_CHARS_MAX) + "...";

@@ -430,8 +430,8 @@ public final class NodeBuilder {
     }
 
     /**
-     * Limits the size of a page, which is one message of promises, catch-up values or forwarded commands. Default: 2
-     * MiB. Range: {@link #batchBytesMax} to 128 MiB.
+     * Limits the size of a page. A page is one message of a long transfer: of votes to a candidate, of chosen values to
+     * a lagging member, or of commands to the leader. Default: 2 MiB. Range: {@link #batchBytesMax} to 128 MiB.
      */
     public NodeBuilder pageBytesMax(int bytes) {
         this.pageBytesMax = bytes;

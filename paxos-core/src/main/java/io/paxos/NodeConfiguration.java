@@ -147,7 +147,8 @@ public final class NodeConfiguration {
         requireAtLeast("pageBytesMax", builder.pageBytesMax, "batchBytesMax", batch);
         requireBuffer("leaderPendingBytesMax", builder.leaderPendingBytesMax, "batchBytesMax", batch);
         requireAtLeast("openVotesMax", builder.openVotesMax, "inFlightSlotsMax", inFlight);
-        // An acceptor may hold the open slots of two leaders at the same time.
+        // A leader may have alpha undecided slots. After a change of leader, a node may hold votes for the slots of
+        // both the old and the new leader.
         requireAtLeast("openVotesMax", builder.openVotesMax, "twice alpha", 2L * builder.alpha);
         return new ProtocolLimits(
                 builder.inFlightSlotsMax,

@@ -68,10 +68,11 @@ public final class PaxosNode implements AutoCloseable {
     }
 
     /**
-     * Formats the directory of a member. It receives the cluster's name, the node's id and a new incarnation.
+     * Formats the directory of a member. The directory receives the cluster's name, the node's id and an incarnation,
+     * which is a random id that distinguishes it from the node's earlier directories.
      *
-     * <p>Format a voter only once. If its directory is lost, the others refuse its votes, because it has forgotten its
-     * promises. See {@link NodeBuilder#rejoin}.
+     * <p>Format a voter only once. A voter on a new directory has forgotten its promises, so the other members refuse
+     * its votes. See {@link NodeBuilder#rejoin}.
      *
      * @param directory a directory that is missing or has no journal. Unrelated files such as {@code lost+found} stay
      * @throws NodeStartException if the directory holds any part of a journal, or cannot be written

@@ -56,7 +56,10 @@ public final class CallbackDispatcher implements Executor {
         this.pool = new TakeoverPool(name, relay, onError, threads, blockedMax);
     }
 
-    /** Queues a task. It must complete one future only, because the callbacks of that future may block. */
+    /**
+     * Queues a task. The task must complete only one future, because a blocking callback of the first future would
+     * delay a second one.
+     */
     @Override
     public void execute(Runnable task) {
         if (inline) {

@@ -26,7 +26,10 @@ final class ExecutorRelay {
     /** The executor is stalled when the same task has been the oldest one for this long. */
     private static final long STALLED_MILLIS = 500;
 
-    /** A stalled executor gets tasks again after this time, because it may have discarded the earlier ones. */
+    /**
+     * Maximum time for which tasks bypass a stalled executor. Normally the stall ends when the executor runs one of its
+     * old tasks, but that never happens if it has discarded them.
+     */
     private static final long BYPASS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final String name;

@@ -250,7 +250,8 @@ final class TakeoverPool {
             if (!queue.isEmpty()) {
                 schedule(blocked < MANY_BLOCKED ? 1 : Math.min(blocked, STARTS_PER_CHECK_MAX));
             } else if (isIdle()) {
-                // A signal keeps the watchdog alive even if a worker has finished the new task already.
+                // End the watchdog after a whole idle period without a signal. Each new task sends a signal, so the
+                // watchdog continues even if a worker has already finished that task.
                 watchdogRunning = (!closed && watchdogWakeup.awaitNanos(IDLE_NANOS) > 0) || !isIdle();
             }
             return watchdogRunning;

@@ -81,7 +81,8 @@ final class ChosenValueReader {
      */
     List<Proposal> read(long first, long last, int bytesMax, UnknownSlots unknownSlots) throws IOException {
         Page page = new Page(bytesMax);
-        // The index already covers the last slot.
+        // Ignore records that are appended during this read. The requested slots were indexed before they became
+        // readable, so all of them lie before this end.
         SlotIndex.End end = index.end();
         try (OpenSegments segments = new OpenSegments(end)) {
             long next = first;

@@ -24,8 +24,8 @@ final class CopyMarker {
     private CopyMarker() {}
 
     /**
-     * Creates the marker. Does nothing if another process has started on this same directory in the meantime, because
-     * that process has all promises and is not a copy.
+     * Creates the marker, unless another process has started on this same directory in the meantime. In that case only
+     * this process is outdated. The directory still holds all promises, so it must stay usable.
      */
     static void create(Storage storage, MemberId self, long boot) {
         try {

@@ -126,7 +126,10 @@ final class DurableStateBuilder {
                 identity.voteless());
     }
 
-    /** Omits votes for unknown slots. Reporting an older vote would claim that the node accepted nothing newer. */
+    /**
+     * Omits the votes for unknown slots. The lost record may have been a newer vote, and a new leader must not mistake
+     * the surviving older vote for this node's latest.
+     */
     private List<Proposal> withoutUnknown(Map<Long, Proposal> proposals) {
         List<Proposal> certain = new ArrayList<>();
         for (Proposal proposal : proposals.values()) {

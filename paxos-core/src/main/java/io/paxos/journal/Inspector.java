@@ -258,7 +258,8 @@ final class Inspector implements RecoveryObserver {
 
     @Override
     public void damage(JournalDamage place, RecoveryTable row) {
-        // A damaged segment header has no row of its own. It matches the row of an intact record.
+        // Recovery still accepts the records of a segment with a damaged header, so it reports that damage with the
+        // table row RECORD_WHOLE.
         boolean isHeader = row == RecoveryTable.RECORD_WHOLE;
         Damage found = new Damage(place, place.kind(), isHeader ? "take its records" : row.decision().description);
         damageCount++;

@@ -188,7 +188,8 @@ final class JournalDirectory implements Closeable {
     }
 
     /**
-     * Renews the lock, and checks that no other process has used the directory. Every start replaces the identity file.
+     * Renews the lock, and checks that no other process has used the directory. Every start replaces the identity file,
+     * so an unchanged file shows that no other node has started here.
      *
      * @throws JournalException if this process may no longer write here
      */
@@ -210,7 +211,8 @@ final class JournalDirectory implements Closeable {
         if (Objects.equals(found, identityStatus)) {
             return;
         }
-        // File systems reuse inode numbers, so only the content distinguishes a new file from a touched one.
+        // The attributes have changed, but a tool may only have updated the timestamp. Compare the content as well as
+        // the inode number, because a replacement file can reuse that number.
         if (!FileStatus.isSameFile(found, identityStatus)
                 || !readIdentity(storage).equals(identity)) {
             throw new IOException("its identity file was deleted or replaced");

@@ -51,7 +51,8 @@ final class JournalReadView {
         Bounds now = readable;
         long last = Math.min(slots.last(), now.knownChosen);
         if (slots.first() <= now.floor || slots.first() > last) {
-            // At or below the floor, the log may hold outdated votes for slots that a snapshot supplied.
+            // Never read at or below the floor. If the node skipped these slots by installing a snapshot, the log may
+            // still hold votes for values that were not chosen.
             return List.of();
         }
         return readKnown(slots.first(), last, bytesMax);

@@ -38,7 +38,10 @@ final class RecoveredLog {
      */
     record RecordLocation(long sequence, long offset, long length, long valueSlot, Checkpoint before) {}
 
-    /** Moves to the next segment. Its existence proves that all earlier records were forced. */
+    /**
+     * Moves to the next log file (segment). All records read so far count as forced to disk, because the journal forces
+     * them before it begins another segment.
+     */
     void enter(long next) {
         markForcedUpTo(lastRecord);
         indexProven();

@@ -51,7 +51,8 @@ final class RecoveryFindings {
     }
 
     void report(RecoveryTable row, String file, long offset, @Nullable SlotRange slots, String reason) {
-        // A damaged segment header has no row of its own. It matches the row of an intact record.
+        // Damage with the decision TAKE is a damaged segment header, whose records remain usable. The table has no
+        // separate row for that case, and the row's label "record whole" would mislead.
         String kind = row.decision() == RecoveryTable.Decision.TAKE
                 ? RecoveryCase.SegmentState.HEADER_DAMAGED.description
                 : row.label();

@@ -81,9 +81,10 @@ final class SegmentAllocator implements Closeable {
     }
 
     /**
-     * Extends the current segment by one step. If that fails or the segment is half full, also prepares the next one.
+     * Extends the current segment by one step. If that fails or the segment is half full, also prepares the next
+     * segment.
      *
-     * @param current null before the founding is activated
+     * @param current the segment being written; null until the cluster's bootstrap has created the first one
      */
     void prepare(@Nullable SegmentWriter current) {
         if (!reservesInAdvance || (current == null && !space.isShort())) {
@@ -96,11 +97,11 @@ final class SegmentAllocator implements Closeable {
             return;
         }
         boolean hasSpace = current != null && tryExtend(current);
-        // A paused node writes nothing, so its segment would never become half full.
+        // During a shortage, do not wait until the segment is half full. The node is paused and would never fill it.
         boolean early = currentBytes < startsAtBytes && !space.isShort();
         try {
             beginBatch();
-            // The higher threshold for resuming keeps the node from pausing again at once.
+            // Require twice the free space to end a shortage, so that the node does not resume and pause again at once.
             requireFreeIfCopyOnWrite(space.isShort() ? segmentBytes : segmentBytes / 2);
             if (!directory.isIdentityReserved()) {
                 directory.reserveIdentity();

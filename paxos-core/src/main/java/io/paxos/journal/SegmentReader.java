@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentReader implements Closeable {
 
-    /** Default window size, for pages of values. Recovery supplies a larger window. */
+    /** Default window size, for reads of chosen values while the node runs. Recovery supplies a larger window. */
     private static final int WINDOW_BYTES = 64 << 10;
 
     private final StorageFile file;
@@ -128,7 +128,8 @@ final class SegmentReader implements Closeable {
             return classifyUnreadableHeader();
         }
         if (!hasCurrentGeneration(window.position())) {
-            // An earlier start wrote a segment with the same sequence here, and a power loss undid its rename.
+            // The checksum matches, but the record remains from an earlier use of the file. An earlier start wrote a
+            // segment with the same number, and thus the same salt, and a power loss kept it from being published.
             return InspectedRecord.defect(RecordState.OLD_BYTES, "there is a record of another generation");
         }
         byte typeCode = RecordHeader.typeCode(window);
@@ -158,7 +159,8 @@ final class SegmentReader implements Closeable {
         if (isZeros(RecordHeader.BYTES)) {
             return InspectedRecord.defect(RecordState.ZEROS, "there are zeros instead of a record header");
         }
-        // A reused file holds old records with another salt. Only their generation distinguishes them from damage.
+        // A reused file holds records of an older segment, whose checksums fail because the salt differs. Only the
+        // generation field, which counts the uses of the file, distinguishes them from damaged records.
         return RecordHeader.claimedGeneration(window) > 0 && !hasCurrentGeneration(start)
                 ? InspectedRecord.defect(RecordState.OLD_BYTES, "there are bytes of another generation")
                 : InspectedRecord.defect(RecordState.HEADER_DAMAGED, "the record header does not match its checksum");

@@ -169,8 +169,9 @@ final class SegmentScan {
     }
 
     /**
-     * Skips a record that a startup copied from an earlier segment. Only the segment header states where such copies
-     * begin, so they look out of sequence if it is damaged.
+     * Skips a record that was already read in an earlier segment. Each start copies the last records of the log into a
+     * new segment, whose header states the first copied record. If that header is damaged, recovery may read the
+     * originals first and then meet the copies.
      */
     private boolean skipIfCopyOfEarlier(SegmentReader.InspectedRecord found) {
         RecordHeader header = found.header();
@@ -223,7 +224,8 @@ final class SegmentScan {
         if (state == SegmentState.HEADER_DAMAGED && offset == SegmentHeader.BYTES) {
             return Proof.FORCED; // startup forces its records before it publishes the segment
         }
-        // A header in a newer format counts as proof, because an interrupted write of this release cannot leave one.
+        // Search for a later header that confirms the force. A null header is intact but has a newer format. It counts
+        // as evidence too, so that recovery does not discard a newer release's records as an incomplete write.
         long at = reader.find(offset, Long.MAX_VALUE, header -> header == null || header.forcedUpTo() >= sequence);
         return at < 0 ? Proof.NONE : Proof.FORCED;
     }
@@ -278,8 +280,9 @@ final class SegmentScan {
     }
 
     /**
-     * Handles a segment without further readable records. The next segment header supplies the promise. In the last
-     * segment the promise is lost, because the node may have acknowledged a higher one than any remaining header shows.
+     * Handles a segment without further readable records. The lost records may have raised the promised ballot. If
+     * another segment follows, its header supplies that ballot. Otherwise the node cannot know what it has promised,
+     * and refuses to start.
      */
     private boolean markRemainderLost(RecoveryTable row, String detail) throws JournalException {
         if (place == Place.LAST) {

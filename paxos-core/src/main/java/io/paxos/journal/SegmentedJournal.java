@@ -280,7 +280,10 @@ public final class SegmentedJournal implements Journal {
         }
     }
 
-    /** Makes the journal reject all later calls. After a failed force, a retry can succeed although data is lost. */
+    /**
+     * Makes the journal reject all later calls. A retry would be unsafe: after a failed force (fsync), the operating
+     * system may discard the data and report the next force as successful.
+     */
     private JournalException fail(IOException failed) {
         failure = failed;
         if (failed instanceof JournalException lost && lost.kind() == JournalException.Kind.LOCKED) {
@@ -382,7 +385,10 @@ public final class SegmentedJournal implements Journal {
         return true;
     }
 
-    /** Writes the segment first, because recovery treats an activated identity without segments as data loss. */
+    /**
+     * Records that the cluster's bootstrap (founding) is complete. Creates the first segment before it updates the
+     * identity file. In the other order, a crash between the two steps would look like a lost segment.
+     */
     private boolean activate(FoundingId id) throws IOException {
         Founding stored = directory.identity().founding();
         if (stored == null || !stored.id().equals(id)) {
@@ -400,7 +406,8 @@ public final class SegmentedJournal implements Journal {
     /** Returns the segment with space for the record, which may be a new one. Returns null if a resource is missing. */
     private @Nullable SegmentWriter writerFor(EncodedRecord record) throws IOException {
         SegmentWriter current = Objects.requireNonNull(writer);
-        // During a shortage, records without a value may exceed the segment's size limit, because a trim frees space.
+        // During a shortage, the small records without a value may exceed the segment's size limit. This lets the node
+        // write a trim record, after which old segments can be released.
         boolean mayUseReserve = allocator.space().isShort() && !record.type().holdsValue();
         long sizeLimit = options.segmentBytesMax() + (mayUseReserve ? SegmentAllocator.RESERVE_BYTES : 0L);
         long bytesWithIdleMark = record.length() + RecordHeader.BYTES;

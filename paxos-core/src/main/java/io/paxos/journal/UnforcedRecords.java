@@ -64,8 +64,8 @@ final class UnforcedRecords {
     }
 
     /**
-     * Publishes the records after their force. Updates the index before the unknown slots, or a reader could mistake an
-     * older record for the chosen value.
+     * Makes the records visible to readers after their force. The index is updated before any slot is marked as
+     * repaired. Otherwise a reader could miss the repairing record, and return an older vote as the chosen value.
      *
      * @return whether the records contain a trim
      */

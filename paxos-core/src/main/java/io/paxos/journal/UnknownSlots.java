@@ -25,7 +25,10 @@ import java.util.TreeMap;
  */
 final class UnknownSlots {
 
-    /** Maximum number of ranges. Beyond it, ranges are merged: the set may be too large, but never too small. */
+    /**
+     * Maximum number of ranges. Beyond it, ranges are merged, so the intact slots between them count as unknown too.
+     * That is safe, whereas forgetting an unknown slot would not be.
+     */
     private static final int RANGES_MAX = 1_024;
 
     private final SlotSet slots = new SlotSet();

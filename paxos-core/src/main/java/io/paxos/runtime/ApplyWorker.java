@@ -35,7 +35,10 @@ final class ApplyWorker {
 
     private static final Logger LOG = LoggerFactory.getLogger(ApplyWorker.class);
 
-    /** Maximum number of slots per report, so that the first results do not wait for the last slot. */
+    /**
+     * Maximum number of slots to apply before their results are reported to the core. Without a limit, the first
+     * results of a long batch would wait for its last slot.
+     */
     private static final int SLOTS_PER_REPORT = 64;
 
     /** Maximum size of a batch on a borrowed thread. A larger batch justifies a thread switch. */
@@ -70,7 +73,7 @@ final class ApplyWorker {
 
     private boolean warnedAboutSlowApply;
 
-    /** The agreed time of the last applied slot. */
+    /** The cluster's clock (agreed time), as recorded in the last applied slot. */
     private volatile long agreedTimeMillis;
 
     private volatile int sessionCount;
@@ -249,7 +252,8 @@ final class ApplyWorker {
                 recordDuration(System.nanoTime() - startNanos);
             }
             publishProgress();
-            // A borrowed thread checks the inbox when it returns, so it need not run the core from here.
+            // The core completes the futures, so run it at once if a caller waits for these results. A borrowed thread
+            // need not do that here: it returns to the core's loop, which finds the report in the inbox.
             if (report.isWaitedFor() && !borrowed) {
                 inbox.putAndRun(driver -> driver.applied(report));
             } else {

@@ -93,7 +93,7 @@ final class BatchQueue<T> {
                 remainingNanos = notEmpty.awaitNanos(remainingNanos);
             }
         } catch (InterruptedException ignored) {
-            // Leave the status cleared, because file operations on an interrupted thread close the file.
+            // Do not restore the interrupt status. A FileChannel closes itself when an interrupted thread uses it.
         } finally {
             consumerWaiting = false;
             wakeupRequested = false;

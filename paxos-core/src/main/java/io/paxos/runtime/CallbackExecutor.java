@@ -75,7 +75,10 @@ final class CallbackExecutor {
         completions.execute(completion);
     }
 
-    /** Defers the task until the current iteration of the core has published its status. Requires the core lock. */
+    /**
+     * Defers a task until the node has published its next status, so that the task's callbacks see an up-to-date
+     * status. The caller must hold the {@link CoreLock}.
+     */
     void runAfterStatus(Runnable completion) {
         awaitingStatus.add(completion);
     }

@@ -104,7 +104,8 @@ final class CoreLoop implements DriverPorts {
                 coreLock.runWhenFree();
             }
         } catch (Throwable thrown) {
-            // Record the failure first, so that no open command is reported as never sent.
+            // Record the failure before the check below. A regular close reports commands as never sent, and the
+            // driver's state is too unreliable for that after an exception.
             stop.fail("core", thrown);
         }
         coreLock.closePermanently();
@@ -191,7 +192,8 @@ final class CoreLoop implements DriverPorts {
 
     @Override
     public int frameVersion(NodeId node) {
-        // A transport also reports the oldest version for a peer that is not connected, so check before and after.
+        // Warn about a peer that runs an old release. The transport also returns the oldest version for a disconnected
+        // peer, so warn only if the peer is connected both before and after the version is read.
         boolean connected = transport.isReachable(node);
         int version = transport.frameVersion(node);
         if (connected && version == FrameCodec.VERSION && transport.isReachable(node)) {

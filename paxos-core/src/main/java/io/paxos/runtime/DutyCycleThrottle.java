@@ -36,7 +36,7 @@ final class DutyCycleThrottle implements WriteThrottle {
             try {
                 boolean unused = stop.requested().await(pause, TimeUnit.NANOSECONDS);
             } catch (InterruptedException ignored) {
-                // Leave the status cleared, because file operations on an interrupted thread close the file.
+                // Do not restore the interrupt status. A FileChannel closes itself when an interrupted thread uses it.
             }
         }
         begin();

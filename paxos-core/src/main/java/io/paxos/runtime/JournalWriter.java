@@ -43,7 +43,7 @@ final class JournalWriter {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.SPACE_RETRY_MILLIS);
     private static final long OWNERSHIP_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(Journal.OWNERSHIP_CHECK_MILLIS);
 
-    /** The records of one step, with the driver's sequence number for them. */
+    /** The records that one protocol step produced. The driver numbers its writes with {@code sequence}. */
     record Write(long sequence, List<DurableRecord> records) {}
 
     private final Journal journal;
@@ -168,7 +168,10 @@ final class JournalWriter {
         return deferred == null;
     }
 
-    /** Adds records to the deferred write. It takes the sequence of the last given write, so one report covers all. */
+    /**
+     * Adds records to the deferred write, and gives it the sequence number of the last of {@code writes}. Reporting
+     * that number as forced later also confirms all earlier writes.
+     */
     private void defer(List<Write> writes, List<DurableRecord> records) {
         List<DurableRecord> all = deferred == null ? new ArrayList<>() : deferred.records();
         all.addAll(records);
@@ -176,8 +179,8 @@ final class JournalWriter {
     }
 
     /**
-     * Checks at intervals that no other process has taken over the directory. It also runs before a write, because this
-     * process may have been suspended for a long time.
+     * Checks at intervals that no other process has taken over the directory. Each append calls this method too.
+     * Otherwise a process that resumes after a long suspension could write before its next periodic check.
      */
     private void checkOwnershipIfDue(long nowNanos) throws IOException {
         if (nowNanos - ownershipCheckedNanos >= OWNERSHIP_CHECK_NANOS) {
@@ -272,8 +275,10 @@ final class JournalWriter {
     }
 
     /**
-     * Writes the idle mark at an orderly stop, so that recovery can recognize damage to the last batch. Queued writes
-     * are dropped. They are unacknowledged, and an earlier write may have been dropped already.
+     * Writes the idle mark at an orderly stop, so that recovery can recognize damage to the last batch.
+     *
+     * <p>Writes that are still queued are dropped, which is safe because the node has not acknowledged them. Appending
+     * them could leave a gap, because the stop may already have dropped an earlier write.
      */
     private boolean writeFinalIdleMark() throws IOException {
         if (!idleMarkWritten && stop.isOrderly()) {

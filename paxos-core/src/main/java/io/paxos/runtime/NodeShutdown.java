@@ -89,7 +89,7 @@ final class NodeShutdown {
             try {
                 return stop.requested().await(CHECK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException ignored) {
-                // Only the stop signal ends this thread. Without the thread, the directory would stay locked.
+                // Keep waiting. If this thread ended, no thread would close the journal and unlock the directory.
             }
         }
     }
@@ -145,8 +145,9 @@ final class NodeShutdown {
     }
 
     /**
-     * Completes a newly submitted command if the shutdown may have missed it. After a regular close, this method leaves
-     * the command to the core while the core still runs. Only the core knows whether the command was sent.
+     * Completes a command that was submitted during the shutdown, possibly after the shutdown had completed all open
+     * commands. Does nothing during a regular close while the core thread still runs, because only the core knows
+     * whether it has sent the command.
      */
     void completeIfMissed(OpenSubmissions.Ticket ticket) {
         StopSignal.Stop reason = stop.reason();

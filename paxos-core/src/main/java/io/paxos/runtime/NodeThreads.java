@@ -64,8 +64,8 @@ final class NodeThreads {
     }
 
     /**
-     * Clears an interrupt status that application code has left on a thread of a node. Other threads keep their status,
-     * because it belongs to their owner.
+     * Clears an interrupt status that application code has left on a thread of a node. Does nothing on other threads,
+     * because the application or the transport that owns them may rely on the status.
      */
     static void clearInterrupt() {
         if (Thread.currentThread() instanceof NodeThread) {

@@ -13,7 +13,7 @@ final class ShortageRetry {
     private static final Logger LOG = LoggerFactory.getLogger(ShortageRetry.class);
     private static final long RETRY_MILLIS = 100;
 
-    /** Work that has no effect before it has opened its files. */
+    /** A read that is safe to repeat, because it changes nothing until it has opened all its files. */
     @FunctionalInterface
     interface FileRead {
         void run() throws IOException;

@@ -120,8 +120,9 @@ final class SnapshotWorker {
     }
 
     /**
-     * Handles an {@link UnsupportedOperationException} from the state machine. The node tries again when the next
-     * snapshot is due, because a bug can throw the same exception as a state machine without snapshots.
+     * Handles an {@link UnsupportedOperationException} from the state machine. It usually means that the state machine
+     * does not support snapshots, but a bug in the snapshot code can throw it too. The node therefore tries again when
+     * the next snapshot is due.
      */
     void unsupported(long slot, UnsupportedOperationException thrown) {
         if (!loggedUnsupported.equals(thrown.toString())) {

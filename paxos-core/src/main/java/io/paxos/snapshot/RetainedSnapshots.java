@@ -93,8 +93,8 @@ final class RetainedSnapshots {
     /**
      * Removes and returns the obsolete snapshots. None is obsolete until the newest one is verified.
      *
-     * <p>Of several held snapshots, the oldest stays. If each new snapshot ended the oldest transfer, a slow member
-     * would never complete one.
+     * <p>If several older snapshots are held, the oldest one stays. Preferring newer ones would repeatedly delete the
+     * file that a slow member is fetching, so that member would never finish.
      */
     synchronized List<SnapshotId> removeUnneeded() {
         if (!readWhole.contains(newestSlot())) {

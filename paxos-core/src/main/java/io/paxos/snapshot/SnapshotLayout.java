@@ -31,7 +31,8 @@ final class SnapshotLayout {
     static final int END_BYTES = HEAD_BYTES + END_PAYLOAD_BYTES + CRC_BYTES;
     static final int FILE_BYTES_MIN = HEADER_BYTES + END_BYTES;
 
-    // A chunk buffer begins with the previous checksum, so one pass computes the next one.
+    // Offsets in the buffer for one chunk: previous checksum, head (kind and length), payload, checksum. The first
+    // three are adjacent, so one pass over the buffer computes the chunk's checksum.
     static final int BUFFER_HEAD = CRC_BYTES;
     static final int BUFFER_PAYLOAD = BUFFER_HEAD + HEAD_BYTES;
     static final int BUFFER_BYTES = BUFFER_PAYLOAD + PAYLOAD_BYTES_MAX + CRC_BYTES;

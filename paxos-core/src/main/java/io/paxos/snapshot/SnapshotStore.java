@@ -109,8 +109,8 @@ public final class SnapshotStore {
     }
 
     /**
-     * Returns the slot up to which the log may be trimmed, or 0. It is that of the second newest snapshot, so the node
-     * can fall back to it.
+     * Returns the slot up to which the log may be trimmed, or 0. This is the slot of the second newest snapshot. If the
+     * newest one is damaged, the node can then restore the older one and replay the log.
      */
     public long floor() {
         return kept.floor();

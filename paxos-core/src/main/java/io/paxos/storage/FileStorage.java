@@ -75,8 +75,8 @@ public class FileStorage implements Storage {
         try {
             return new ChannelFile(FileChannel.open(file, StandardOpenOption.READ));
         } catch (FileSystemException failed) {
-            // Java hides errno, so rule out the other causes. A missing or forbidden file throws a subclass.
-            // A damaged inode also fails isRegularFile. That leaves a lack of descriptors or memory.
+            // Java does not expose errno, so recognize a lack of descriptors or memory by ruling out other causes. A
+            // missing or forbidden file throws a subclass, and isRegularFile returns false for a damaged inode.
             boolean isShortage = failed.getClass() == FileSystemException.class && Files.isRegularFile(file);
             throw isShortage ? new ResourceShortageException(failed) : failed;
         }

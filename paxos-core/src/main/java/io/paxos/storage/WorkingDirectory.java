@@ -32,7 +32,8 @@ public final class WorkingDirectory {
             return path;
         }
         Path absolute = workingDirectory.resolve(path);
-        // A directory with the garbled name may exist. Data in it stays usable, but nothing new goes there.
+        // An earlier run may have created a directory with the garbled name. Accept a path that already exists there,
+        // so that its data stays usable, but refuse a new one.
         boolean isGarbled = decodedName.indexOf(REPLACEMENT_CHARACTER) >= 0;
         if (!Files.isDirectory(workingDirectory) || (isGarbled && !Files.exists(absolute))) {
             throw new IOException("the relative path " + path + " cannot be resolved: the working directory "

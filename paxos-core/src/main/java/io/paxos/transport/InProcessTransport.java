@@ -82,7 +82,8 @@ public final class InProcessTransport implements Transport {
             throw new IOException("cannot start the in-process transport of " + node
                     + ": another one of that node is started in this network");
         }
-        // Followers rarely send to each other, so nodes exchange their boot numbers at the start.
+        // Exchange boot numbers with all running nodes now. Followers rarely send frames to each other, so they might
+        // otherwise never learn the number that later reveals a copied directory.
         for (NodeId other : network.startedNodes()) {
             InProcessTransport peer = network.route(node, other);
             if (peer != null) {
@@ -91,7 +92,10 @@ public final class InProcessTransport implements Transport {
         }
     }
 
-    /** Returns whether both nodes belong to one cluster, and neither is a copy. Notifies this node if it is one. */
+    /**
+     * Returns whether both nodes belong to one cluster, and neither runs on a copied directory. If the peer recognizes
+     * this node as a copy, also notifies this node's receiver.
+     */
     private boolean handshake(InProcessTransport peer) {
         Member local = member.get();
         Member remote = peer.member.get();
