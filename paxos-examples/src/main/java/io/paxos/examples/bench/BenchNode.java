@@ -26,8 +26,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bench node}: one measured node, controlled by {@link NodeProcess}. It completes futures inline, and raises the
- * limits that would refuse the requested load.
+ * {@code bench node}: one measured node, controlled by {@link NodeProcess}. The node completes futures on its own
+ * threads, without an executor. Its in-flight limits are raised to fit the requested load.
  *
  * <p>It answers each input line with one line, and exits at the end of its input. The prefix {@link #LINE_PREFIX}
  * distinguishes its lines from the JVM's log.

@@ -55,7 +55,7 @@ final class LoadCounters {
             recorder.recordValue(Math.min(LATENCY_NANOS_MAX, Math.max(1, now - sendTime)));
             counted.increment();
         }
-        // A lost update only makes the time slightly less precise.
+        // Threads can race here and store a slightly older time. That is precise enough.
         if (now - lastAnswer.get() > 0) {
             lastAnswer.lazySet(now);
         }

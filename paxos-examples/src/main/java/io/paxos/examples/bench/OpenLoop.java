@@ -7,8 +7,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends operations at a fixed rate, regardless of their answers, and never retries. Latency counts from the scheduled
- * time of each operation. It thus includes delays of the sender, which avoids coordinated omission.
+ * Sends operations at a fixed rate, regardless of their answers, and never retries. Latency counts from the time at
+ * which an operation should have been sent. Otherwise a stall that also delays the sender would be missing from the
+ * latencies (coordinated omission).
  */
 final class OpenLoop implements Loop {
 

@@ -8,7 +8,7 @@ final class Prefill {
 
     private static final int IN_FLIGHT_COMMANDS = 1_024;
 
-    /** Fits within a node's default limits. */
+    /** Maximum total size of the commands in flight. It fits within a node's default limits. */
     private static final int IN_FLIGHT_BYTES = 8 << 20;
 
     private static final long FIRST_SPAN_MILLIS = 200;

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * point-in-time view in constant time. Another thread can read that view while the map changes.
  *
  * <p>The map is a copy-on-write AVL tree, so no choice of keys makes it slow. Each capture starts a new generation, and
- * each node records the generation that created it. Nodes of older generations are immutable, so a change copies those
- * on its path from the root. A capture retains replaced nodes and values until it is read. At worst, this doubles the
- * memory.
+ * each node records the generation that created it. A capture may share the nodes of older generations, so they are
+ * never modified. A change copies each such node on the path from the root to its key. The replaced nodes and values
+ * stay in memory until the capture has been read. At worst, this doubles the memory.
  *
  * <p>One thread owns the map. Another thread may own its {@link Contents}.
  */

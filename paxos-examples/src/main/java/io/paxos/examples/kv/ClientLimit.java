@@ -9,7 +9,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Limits the number of Redis clients, so that the log can still open its files. */
+/** Limits the number of Redis clients, so that their sockets leave enough file descriptors for the log. */
 final class ClientLimit {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientLimit.class);
@@ -21,7 +21,10 @@ final class ClientLimit {
 
     private ClientLimit() {}
 
-    /** Returns the limit for this process. Where the system does not report its limit, the default applies. */
+    /**
+     * Returns the maximum number of clients for this process. If the system does not report its limit of open files,
+     * the result is {@link KvListener#CLIENTS_MAX}.
+     */
     static int ofThisProcess() {
         try {
             int clients = of(Files.readAllLines(Path.of("/proc/self/limits")));
@@ -35,7 +38,10 @@ final class ClientLimit {
         }
     }
 
-    /** Returns the limit for the lines of {@code /proc/self/limits}. At least an eighth of all files stays reserved. */
+    /**
+     * Computes the maximum number of clients from the lines of {@code /proc/self/limits}. At least an eighth of the
+     * file descriptors stays reserved for other uses.
+     */
     static int of(List<String> limits) {
         long files = limits.stream()
                 .filter(line -> line.startsWith(LABEL))

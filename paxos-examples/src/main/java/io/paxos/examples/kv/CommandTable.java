@@ -66,8 +66,8 @@ final class CommandTable {
         record Watch(KvCommand command, AtomicLong ticket) implements Action {}
 
         /**
-         * Submits a transaction that has watched keys. The supplier reads the ticket of each {@link Watch}, so call it
-         * only after those are complete.
+         * Submits a transaction that has watched keys. The supplier builds the command from the ticket of each
+         * {@link Watch}. Call the supplier only after all of those watches have been answered.
          */
         record Commit(Supplier<KvCommand> command, int bytes) implements Action {}
 

@@ -30,8 +30,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The {@code demo} command runs a local cluster with one process per node. If a node exits, it prints the command that
- * restarts it. The nodes stop with the demo.
+ * The {@code demo} command runs a local cluster with one process per node. If a node exits, the demo prints a shell
+ * command that restarts the node. The nodes stop with the demo.
  */
 @Command(
         name = "demo",
@@ -46,7 +46,10 @@ final class DemoCommand implements Callable<Integer> {
     private static final int READY_SECONDS = 60;
     private static final String CERTIFICATES = "demo-certificates";
 
-    /** Ctrl-C signals the nodes too. A node can exit this long before the demo's shutdown hook runs. */
+    /**
+     * How long the demo waits for its own shutdown before it reports that a node has exited. Ctrl-C signals the nodes
+     * too, so a node can exit before the demo's shutdown hook runs.
+     */
     private static final int SIGNAL_DELAY_MILLIS_MAX = 2_000;
 
     private final CountDownLatch stopping = new CountDownLatch(1);

@@ -65,7 +65,10 @@ final class DemoDirectory {
         return path;
     }
 
-    /** The first start fixes the voters, so existing data must belong to exactly the requested nodes. */
+    /**
+     * Checks that any existing data belongs to exactly the requested nodes. The voters of a cluster cannot change after
+     * its first start.
+     */
     void requireNodes(List<NodeId> expected) throws OperatorException {
         List<NodeId> present = IntStream.rangeClosed(1, ClusterOption.MEMBERS_MAX)
                 .mapToObj(NodeId::new)

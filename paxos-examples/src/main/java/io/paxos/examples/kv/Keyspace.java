@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * use <em>agreed time</em>, the replicated clock that the leader records in each log entry.
  *
  * <p>An <em>extended</em> operation is one that the first release of paxos-kv does not know. Until the log contains
- * one, snapshots use version 1, which that release can read. Below, the number after a field is its size in bytes.
- * {@link MapCodec} describes the maps, and {@link WatchedKeys} the tickets:
+ * such an operation, snapshots use version 1, which the first release can read. {@link MapCodec} describes the format
+ * of the maps, and {@link WatchedKeys} explains the tickets. A snapshot has these fields:
  * <pre>
- *   version 1:  version 1 · values
- *   version 2:  version 1 · values · agreed time 8 · deadlines · last ticket 8 · tickets of watched keys
+ *   version 1:  version byte · values
+ *   version 2:  version byte · values · agreed time (long) · deadlines · last ticket (long) · tickets of watched keys
  * </pre>
  *
  * <p>The apply thread owns the state. Any thread may call the methods that return a volatile field.

@@ -50,7 +50,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     /** Maximum size of waiting requests and replies, in bytes. The last one may exceed it. */
     static final long WAITING_BYTES_MAX = 4L << 20;
 
-    /** The result of a deferred read. */
+    /** Marks a read that did not run because the reply budget was used up. The connection repeats the read later. */
     private static final byte[] DEFERRED = {};
 
     private static final int WRITE_BYTES = 256 << 10;
@@ -144,7 +144,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         return action instanceof Action.Watch watch ? watch.command() : null;
     }
 
-    /** Returns the size of the request, plus the reservation for its reply. */
+    /** Returns the size of the request, plus the memory that {@link ReplyReservation} reserves for its reply. */
     private static int bytesOf(Action action) {
         if (action instanceof Action.Commit commit) {
             return commit.bytes();
@@ -154,8 +154,10 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     }
 
     /**
-     * Returns the key of the request's lane. A request gets a unique lane, and thus runs alone, if later requests need
-     * its result or could overtake it.
+     * Returns the key of the request's lane. Only requests with equal keys are in flight together.
+     *
+     * <p>Two kinds of request get a unique key, and thus run alone. One is {@code WATCH}, because a later {@code EXEC}
+     * needs its result. The other is a write that the log may delay, because a later write could overtake it.
      */
     private Object laneOf(Action action) {
         if (action instanceof Action.Read) {
@@ -254,8 +256,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     }
 
     /**
-     * Returns the deferred reads in order. A read at the head of the reply queue may exceed the budget, because no
-     * other reply can be sent before it.
+     * Returns the deferred reads in order. A read at the head of the reply queue may exceed the budget. All other
+     * replies must wait for that read, so they cannot free any budget before it has run.
      */
     private List<Runnable> takeDeferred() {
         List<Runnable> requests = new ArrayList<>();

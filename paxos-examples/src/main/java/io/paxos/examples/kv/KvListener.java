@@ -94,7 +94,10 @@ final class KvListener implements AutoCloseable {
         return open(hosts, address.getPort(), ClientLimit.ofThisProcess(), limits, table, log);
     }
 
-    /** Listens on each of the addresses that belongs to this machine, because a client may choose any of them. */
+    /**
+     * Listens on each of the given addresses that belongs to this machine. A host name can have several addresses, and
+     * a client may connect to any of them.
+     */
     static KvListener open(
             List<InetAddress> hosts, int port, int clientsMax, RespLimits limits, CommandTable table, KvLog log)
             throws IOException {
@@ -173,7 +176,10 @@ final class KvListener implements AutoCloseable {
         }
     }
 
-    /** Counts connections when they are accepted. Refused ones hold a descriptor too, so their number is bounded. */
+    /**
+     * Counts accepted connections, and marks those above the limit as refused. A refused connection holds a file
+     * descriptor until its error reply is sent. The listener therefore pauses while too many of them are open.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // addListener returns its own future
     private final class Admission extends ChannelInboundHandlerAdapter {
         private int refused;

@@ -147,7 +147,7 @@ final class KvServer implements AutoCloseable {
                 .snapshotFetchBytesPerSecond(settings.snapshots().rate())
                 .snapshotWritePercentMax(settings.snapshots().writePercent())
                 .snapshotRetainedBytesMax(settings.snapshots().retainedBytes())
-                // No completion blocks, so it needs no thread of its own.
+                // No callback of this server blocks, so the node's own threads can complete the futures.
                 .completeInline()
                 .submitTimeout(settings.timeout())
                 .listener(new FailureListener(ended))

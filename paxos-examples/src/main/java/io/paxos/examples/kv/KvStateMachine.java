@@ -29,8 +29,10 @@ final class KvStateMachine implements StateMachine {
     }
 
     /**
-     * Keeps unassigned operation codes out of the log, because a later release would execute them during a replay.
-     * Other malformed commands pass, and get their error reply from {@link #apply}.
+     * Keeps unassigned operation codes out of the log. This release would apply such a command without effect. A later
+     * release that assigns the code would execute it during a replay, and reach a different state.
+     *
+     * <p>Other malformed commands pass, and get their error reply from {@link #apply}.
      */
     @Override
     public void validate(byte[] command) {

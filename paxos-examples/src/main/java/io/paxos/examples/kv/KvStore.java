@@ -26,7 +26,7 @@ final class KvStore {
 
     /**
      * Maximum number of {@code KEYS} and {@code SCAN} commands in a logged transaction. Each may visit all keys, on
-     * every node and in every replay. The limit is part of the log format.
+     * every node and in every replay. The limit must never change, because it decides which logged transactions run.
      */
     static final int LISTINGS_MAX = 16;
 
@@ -114,7 +114,8 @@ final class KvStore {
         long bytes = 0;
         for (KvCommand part : parts) {
             if (part.operation() != Operation.UNCHANGED) {
-                // Every write runs, even if the replies are too large, because earlier writes cannot be undone.
+                // Once the replies are too large, reads are skipped. Writes still run, because the transaction must be
+                // atomic and its earlier writes cannot be undone.
                 boolean skipped = bytes > REPLY_BYTES_MAX && part.operation().isRead();
                 byte[] reply = skipped ? REPLY_OMITTED : execute(part, nowMillis);
                 bytes += reply.length;

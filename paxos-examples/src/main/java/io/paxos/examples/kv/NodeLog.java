@@ -75,7 +75,7 @@ final class NodeLog implements KvLog, AutoCloseable {
             long now = System.nanoTime();
             running.expiry.poll(now);
             running.upgrade.poll(now);
-        } catch (RuntimeException | OutOfMemoryError e) { // the executor would silently stop the timer
+        } catch (RuntimeException | OutOfMemoryError e) { // if uncaught, it would silently stop the timer
             LOG.error("the expiry timer failed, and will run again", e);
         }
     }
@@ -179,8 +179,8 @@ final class NodeLog implements KvLog, AutoCloseable {
         try {
             CompletableFuture<NodeId> leader =
                     target == null ? current.node.transferLeadership() : current.node.transferLeadership(target);
-            return leader.handle((now, failure) -> failure == null
-                    ? RespReply.status(now + " leads")
+            return leader.handle((successor, failure) -> failure == null
+                    ? RespReply.status(successor + " leads")
                     : RespReply.error("ERR " + failure.getMessage()));
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(RespReply.error("ERR " + e.getMessage()));

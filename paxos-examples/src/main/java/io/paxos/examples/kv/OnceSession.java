@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   attaching ── the node reports the expected sequence ──▶ attached
  *
- *   a sequence below it     gets the stored reply, or APPLIED
+ *   an earlier sequence     gets the stored reply, or APPLIED
  *   the next sequence       is sent until it is answered
  *   a higher sequence       gets GAP or EXPIRED, after a linearizable read
  * </pre>
@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>This node may lag behind the node that last answered the client. It therefore catches up with a linearizable read
  * before it refuses a command or opens a session.
  *
- * <p>Two nodes may open the same session at different times. An opening is valid for one session timeout, and the
- * session lives at least that long. A late copy of an opening therefore never reopens an expired session.
+ * <p>Two nodes may each send an opening for the same session. If a delayed opening recreated an expired session, old
+ * commands could take effect again. An opening is therefore valid for only one session timeout, and the session exists
+ * for at least that long.
  *
  * <p>One thread owns the session. The {@link SessionReceiver} methods pass their work to that thread.
  */
@@ -155,7 +156,10 @@ final class OnceSession implements SessionReceiver {
         }
     }
 
-    /** Answers, sends or refuses a call. {@code caughtUp} states that this node has caught up. */
+    /**
+     * Answers, sends or refuses a call. {@code caughtUp} is true if a linearizable read has completed after the call
+     * arrived. This node then knows every command that was answered before the call.
+     */
     private void handle(Call call, boolean caughtUp) {
         long sequence = call.sequence();
         Pending duplicate = pending.get(sequence);
@@ -175,7 +179,7 @@ final class OnceSession implements SessionReceiver {
             } else if (caughtUp) {
                 call.reply.complete(refusal);
             } else {
-                bringUpToDate(call); // it may have taken effect through another node
+                bringUpToDate(call); // the command may have taken effect through another node
             }
         } else if (!caughtUp) {
             bringUpToDate(call);
@@ -353,7 +357,7 @@ final class OnceSession implements SessionReceiver {
         all.forEach(each -> each.calls.forEach(call -> call.reply.complete(errorReply.apply(call.command))));
     }
 
-    /** Resends from the missing sequence, if this node has it. */
+    /** Resends the pending commands from the missing sequence on, if that sequence is among them. */
     @Override
     public void gap(long missingSequence) {
         thread.execute(() -> {

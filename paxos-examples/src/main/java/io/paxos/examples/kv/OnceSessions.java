@@ -16,10 +16,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Implements {@code ONCE}: a numbered command takes effect once, on any connection and any node. Each name is a client
- * session of the log, served by a {@link OnceSession}.
+ * Implements {@code ONCE}: a numbered command takes effect once, on any connection and any node. Each client name has a
+ * session in the replicated log, which a {@link OnceSession} serves.
  *
- * <p>Only recently used sessions stay attached to this node. The others remain in the replicated session table.
+ * <p>A session is <em>attached</em> while this node subscribes to its results. Only recently used sessions stay
+ * attached. The others remain in the replicated session table.
  */
 final class OnceSessions implements AutoCloseable {
 
@@ -44,7 +45,7 @@ final class OnceSessions implements AutoCloseable {
     /** The attached sessions by name, least recently used first. The session thread owns them. */
     private final Map<String, OnceSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Sessions that the table may not contain yet. */
+    /** Sessions that are being opened. They count towards {@link #SESSIONS_MAX} before they appear in the table. */
     private final Set<OnceSession> opening = new HashSet<>();
 
     private boolean ticking;

@@ -6,9 +6,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The memory budget for the unsent replies of one connection. Without it, a pipeline of large reads fills the heap.
  *
- * <p>The size of a reply is known only on the apply thread, which must not wait. So the first read that finds the
- * budget spent closes it, and all later reads are deferred. The connection reopens the budget when replies have been
- * sent, and repeats those reads in order. No request overtakes a deferred read.
+ * <p>The size of a reply is known only when the read runs on the apply thread. That thread must not wait for a client.
+ * A read that finds the budget used up therefore <em>closes</em> the budget. This read and all later ones are
+ * <em>deferred</em>: they return without a result. The connection reopens the budget when replies have been sent, and
+ * repeats those reads in order. No request overtakes a deferred read.
  *
  * <p>The budget is thread-safe.
  */

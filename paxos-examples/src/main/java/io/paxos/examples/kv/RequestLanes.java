@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
  */
 final class RequestLanes {
 
-    /** A limit that no connection reaches. */
+    /** The upper bound of {@link #inFlightMax}. It is so high that it never restricts a connection. */
     private static final int IN_FLIGHT_LIMIT = 1 << 16;
 
     private record Queued(Object lane, Runnable request) {}
@@ -69,8 +69,11 @@ final class RequestLanes {
     }
 
     /**
-     * Returns whether a request of this lane may start. The order of the checks matters: a deferred read makes
-     * {@code startAllowed} false before it ends, so the in-flight count must be read first.
+     * Returns whether a request of this lane may start.
+     *
+     * <p>The in-flight count must be read before {@code startAllowed}. When another thread defers a read, it first
+     * makes {@code startAllowed} false and then lowers the count. With the checks reversed, this method could see the
+     * old permission and the new count. The next request would then overtake the deferred read.
      */
     private boolean mayBegin(Object next, BooleanSupplier startAllowed) {
         int count = inFlight.get();

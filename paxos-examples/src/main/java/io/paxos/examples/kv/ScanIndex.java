@@ -9,15 +9,15 @@ import java.util.TreeSet;
 /**
  * Orders keys by their hash, for {@code SCAN}. A cursor is the hash at which the next page begins.
  *
- * <p>A cursor therefore needs no state in the server. It is valid on every node and after a restart. An iteration
- * returns each key exactly once that exists from its start to its end.
+ * <p>A cursor therefore needs no state in the server. It is valid on every node and after a restart. If a key exists
+ * during a whole iteration, that iteration returns it exactly once.
  */
 final class ScanIndex {
 
     /** A page ends early when its keys reach this size, in bytes. */
     private static final int PAGE_BYTES_MAX = 1 << 20;
 
-    /** Some JavaScript clients keep the cursor in a double. */
+    /** The width of a cursor. Some JavaScript clients keep the cursor in a double, which is exact up to 53 bits. */
     private static final int CURSOR_BITS = 53;
 
     private final TreeSet<RankedKey> keys = new TreeSet<>(RankedKey.ORDER);

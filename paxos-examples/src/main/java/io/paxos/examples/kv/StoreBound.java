@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the size of the store. A node checks the limit before a command enters the log, because a logged command must
- * take effect on every node. Commands in flight and commands from other nodes can exceed it, so give all nodes the same
- * limit.
+ * take effect on every node. Commands in flight can therefore enlarge the store beyond the limit. Each node checks only
+ * the commands of its own clients, so give all nodes the same limit.
  *
  * @param bytesMax maximum size of keys, values and deadlines, with {@link KvStore#ENTRY_OVERHEAD_BYTES} for each entry
  */

@@ -56,7 +56,7 @@ final class TlsOptions {
         }
     }
 
-    /** Builds the transport with these options, which reads the files. */
+    /** Builds the transport with these options. This step reads the TLS files. */
     NettyTransport build(NettyTransportBuilder builder) throws OperatorException {
         if (certificate != null && key != null && ca != null) {
             builder.tls(certificate, key, ca);

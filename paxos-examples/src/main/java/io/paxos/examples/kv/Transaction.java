@@ -154,7 +154,10 @@ final class Transaction {
         return KvCommand.of(Operation.UNCHANGED, key, KvCommand.bytesOf(ticket)).encode();
     }
 
-    /** Stores the ticket from the log's result, and returns the reply to {@code WATCH}. Any thread may call it. */
+    /**
+     * Stores the result of an applied {@code WATCH}, which is its {@linkplain WatchedKeys ticket}. Returns the reply
+     * for the client. Any thread may call it.
+     */
     static byte[] onWatched(Action.Watch watch, byte[] result) {
         if (result[0] != ':') {
             return result;

@@ -21,12 +21,13 @@ import org.slf4j.LoggerFactory;
  * one that this old release does not know. Old members would skip it and continue, so their state would diverge
  * unnoticed. Three rules prevent this:
  *
- * <p>First, extended writes cannot begin while a member is known to be old. Once none is, the node logs a {@code TICK}
- * before the first such write. This operation is harmless to skip, and marks the store as extended.
+ * <p>First, the node refuses the first extended write while any member is known to be old. Otherwise it logs a
+ * {@code TICK} before that write. {@code TICK} is an extended operation that an old member can skip without harm.
+ * Applying it marks the store as extended.
  *
  * <p>Second, once the store is marked, {@link FencedTransport} isolates any member that returns with the old release.
  *
- * <p>Third, once the store is marked, each node takes a snapshot. The old release refuses to start from it.
+ * <p>Third, once the store is marked, each node takes a snapshot. The old release refuses to start from that snapshot.
  *
  * <p>Any thread may call {@link #enable}. One timer thread calls {@link #poll}.
  */
@@ -98,7 +99,7 @@ final class UpgradeGuard {
         for (NodeId member : cluster.addresses().keySet()) {
             if (!member.equals(self) && transport.isReachable(member)) {
                 int version = transport.frameVersion(member);
-                if (transport.isReachable(member)) { // a lost connection reports version 1
+                if (transport.isReachable(member)) { // the connection may have closed meanwhile
                     upgraded.put(member, version >= FencedTransport.EXTENDED_FRAME_VERSION);
                 }
             }

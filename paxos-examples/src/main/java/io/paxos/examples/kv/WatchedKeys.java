@@ -10,8 +10,8 @@ import java.util.List;
  * The replicated state of {@code WATCH}, which lets all nodes agree whether a transaction runs.
  *
  * <p>Each {@code WATCH} gets a serial number, its <em>ticket</em>. A table maps each key to the first ticket that
- * watched its current value. Any change of the key removes the entry. A key is thus unchanged since ticket t if its
- * entry is at most t.
+ * watched its current value. Any change of the key removes the entry, and a later {@code WATCH} adds a higher ticket. A
+ * key is thus unchanged since ticket t if it has an entry, and that entry is at most t.
  *
  * <p>When the table is full, it is cleared. Open transactions then fail as if their keys had changed, and their clients
  * retry.

@@ -75,7 +75,9 @@ record CertificateNames(List<String> paxosUris, List<String> dnsNames, List<Stri
         return dnsNames.stream().anyMatch(name::equalsIgnoreCase);
     }
 
-    /** Lists the names that count, for the log. A member of the given cluster appears as its node id. */
+    /**
+     * Lists the names that {@link #matches} uses, for log lines. A member of the given cluster appears as its node id.
+     */
     String describe(ClusterId cluster) {
         String prefix = prefixOf(cluster);
         Stream<String> names = paxosUris.isEmpty()

@@ -132,7 +132,10 @@ final class CertificateReloader {
         return defects;
     }
 
-    /** Without its own entry in the peer list, the node does not know which host its peers expect. */
+    /**
+     * Returns whether peers may accept these names for this node. Without its own entry in the peer list, the node does
+     * not know which host its peers expect. Any host name or IP address then passes.
+     */
     private boolean mayNameThisNode(CertificateNames names) {
         if (address == null && names.paxosUris().isEmpty()) {
             return !names.dnsNames().isEmpty() || !names.ipAddresses().isEmpty();

@@ -189,7 +189,8 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     private void answerHello(ChannelHandlerContext ctx, HandshakeInfo hello) {
         stopWaitingForHello(ctx);
-        // Authenticate first, so that the registry remembers only proven claims.
+        // Authenticate first. Otherwise an impostor could register under a member's name, and the registry would refuse
+        // the real member.
         NodeId claimed = hello.self().node();
         String failure = local.authenticate(ctx.channel(), claimed);
         if (failure != null) {
@@ -217,7 +218,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         close(ctx); // does not wait for the write, because the other end may never read
     }
 
-    /** Consumes a liveness probe. It needs no answer here, because {@link #channelRead} confirms all input. */
+    /** Consumes a liveness probe. The answer is the receipt that {@link #channelRead} schedules for any input. */
     private void decodeProbe(ChannelHandlerContext ctx, ByteBuf in) {
         ControlFrame control = ControlCodec.read(in);
         if (control != null && !(control instanceof ControlFrame.Probe)) {

@@ -35,7 +35,10 @@ final class MemberTls {
     /** A dead peer never reads the TLS close notice, so closing waits only briefly for it. */
     private static final long CLOSE_NOTIFY_MILLIS_MAX = 100;
 
-    /** A connection has at most one queued task. The additional places are for connections that closed meanwhile. */
+    /**
+     * Sizes the queue of handshake tasks. An open connection has at most one queued task. The factor is higher because
+     * the tasks of closed connections remain in the queue for a while.
+     */
     private static final int QUEUED_TASKS_PER_CONNECTION = 4;
 
     private final TlsSettings settings;
@@ -120,8 +123,9 @@ final class MemberTls {
             Certificate[] presented = handler.engine().getSession().getPeerCertificates();
             X509Certificate[] chain = Arrays.copyOf(presented, presented.length, X509Certificate[].class);
             if (!handler.engine().getUseClientMode()) {
-                // A resumed session skips the certificate check, although dates and trusted CAs may have changed.
-                // The JDK caches verified signatures, so the repeated check is cheap.
+                // Check the certificate again, because the JDK skips its check when a peer resumes a TLS session. The
+                // certificate may have expired meanwhile, or the trusted CAs may have changed. The JDK caches verified
+                // signatures, so the repeated check is cheap.
                 reloader.current().trust().checkClientTrusted(chain, MemberTrust.AUTH_TYPE);
             }
             CertificateNames names = CertificateNames.of(chain[0]);

@@ -44,7 +44,7 @@ final class MemberTrust implements X509TrustManager {
         pkix.checkServerTrusted(chain, authType);
     }
 
-    /** The JDK does not check the dates of a certificate that is itself in the CA file. */
+    /** Checks the validity period. The JDK omits this check for a certificate that is itself in the CA file. */
     void checkDates(X509Certificate certificate) throws CertificateException {
         Instant now = clock.instant();
         Instant first = certificate.getNotBefore().toInstant();
@@ -57,7 +57,7 @@ final class MemberTrust implements X509TrustManager {
         }
     }
 
-    /** Returns no names, because TLS sends them to connections that are not authenticated yet. */
+    /** Returns no CAs, because TLS would reveal their names to the other end before it is authenticated. */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return new X509Certificate[0];

@@ -382,7 +382,7 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    /** Waits for the event loops, unless the caller runs on one of them. */
+    /** Stops the transport's own threads. Waits for its event loops to end, unless the caller runs on one of them. */
     private void shutDown(TransportContext local, EventLoopGroup group, ThreadPoolExecutor resolver) {
         resolver.shutdownNow();
         if (local.tls() != null) {

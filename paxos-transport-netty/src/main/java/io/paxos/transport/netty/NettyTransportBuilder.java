@@ -122,7 +122,8 @@ public final class NettyTransportBuilder {
 
     /**
      * Sets the maximum frame size. Range: 4 KiB to 256 MiB. Default: 4 MiB. A connection uses the smaller limit of its
-     * two ends. A frame must hold the protocol's largest page and one command batch.
+     * two ends. A frame must hold the protocol's largest page (a run of log entries sent as one message) and one
+     * command batch.
      */
     public NettyTransportBuilder frameBytesMax(int bytes) {
         frameBytesMax = bytes;
@@ -185,7 +186,10 @@ public final class NettyTransportBuilder {
         return this;
     }
 
-    /** Sets how long a peer may confirm nothing before this node reconnects. Range: 1 s to 1 hour. Default: 5 s. */
+    /**
+     * Sets how long sent bytes may remain unacknowledged by a peer before this node reconnects. Range: 1 s to 1 hour.
+     * Default: 5 s.
+     */
     public NettyTransportBuilder deadPeerTimeout(Duration timeout) {
         return deadPeerMillis(millisOf("deadPeerTimeout", timeout, TransportLimits.DEAD_PEER_MILLIS_MIN));
     }

@@ -18,16 +18,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connecting end of a connection. It sends the hello, waits for the welcome, and then reads receipts. {@link
- * OutboundLink} writes the frames.
- *
+ * The connecting end of a connection. It sends the hello, waits for the welcome, and then reads receipts.
+ * {@link ControlFrame} describes these messages. {@link OutboundLink} writes the frames.
  * <pre>
  * AUTHENTICATING --certificate names the peer, or plain TCP--> HELLO_SENT --welcome--> OPEN
  * any state --refusal, failure or timeout--> CLOSED
  * </pre>
  *
- * <p>With TLS, the hello follows the check of the peer's name. An impostor therefore learns nothing about this node,
- * and cannot stop it with a refusal.
+ * <p>With TLS, this node sends its hello only after it has checked the name in the peer's certificate. An impostor
+ * therefore never sees the hello, and cannot refuse it. That matters because a node can stop if a refusal claims that
+ * its data directory is a copy.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class OutboundConnection extends ByteToMessageDecoder {
@@ -196,8 +196,8 @@ final class OutboundConnection extends ByteToMessageDecoder {
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
         cancelTimeout();
-        // A timeout must not cause a fallback to plain TCP. If the peer times out first, its close looks like a
-        // rejection of TLS. Only an early close therefore counts as one.
+        // A rejection of TLS can cause a fallback to plain TCP, but a slow handshake must not. The peer closes the
+        // connection in both cases. A close therefore counts as a rejection only if it comes before the hello timeout.
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(ctx.executor().ticker().nanoTime() - createdNanos);
         owner.onClosed(closeReason, tlsPending && ageMillis < local.limits().helloTimeoutMillis());
     }

@@ -121,8 +121,10 @@ final class PeerConnector implements OutboundConnection.Owner {
     }
 
     /**
-     * Ends the current wait. Any thread may call it. The backoff keeps its value, or else two nodes whose connections
-     * break immediately would reconnect without a pause.
+     * Starts the next connection attempt at once, if the connector is waiting. Any thread may call it.
+     *
+     * <p>This does not reset the backoff. Each node calls this method when its peer connects. With a reset, two nodes
+     * whose connections break immediately would reconnect without a pause.
      */
     void wake() {
         EventLoops.executeUnlessShutDown(loop, this::beginRound);

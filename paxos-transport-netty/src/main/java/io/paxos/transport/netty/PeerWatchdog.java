@@ -12,9 +12,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Closes an outbound connection if the peer stops confirming what it receives. Belongs to the connection's event loop.
  *
- * <p>After a partition, TCP waits up to two minutes before it retransmits, while a new connection works immediately. An
- * idle connection carries probes, which also reveal a stalled process or proxy. Peers of frame version 1 do not read
- * probes, so their idle connections rely on TCP keepalive.
+ * <p>After a partition ends, TCP can wait up to two minutes before it retransmits. A new connection works immediately,
+ * so reconnecting recovers faster.
+ *
+ * <p>On an idle connection, the watchdog sends probes for the peer to confirm. Unlike TCP keepalive, they also reveal a
+ * stalled process or proxy. Peers of frame version 1 do not understand probes, so their idle connections rely on TCP
+ * keepalive.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class PeerWatchdog {

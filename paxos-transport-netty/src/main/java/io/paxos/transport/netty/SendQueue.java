@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * Queues the frames of one {@link FramePriority}, and limits how many of their bytes are in the channel. Urgent frames
- * therefore wait for only a few others, even on a slow link. Belongs to the event loop.
+ * bypass this queue, but cannot overtake bytes that are already in the channel. The limit thus bounds their delay on a
+ * slow link. Belongs to the event loop.
  */
 final class SendQueue {
 
@@ -21,8 +22,8 @@ final class SendQueue {
     }
 
     /**
-     * Returns true if the caller may write the frame immediately. The caller must call {@link #onWriteFinished}
-     * afterwards. Otherwise queues the frame.
+     * Returns true if the caller may write the frame immediately, or else queues the frame and returns false. After a
+     * write, the caller must call {@link #onWriteFinished}.
      */
     boolean passOrQueue(OutboundLink.Outgoing frame) {
         if (waiting.isEmpty() && hasCapacityFor(frame)) {

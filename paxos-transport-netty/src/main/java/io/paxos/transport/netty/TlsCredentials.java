@@ -105,7 +105,10 @@ record TlsCredentials(List<X509Certificate> chain, List<X509Certificate> cas, Me
         return chain.equals(other.chain) && cas.equals(other.cas);
     }
 
-    /** The engine has no peer host, so a connecting node never resumes a session. */
+    /**
+     * Creates the engine of one connection. The JDK looks up resumable TLS sessions by the peer's host. This engine is
+     * not given a host, so a connecting node always performs a full handshake.
+     */
     SSLEngine newEngine(boolean connecting) {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(connecting);

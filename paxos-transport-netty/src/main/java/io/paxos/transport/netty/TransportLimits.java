@@ -22,10 +22,13 @@ record TransportLimits(
     /** No frame above this size is {@linkplain FramePriority#URGENT urgent}. */
     static final int SMALL_FRAME_BYTES_MAX = 512;
 
-    /** The part of each peer's budget that only urgent frames (heartbeats, acknowledgements) may use. */
+    /** The part of {@code peerBudgetBytesMax} that only urgent frames (heartbeats, acknowledgements) may use. */
     static final int URGENT_RESERVE_BYTES = 64 << 10;
 
-    /** Delay between a read and its receipt. It must be well below the minimum of {@link #deadPeerMillis}. */
+    /**
+     * How long a node waits before it confirms received bytes to their sender. It must be well below the minimum of
+     * {@link #deadPeerMillis}, or the sender would consider a healthy node dead.
+     */
     static final int RECEIPT_DELAY_MILLIS = 250;
 
     static final int DEAD_PEER_MILLIS_MIN = 4 * RECEIPT_DELAY_MILLIS;

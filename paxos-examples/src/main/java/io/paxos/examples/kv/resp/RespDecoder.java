@@ -46,7 +46,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
 
     private State state = State.START;
 
-    /** The bytes of the current line that were searched for its end. Each byte is inspected once. */
+    /** How many bytes of the current line are known to contain no LF. The next search continues after them. */
     private int searched;
 
     private int argumentsMissing;
@@ -218,7 +218,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
                 .orElse(Long.MIN_VALUE);
     }
 
-    /** Drops the arguments of the current request. The client gets the first reason. */
+    /** Refuses the current request and drops its arguments. If it exceeds several limits, the reply names the first. */
     private void refuse(String reason) {
         if (refusal.isEmpty()) {
             refusal = reason;

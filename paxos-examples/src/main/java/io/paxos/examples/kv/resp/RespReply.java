@@ -20,8 +20,8 @@ public final class RespReply {
     }
 
     /**
-     * Returns an error. The text is a code in capitals and a sentence. Line ends become spaces, so it may quote a
-     * client.
+     * Returns an error. The text is a code in capitals and a sentence. Line ends become spaces, so the text can safely
+     * contain a client's input.
      */
     public static byte[] error(String text) {
         return line('-', text);
@@ -120,7 +120,10 @@ public final class RespReply {
         return array;
     }
 
-    /** Replaces control characters, because a line end from a client would forge the next reply. */
+    /**
+     * Encodes a one-line reply, with spaces instead of control characters. A line end in the text would end the reply
+     * early, and the client would read the remainder as the next reply.
+     */
     private static byte[] line(char type, String text) {
         StringBuilder line = new StringBuilder(text.length() + 3).append(type);
         int end = Math.min(text.length(), ERROR_CHARACTERS_MAX);

@@ -332,8 +332,8 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     @Override
     public void onReadComplete() {
-        // Complete the futures first. Requests from inline callbacks are then sent in this iteration, without a
-        // wake-up.
+        // Complete the futures first, because callbacks that run on this thread may submit new requests. This iteration
+        // sends those too. Setting the flag keeps submit() from scheduling another iteration for them.
         wakeUpPending.set(true);
         completer.flush();
         drain();

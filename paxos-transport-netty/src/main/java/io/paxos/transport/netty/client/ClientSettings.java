@@ -43,7 +43,7 @@ record ClientSettings(
         int retryMillisMax,
         int retriesPerSecond) {
 
-    /** The tokens that each answer adds to the retry budget. */
+    /** The retries that each answer adds to the {@link RetryBudget}: five answers allow one more retry. */
     private static final double RETRIES_PER_ANSWER = 0.2;
 
     private static final int HOUR_MILLIS = 3_600_000;

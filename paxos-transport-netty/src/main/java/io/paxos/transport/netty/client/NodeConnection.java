@@ -137,7 +137,10 @@ final class NodeConnection {
         return limits;
     }
 
-    /** Records that the node could not serve the session. Another address of the host may lead to a better node. */
+    /**
+     * Records that the node could not serve the session. If the host name has several IP addresses, the next tick
+     * reconnects, because another address may lead to another node.
+     */
     void onSessionLeft(String reason) {
         leaveReason = reason;
     }

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Selects the node to which the client attaches its session. The leader is best, because it saves a network hop.
- * Without a leader, any connected node is used. Not thread-safe.
+ * Selects the node through which the client's session submits its commands. The leader is best, because it saves a
+ * network hop. Without a leader, any connected node is used. Not thread-safe.
  *
- * <p>Only a node's claim about itself counts. Otherwise the client would alternate between two nodes that each report
- * the other one as leader.
+ * <p>A node counts as leader only if it reports itself as leader. Otherwise the client would alternate between two
+ * nodes that each report the other one as leader.
  */
 final class NodeSelector {
     /** The index that means "no node". */

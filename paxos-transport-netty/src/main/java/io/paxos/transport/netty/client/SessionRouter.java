@@ -91,7 +91,8 @@ final class SessionRouter implements ClientSession.Port {
     }
 
     void onLeaderChanged(int link, NodeId leader, long nowMillis) {
-        // If the new leader is connected, the session moves there, and resends after it has attached.
+        // After a leader change, the session must resend its commands. If the client is connected to the new leader,
+        // the session moves there and resends anyway. Resend here only if the session stays at its home.
         boolean willMove = !leader.equals(links.get(link).node()) && selector.isOpenTo(leader);
         if (link == home && !leader.isNone() && !willMove) {
             session.onLeaderChanged(nowMillis);

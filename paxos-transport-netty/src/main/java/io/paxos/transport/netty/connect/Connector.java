@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections and reports failures on their event loop. Netty itself uses another thread if it cannot create a
- * socket, for example when file descriptors run out.
+ * Opens connections, and reports every failure on the connection's event loop. Netty itself reports the failure on
+ * another thread if it cannot create a socket, for example when file descriptors run out.
  */
 public final class Connector {
 

@@ -59,8 +59,9 @@ public final class EventLoops {
     /**
      * Waits until the port of a closed channel is free, while its event loop continues to run.
      *
-     * <p>The JDK releases a registered socket only at the next select. A task that the loop itself schedules runs after
-     * that select. A task that another thread schedules may already be due, and run before it.
+     * <p>The JDK releases a registered socket only at the selector's next {@code select} call. This method therefore
+     * lets the loop schedule an empty task with a short delay, and waits for that task. The loop selects before it runs
+     * the task. A task scheduled from the calling thread could already be due on arrival, and run before the select.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the method waits for both futures
     public static void awaitSelect(Channel closed, long secondsMax) {
@@ -83,7 +84,8 @@ public final class EventLoops {
      * Waits for closing channels, with one time limit for all. Returns false if any is still open. Skips channels whose
      * event loop is the calling thread or has ended.
      *
-     * <p>The future of a {@code ChannelGroup} is unsuitable, because an ended loop no longer calls its listeners.
+     * <p>Waiting for the future of a {@code ChannelGroup} would not work. That future completes through a listener on
+     * each channel, and an ended loop no longer calls listeners.
      */
     public static boolean awaitClosed(Iterable<Channel> channels, long secondsMax) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);

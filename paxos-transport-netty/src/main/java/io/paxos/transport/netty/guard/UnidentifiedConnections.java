@@ -8,8 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the inbound connections that have sent no hello. At the limit, a new connection evicts the oldest. Members
- * send their hello promptly, so idle connections cannot keep them out. Thread-safe.
+ * Limits the inbound connections that have not yet sent their hello, the first message that identifies the sender. At
+ * the limit, a new connection evicts the oldest. Idle connections therefore cannot keep out a member, which sends its
+ * hello promptly. Thread-safe.
  */
 public final class UnidentifiedConnections {
     private final int max;

@@ -13,7 +13,7 @@ import java.util.List;
  */
 final class CommandIntake {
 
-    /** A batch of this size goes to the node before the socket read has ended. */
+    /** A batch normally goes to the node at the end of a socket read. At this size, it goes at once. */
     private static final int BATCH_BYTES = 1 << 20;
 
     private final ClientGateway gateway;
@@ -81,7 +81,7 @@ final class CommandIntake {
         refused = false;
     }
 
-    /** Drops the commands of a session. The client resends them after its next attachment. */
+    /** Drops the commands of a session. The client resends them when it resumes the session on this or another node. */
     void forget(SessionId session) {
         batch.removeIf(command -> command.session().equals(session));
         batchBytes = 0;

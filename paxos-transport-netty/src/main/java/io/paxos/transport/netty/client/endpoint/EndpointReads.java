@@ -14,13 +14,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The open reads of one connection. Similar consecutive reads go to the node as a group, which costs the node about as
- * much as one read. If the answers of a group grow too large, the node skips its remaining reads. These are deferred
- * until the client has received the answers. Runs on the event loop.
+ * The open reads of one connection. Consecutive reads with the same level and similar timeouts go to the node as a
+ * group. A group costs the node about as much as one read.
+ *
+ * <p>If the answers of a group grow too large, the node skips the group's remaining reads. This class <em>defers</em>
+ * them: it forwards them again when the client can receive more answers. Runs on the event loop.
  */
 final class EndpointReads {
 
-    /** Maximum number of reads in a group. The node applies no slot while it serves a group. */
+    /** Maximum number of reads in a group. The node cannot apply commands while it serves a group. */
     private static final int GROUP_MAX = 256;
 
     /**

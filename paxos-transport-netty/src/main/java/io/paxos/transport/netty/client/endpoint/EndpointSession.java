@@ -47,7 +47,7 @@ final class EndpointSession implements SessionReceiver {
     private final EndpointConnection connection;
     private final ArrayDeque<Run> inFlight = new ArrayDeque<>();
 
-    /** The highest sequence that has been counted. */
+    /** The highest sequence that was counted as in flight. A command at or below it is a resend. */
     private long lastSent;
 
     private final RejectionFence fence = new RejectionFence();
@@ -139,8 +139,9 @@ final class EndpointSession implements SessionReceiver {
     }
 
     /**
-     * Reports a deferred rejection as an expired session, because protocol version 1 has no better message. The client
-     * then refuses all commands without a result. That is correct only after the earlier commands have their results.
+     * Reports a deferred rejection as an expired session, because protocol version 1 has no message for rejections. The
+     * client then reports all of its unanswered commands as refused. Commands before the rejected one can still take
+     * effect, so this method reports nothing until they have their results.
      */
     void reportDeferredRejection(ResponsePacker answers) {
         ClientMessage.Rejected rejection = deferredRejection;

@@ -147,7 +147,9 @@ public final class ClientCodec {
         }
     }
 
-    /** Moves position and limit temporarily, because a view of the buffer would allocate an object. */
+    /**
+     * Returns the CRC32C of a range. It moves the buffer's position and limit temporarily, to avoid allocating a view.
+     */
     private static int checksum(ByteBuffer bytes, int from, int to) {
         int position = bytes.position();
         int limit = bytes.limit();

@@ -101,7 +101,8 @@ public sealed interface ClientMessage {
      * The state machine rejects a command as invalid. The node drops this sequence and all later ones until the client
      * attaches again. Requires protocol version 2.
      *
-     * @param neverForwarded whether this attachment has forwarded neither the command nor a later one
+     * @param neverForwarded true if, during this attachment, the endpoint has submitted neither this command nor a
+     *     later one to the log
      */
     record Rejected(SessionId session, long sequence, boolean neverForwarded, String text) implements ClientMessage {}
 

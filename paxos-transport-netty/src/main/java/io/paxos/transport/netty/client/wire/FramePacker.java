@@ -50,7 +50,10 @@ public final class FramePacker {
         return bodyBytesMax(frameBytesMax) - ClientFields.READ_BYTES;
     }
 
-    /** An element that exceeds the limit gets an oversized frame of its own. Callers must filter such elements out. */
+    /**
+     * Splits the list into parts that each fit into a frame. Callers must first remove any element that is too large
+     * for a frame, because it would produce an oversized frame.
+     */
     private static <T> void pack(List<T> all, ToLongFunction<T> length, int frameBytesMax, Consumer<List<T>> to) {
         long bytesMax = bodyBytesMax(frameBytesMax);
         int from = 0;
