@@ -7,10 +7,11 @@ import io.paxos.model.MemberId;
 /**
  * A message with the identity of its sender. A transport delivers frames without interpreting the message.
  *
- * @param founding the founding that the sender adopted, or {@link FoundingId#NONE}
+ * @param founding the unique id that the sender's cluster got at its bootstrap; {@link FoundingId#NONE} if the sender
+ *     has none yet
  * @param group the log that the message belongs to; nodes use only group 0
  * @param sender the sending member
- * @param boot the sender's boot number, from 1
+ * @param boot the sender's boot number, which counts its starts from 1
  * @param message the content
  */
 public record Frame(FoundingId founding, int group, MemberId sender, long boot, Message message) {

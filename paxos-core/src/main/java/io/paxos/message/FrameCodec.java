@@ -262,7 +262,10 @@ public final class FrameCodec {
         return new Frame(founding, group, sender, in.getLong(), message);
     }
 
-    /** Moves the position and limit to {@code to}, which avoids allocating a view for each checksum. */
+    /**
+     * Returns the CRC32C of a range of the buffer. To avoid allocating a view, it uses the buffer's own position and
+     * limit, and leaves both at {@code to}.
+     */
     private static int checksumOf(ByteBuffer buffer, int from, int to) {
         CRC32C crc = new CRC32C();
         crc.update(buffer.limit(to).position(from));

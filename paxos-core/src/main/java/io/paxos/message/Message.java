@@ -17,12 +17,16 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The messages between members. The frame names the sender. The family is sealed, and tests check that every list that
- * classifies messages covers all of them.
+ * The messages between members. The {@link Frame} around a message names its sender.
+ *
+ * <p>A <em>ballot</em> corresponds to a term in Raft, a <em>slot</em> to a log index, and the <em>known-chosen
+ * prefix</em> to the commit index. A member's <em>promise</em> is the ballot below which it rejects all proposals. To
+ * <em>vote</em> is to accept a value for a slot. A {@link Founding} is the result of bootstrapping a cluster. A member
+ * is <em>activated</em> once it knows that all voters have stored (adopted) the founding.
  *
  * <p>A reply identifies its request by ballot and slot, or by a nonce. So late and duplicated replies are harmless.
  * Acknowledgements of accepts and heartbeats carry the sender's promise. Refusals of ballots and commands carry the
- * sender's leader and its known-chosen prefix (Raft: commit index).
+ * sender's leader and its known-chosen prefix.
  */
 public sealed interface Message {
 
@@ -37,7 +41,7 @@ public sealed interface Message {
      */
     record FoundingGreeting(FoundingId adopted, long configuration) implements Message {}
 
-    /** The founder asks the receiver to adopt this founding. */
+    /** The founder, which is the voter with the lowest id, asks the receiver to adopt this founding. */
     record FoundingOffer(Founding founding) implements Message {}
 
     /** Confirms that the sender has durably adopted the founding. */
@@ -345,8 +349,9 @@ public sealed interface Message {
     }
 
     /**
-     * Reports that a leader has permanently given up the lease of its ballot, which releases the grantors. The leader
-     * sends it before a leadership offer, and the successor repeats it before phase 1.
+     * Reports that a leader has permanently given up its read lease. The voters that granted the lease need not wait
+     * for it to expire. The leader sends this message before a {@link LeadershipOffer}, and its successor repeats the
+     * message before phase 1.
      *
      * @param ballot the ballot of the lease
      */
@@ -398,7 +403,8 @@ public sealed interface Message {
     // ---- learners -------------------------------------------------------------------------------------------
 
     /**
-     * The leader pushes newly chosen values to a learner. A notice would not suffice, because a learner has no votes.
+     * The leader pushes newly chosen values to a learner. A {@link ChosenNotice} would not suffice: it carries no
+     * values, and a learner has no votes from which to take them.
      *
      * @param chosen at least one value, in slot order; the learner fetches the slots in any gaps
      * @param knownChosen the sender's known-chosen prefix

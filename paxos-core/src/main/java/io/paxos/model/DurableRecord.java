@@ -12,10 +12,16 @@ public sealed interface DurableRecord {
      */
     record Promised(Ballot ballot, long attempt) implements DurableRecord {}
 
-    /** A vote. The same record raises the promise to the vote's ballot, so a crash cannot separate the two. */
+    /**
+     * A vote: this member has accepted a value for a slot. The record also counts as a promise of the vote's ballot, so
+     * a crash cannot keep the vote and lose the promise.
+     */
     record Accepted(Proposal proposal) implements DurableRecord {}
 
-    /** A chosen value for which the journal holds no readable vote at the chosen ballot. */
+    /**
+     * A chosen (committed) value. This record is needed only if the journal has no readable {@link Accepted} record
+     * from the ballot at which the value was chosen.
+     */
     record Chosen(Proposal proposal) implements DurableRecord {}
 
     /**
@@ -54,7 +60,7 @@ public sealed interface DurableRecord {
         }
     }
 
-    /** This member has adopted the founding, and will never adopt another. */
+    /** This member has adopted the cluster's id and initial membership, and will never adopt another founding. */
     record FoundingAdopted(Founding founding) implements DurableRecord {}
 
     /** All voters have adopted the founding, so this member may take part in the protocol. */

@@ -7,20 +7,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state that a member recovers from its {@link DurableRecord}s at startup.
  *
- * @param self the node id and the directory's incarnation
+ * @param self the node id and the identity (incarnation) of its directory
  * @param boot the number of this start, from 1; already durable
- * @param founding the adopted founding, or null
- * @param activated whether the founding was activated
- * @param promised the highest ballot promised or accepted, or {@link Ballot#NONE}
- * @param attempt the nonce of the promised prepare; 0 if an accept raised the promise or there is none
+ * @param founding the cluster's id and initial membership; null if this member has not adopted them yet
+ * @param activated whether this member knows that all voters have adopted the founding
+ * @param promised the highest ballot (Raft: term) promised or accepted, or {@link Ballot#NONE}
+ * @param attempt the nonce of the prepare message that caused the promise; 0 if an accept message caused it, or if
+ *     there is no promise
  * @param floor the slot up to which a snapshot replaces the log, or 0
- * @param knownChosen the last known-chosen mark, or 0. The journal holds all chosen values above the floor up to this
- *     slot, except those in {@code unknown}
+ * @param knownChosen the last recorded commit index, or 0. The journal holds all chosen values above the floor up to
+ *     this slot, except those in {@code unknown}
  * @param lastChosenTimeMillis the timestamp of the batch in slot {@code knownChosen}, or 0
- * @param votes the last vote in each slot above {@code knownChosen} that has one, in slot order
+ * @param votes the last accepted proposal in each slot above {@code knownChosen} that has one, in slot order
  * @param chosen the values recorded as chosen above {@code knownChosen}, in slot order
- * @param unknown damaged slots above the floor, in order. Up to {@code knownChosen}, their chosen value is unreadable.
- *     Above it, their last vote is unknown and absent from {@code votes}
+ * @param unknown damaged slots above the floor, in order. A slot up to {@code knownChosen} has lost its chosen value. A
+ *     higher slot may have lost a vote, and is absent from {@code votes}
  * @param voteless whether the directory replaces a lost one and was formatted to follow without a vote
  */
 public record DurableState(

@@ -4,15 +4,15 @@ package io.paxos.model;
 import java.util.HexFormat;
 
 /**
- * Identifies a {@link Founding} by 128 random bits that the founder generates. It distinguishes clusters even if they
- * have the same name.
+ * Identifies a cluster by 128 random bits, generated at its bootstrap ({@link Founding}). The id distinguishes clusters
+ * even if they have the same name.
  *
  * @param high the upper 64 bits
  * @param low the lower 64 bits; both halves are 0 only in {@link #NONE}
  */
 public record FoundingId(long high, long low) {
 
-    /** The id that a member reports before it has adopted a founding. */
+    /** The id that a member reports until it has learned its cluster's id. */
     public static final FoundingId NONE = new FoundingId(0, 0);
 
     public boolean isNone() {

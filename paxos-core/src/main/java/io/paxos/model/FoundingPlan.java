@@ -4,12 +4,12 @@ package io.paxos.model;
 import java.util.List;
 
 /**
- * The configuration for founding a cluster. It must be equal on all founding members.
+ * The configuration for founding (bootstrapping) a cluster. It must be equal on all initial members.
  *
  * @param voters 1 to {@link Membership#VOTERS_MAX} distinct node ids; stored in ascending order
  * @param learners at most {@link Membership#LEARNERS_MAX} distinct ids of other nodes; stored in ascending order
  * @param quorums a quorum system that is valid for the number of voters
- * @param alpha slots that may be open above the chosen prefix, 1 to {@link Membership#ALPHA_MAX}
+ * @param alpha how many slots beyond the commit index a leader may propose, 1 to {@link Membership#ALPHA_MAX}
  */
 public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSystem quorums, int alpha) {
 
@@ -77,7 +77,7 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
         return learners.contains(node);
     }
 
-    /** The founder: the founding voter with the lowest id. */
+    /** Returns the voter that coordinates the bootstrap, which is the one with the lowest id. */
     public NodeId founder() {
         return voters.get(0);
     }

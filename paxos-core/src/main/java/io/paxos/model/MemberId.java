@@ -2,8 +2,8 @@
 package io.paxos.model;
 
 /**
- * The identity of a member: its node id and the incarnation of its directory. Quorums count member ids, never bare node
- * ids.
+ * The identity of a member: its node id and the random id ({@link Incarnation}) of its directory. Quorums count member
+ * ids, so a node that has lost its directory no longer counts as the same voter.
  *
  * @param node the id that the operator assigned
  * @param incarnation the incarnation of the node's data directory

@@ -6,16 +6,17 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The voters, learners and quorum system of a cluster. α bounds how far a leader may propose beyond the chosen prefix.
- * In Lamport, Malkhi and Zhou, Reconfiguring a State Machine (2010), a membership chosen in slot <i>i</i> governs slots
- * ≥ <i>i</i> + α. This library uses the founding membership for all slots.
+ * The voters, learners and quorum system of a cluster.
+ *
+ * <p>The name {@code alpha} (α) comes from Lamport, Malkhi and Zhou, Reconfiguring a State Machine (2010). There, a
+ * membership change takes effect α slots after its own slot. This library uses the initial membership for all slots.
  *
  * @param version the version of the membership, from 1
  * @param voters 1 to {@link #VOTERS_MAX} members with distinct nodes; stored in ascending order
- * @param learners other nodes, stored in ascending order. They have no incarnation here, because safety does not depend
- *     on their state. A learner with a new directory is still the same learner
+ * @param learners nodes that receive the log but do not vote; stored in ascending order. A node id suffices to identify
+ *     a learner, because the loss of its directory cannot affect safety
  * @param quorums a quorum system that is valid for the number of voters
- * @param alpha slots that may be open above the chosen prefix, 1 to {@link #ALPHA_MAX}
+ * @param alpha how many slots beyond the commit index a leader may propose, 1 to {@link #ALPHA_MAX}
  */
 public record Membership(long version, List<MemberId> voters, List<NodeId> learners, QuorumSystem quorums, int alpha) {
 

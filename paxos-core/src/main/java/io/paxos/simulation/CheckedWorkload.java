@@ -26,8 +26,8 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
     private static final int DRAWS_MAX = 1_000;
 
     /**
-     * The step between the substitute operation numbers that {@code nextInput} tries after many refusals. It is a prime
-     * above the number of operations in a run, so that the numbers stay unique.
+     * After many refusals, {@code nextInput} adds multiples of this stride to the operation number. The stride exceeds
+     * the number of operations in a run, so the result never equals the number of another operation.
      */
     private static final long OPERATION_STRIDE = 2_000_003;
 

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 /** Checks that instances in this JVM return the same outputs for the same commands. */
 final class DeterminismCheck {
 
-    /** Longer than one tick of a coarse system clock, so that a clock in {@code apply} shows as a difference. */
+    /**
+     * The pause between the runs of two instances. It exceeds one tick of a coarse system clock, so an {@code apply}
+     * that reads the clock sees different times.
+     */
     private static final long DELAY_MILLIS = 20;
 
     private static final String CAUSES = "look for clocks, randomness, hash order and static state in ";
@@ -61,7 +64,7 @@ final class DeterminismCheck {
         MachineOutputs second = MachineOutputs.ofAllMethods(subject.newMachine(), script.commands());
         String sideEffect = script.outputs().difference(first, Source.APPLY, Source.DIGEST);
         if (sideEffect != null || first.differenceInBehavior(second) != null) {
-            compareResults(); // a clock that counts seconds may have advanced in the meantime
+            compareResults(); // rules out a clock in apply before query or snapshot is blamed
         }
         requireNone(sideEffect, "only the second instance ran query and snapshot: neither may change the state");
         requireNone(first.differenceInBehavior(second), CAUSES + "apply and query");

@@ -100,7 +100,7 @@ final class DiskFaults implements FaultScheduler.Fault {
         record(node, Harm.WRITE_FAILS, "write " + calls + " from now");
     }
 
-    /** Also restarts the node half of the time, because a running node rarely reads. */
+    /** Makes an upcoming read fail. A running node rarely reads its disk, so half of the calls also restart it. */
     private void failRead() {
         SimulatedNode node = randomNode();
         int calls = faultScheduler.random().nextInt(1, CALLS_AHEAD_MAX + 1);

@@ -165,7 +165,7 @@ public final class FaultPlan {
         for (FaultClass each : GENERAL_CLASSES) {
             Choice choice = choices.getOrDefault(each, Choice.OFF);
             if (each == FaultClass.CLOCKS_OUT_OF_BOUND && choice == Choice.OFF) {
-                continue; // consumes no random number, which keeps recorded seeds valid
+                continue; // drawing a number here would change the runs of the seeds that tests use
             }
             boolean drawnOn = random.nextInt(100) < (each == FaultClass.SNAPSHOTS ? 50 : percent);
             if (choice == Choice.ON || (choice == Choice.DRAWN && drawnOn)) {

@@ -150,8 +150,8 @@ final class OtherJvmCheck {
     }
 
     /**
-     * Returns whether each two-element collection of {@link OtherJvmMain#probeOrders} has appeared in both iteration
-     * orders.
+     * Returns whether the JVMs so far have shown enough variety in hash order. That is the case once each two-element
+     * collection of {@link OtherJvmMain#probeOrders} has appeared in both iteration orders.
      */
     private static boolean coversAllOrders(List<ReplayResult> results, boolean countsThisJvm) {
         List<String> own = OtherJvmMain.probeOrders();

@@ -73,7 +73,7 @@ final class RunConfig {
         this.openLoop = random.nextInt(4) == 0;
         this.restartsAllNodes = random.nextInt(FULL_RESTART_ONE_IN) == 0;
         this.hasRemoteClients = random.nextBoolean();
-        // The order of the draws is fixed, because recorded seeds depend on it.
+        // Do not reorder the calls of the random generator. Tests rely on the runs that specific seeds produce.
         this.learners = random.nextBoolean() ? random.nextInt(1, LEARNERS_MAX + 1) : 0;
         for (int i = nodes; i < nodes + learners; i++) {
             drawClock(i, random);
@@ -81,7 +81,8 @@ final class RunConfig {
         this.readers = random.nextInt(3) == 0 ? 0 : random.nextInt(1, 4);
         boolean leased = random.nextBoolean() && readers > 0;
         boolean outOfBound = faults.contains(FaultClass.CLOCKS_OUT_OF_BOUND);
-        // Clock jumps exceed any drift bound, so they rule out leases.
+        // Leases are safe only if clock drift is bounded, so runs with clock jumps do not use them. CLOCKS_OUT_OF_BOUND
+        // enables leases regardless, because its purpose is to break them.
         this.leases = outOfBound || (leased && !faults.contains(FaultClass.CLOCK_JUMPS))
                 ? LeaseTerms.of(driverOptions.timing().electionTimeoutMinMillis(), (int) DRIFT_PARTS_PER_MILLION_MAX)
                 : LeaseTerms.OFF;

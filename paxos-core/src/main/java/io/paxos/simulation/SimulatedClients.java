@@ -25,7 +25,10 @@ final class SimulatedClients<I, O> {
     private static final long RETRY_MICROS_MAX = 50_000;
     private static final long IDLE_MICROS = 20_000;
 
-    /** The timeout of operations after the faults, in election timeouts. It is twice the time allowed for progress. */
+    /**
+     * The timeout of operations after the faults, in election timeouts. It is twice the time within which
+     * {@code ProgressAfterFaults} requires an answer.
+     */
     private static final int FINAL_TIMEOUTS = 20;
 
     private final SimulatedCluster cluster;
@@ -53,7 +56,8 @@ final class SimulatedClients<I, O> {
         this.workload = workload;
         this.random = scheduler.newRandom();
         this.operationsLeft = config.operations();
-        // With this maximum, the operations spread evenly over the phase with faults, assuming immediate answers.
+        // A pause averages half of this maximum. If answers took no time, the operations would therefore just fill the
+        // phase with faults.
         this.pauseMicrosMax = Math.max(1, 2 * config.safetyMicros() * config.clients() / config.operations());
     }
 

@@ -29,7 +29,8 @@ final class SimulatedClock {
             advanceTo(nowMicros);
             return localMicros / 1_000;
         }
-        // Advance the base in whole seconds, so that rounding errors do not accumulate.
+        // Advance the stored reading only by whole seconds. Their conversion to local time is exact, so rounding errors
+        // do not accumulate.
         if (nowMicros - virtualMicros > PARTS) {
             advanceTo(virtualMicros + PARTS);
             return millisAt(nowMicros);

@@ -156,9 +156,10 @@ final class SimulatedDisk implements Storage {
     }
 
     /**
-     * Flips a bit in the newest journal segment, before the start of its last completed append. These bytes are
-     * "proven" durable by that append, so recovery cannot mistake the damage for an interrupted write. Returns the
-     * location, or null if there are no such bytes.
+     * Flips a bit in the newest journal segment, before the start of its last completed append. An append starts only
+     * after the previous one is durable, so its presence proves that the earlier bytes were written completely.
+     * Recovery therefore cannot mistake the damage for an interrupted write. Returns the location, or null if there are
+     * no such bytes.
      */
     @Nullable
     String flipProvenBit() {

@@ -8,16 +8,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file, with its cached and its durable contents. The range from {@code dirtyFrom} to {@code dirtyTo} is written
- * but not forced. After a failed force, other sectors can differ too.
+ * One simulated file, with its contents in the page cache ({@code bytes}) and on the disk ({@code forced}). The two
+ * differ between {@code dirtyFrom} and {@code dirtyTo}, the range that awaits a force (fsync). After a failed force,
+ * they can also differ outside that range.
  */
 final class SimulatedFile {
 
     private static final int SECTOR_BYTES = SimulatedDisk.SECTOR_BYTES;
 
     /**
-     * An upper bound on the leading bytes of a journal record that equal the bytes they overwrite. Unchanged bytes do
-     * not become dirty, so a record can start this far before {@code dirtyFrom}.
+     * How far before {@code dirtyFrom} a journal record can start. The first bytes of a record may happen to equal the
+     * bytes that they overwrite, and {@link #write} does not mark such bytes as dirty.
      */
     private static final int UNCHANGED_PREFIX_BYTES_MAX = 16;
 
@@ -122,7 +123,7 @@ final class SimulatedFile {
             return;
         }
         forced = grown(forced, dirtyTo);
-        // Vary the probability, so that tails with only one missing sector occur too.
+        // Vary the probability, so that some writes lose almost all of their sectors and others only one.
         int keptOf8 = random.nextInt(9);
         for (int from = dirtyFrom / SECTOR_BYTES * SECTOR_BYTES; from < dirtyTo; from += SECTOR_BYTES) {
             if (random.nextInt(8) < keptOf8) {

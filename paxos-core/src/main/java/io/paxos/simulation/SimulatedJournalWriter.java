@@ -202,7 +202,7 @@ final class SimulatedJournalWriter {
         try {
             journal.append(recordsOf(interrupted));
         } catch (IOException died) {
-            // Expected. If the append needs fewer calls, it completes without notifying the driver.
+            // The power cut scheduled above interrupted the append, as intended.
         }
     }
 }

@@ -274,7 +274,7 @@ final class SimulatedNode {
             SegmentedJournal.open(disk, SimulatedCluster.NAME, id, cluster.journalOptions())
                     .close();
         } catch (IOException died) {
-            // Expected. If recovery needs fewer calls, the power fails right after it.
+            // The power cut scheduled above interrupted the recovery, as intended.
         }
         disk.powerLoss();
         cluster.recorder().record(new TraceEvent.Crashed(cluster.nowMicros(), id, true));

@@ -84,7 +84,8 @@ final class SimulatedSession implements ClientSession.Port {
     }
 
     void submit(byte[] payload, long timeoutMillis, Consumer<CommandOutcome> callback) {
-        // The caller must still be waiting when the client learns that its session has expired.
+        // Extend the deadline beyond a planned outage. Otherwise the command would time out before the client
+        // reconnects, and the run would not test how an expired session affects pending commands.
         long outageMillis = outagePlanned ? 2 * sessionTimeoutMillis : 0;
         session.submit(new PendingCommand(payload, nowMillis() + timeoutMillis + outageMillis, callback));
         session.flush(nowMillis());
@@ -111,11 +112,13 @@ final class SimulatedSession implements ClientSession.Port {
         if (stopped) {
             return;
         }
-        if (!faultsEnded && nowMillis() >= offlineUntilMillis) { // delayed copies would keep the session alive
+        // Inject no faults during an outage, because delayed copies of commands would keep the session from expiring.
+        if (!faultsEnded && nowMillis() >= offlineUntilMillis) {
             injectFaults();
         }
         maintainConnection();
-        // A run ends when all nodes have applied the same slots. Keep-alives would add slots indefinitely.
+        // After the faults, an idle session gets no ticks and so sends no keep-alives. They would keep adding slots,
+        // and the run cannot end until all nodes have applied the same slots.
         if (!faultsEnded || session.isBusy()) {
             session.tick(nowMillis());
         }

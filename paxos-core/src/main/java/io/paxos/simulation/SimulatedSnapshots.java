@@ -90,7 +90,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
         try {
             interrupted.work().run();
         } catch (IOException died) {
-            // Expected. If the task needs fewer calls, it completes without notifying the driver.
+            // The power cut scheduled above interrupted the task, as intended.
         }
     }
 

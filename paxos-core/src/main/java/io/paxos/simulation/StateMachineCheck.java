@@ -185,7 +185,7 @@ public final class StateMachineCheck<M extends StateMachine> {
             inThisJvm.run();
             if (settings.usesOtherJvms) {
                 new OtherJvmCheck(subject, script.commands()).run();
-                inThisJvm.compareResults(); // by now, even a clock that counts seconds has probably advanced
+                inThisJvm.compareResults(); // finds an apply that reads a clock in whole seconds
             }
         });
     }

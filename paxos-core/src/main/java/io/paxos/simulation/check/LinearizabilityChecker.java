@@ -112,7 +112,8 @@ public final class LinearizabilityChecker<S, I, O> {
             OperationTimeline<I, O> timeline = new OperationTimeline<>(history, part.getValue());
             Verdict<I, O> verdict = search(part.getKey(), timeline, true);
             if (verdict instanceof Verdict.NotLinearizable<I, O>) {
-                // A search without pruning gets closer to the offending operation, and so explains it better.
+                // Pruning can abandon an order long before it reaches the operation with the wrong answer. Search again
+                // without pruning, so that the verdict names that operation.
                 Verdict<I, O> unpruned = search(part.getKey(), timeline, false);
                 return unpruned instanceof Verdict.NotLinearizable<I, O> ? unpruned : verdict;
             }

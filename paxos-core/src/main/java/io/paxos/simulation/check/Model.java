@@ -79,8 +79,8 @@ public interface Model<S, I, O> {
     }
 
     /**
-     * Returns an order in which each input either keeps the state or strictly raises it. An example is the sum of a
-     * counter without negative additions.
+     * Returns a comparator under which the state only grows: each input leaves the state unchanged or makes it strictly
+     * greater. For a counter without negative additions, that is the natural order of its values.
      *
      * @param inputs all inputs of one key
      * @return null by default, and if no such order exists
@@ -90,10 +90,11 @@ public interface Model<S, I, O> {
     }
 
     /**
-     * Returns whether operations can lead from a state to one of equal or higher rank. For a list, the state must be a
-     * prefix. The search uses this hint only if states rise.
+     * Returns whether further operations can change {@code state} into {@code needed}. For an append-only list,
+     * {@code state} must be a prefix of {@code needed}. The search calls this only if {@link #rises} returns a
+     * comparator.
      *
-     * @param needed a result of {@link #needs}
+     * @param needed a result of {@link #needs} that is not below {@code state} according to that comparator
      * @return true by default, and if the answer is unknown
      */
     default boolean mayLead(S state, S needed) {

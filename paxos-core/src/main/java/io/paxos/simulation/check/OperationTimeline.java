@@ -45,7 +45,7 @@ final class OperationTimeline<I, O> {
             byInvocation.add(j);
         }
         byInvocation.sort(Comparator.comparingInt(j -> history.invocation(byResponse.get(j))));
-        // Sorted by response, so that the search tries the most urgent operation first.
+        // The operations in flight, sorted so that the search first tries the one with the earliest response.
         List<Integer> active = new ArrayList<>();
         PriorityQueue<Integer> freeBits = new PriorityQueue<>();
         int invoked = 0;

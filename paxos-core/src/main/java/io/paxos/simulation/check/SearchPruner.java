@@ -222,7 +222,8 @@ final class SearchPruner<S, I, O> {
                 }
             }
         }
-        // Checking the nearest needed state is enough. The search checks the next one from there.
+        // Check that the new state can lead to the lowest state that an unplaced answer needs. Later transitions check
+        // the higher ones.
         for (List<Need<S>> ahead : needs.tailMap(to, true).values()) {
             boolean isNearest = false;
             for (Need<S> need : ahead) {

@@ -6,7 +6,10 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Records the operations that took effect in each slot. This determines the contents of any snapshot. */
+/**
+ * Records the operations that took effect in each slot. Properties use this record to work out which operations a
+ * restored snapshot contains.
+ */
 final class AppliedOperations {
 
     private final TreeMap<Long, BitSet> bySlot = new TreeMap<>();

@@ -12,9 +12,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a leader announces a slot as chosen only after durable votes of a phase-2 quorum at that ballot (Paxos
- * Made Simple, section 2.3). {@link ChosenOnlyByQuorum} can miss a premature notice, because more votes may arrive
- * before the slot is applied.
+ * Checks that a leader announces a slot as chosen (committed) only after a quorum has durably voted for it at the
+ * announced ballot (Paxos Made Simple, section 2.3).
+ *
+ * <p>{@link ChosenOnlyByQuorum} can miss a premature announcement. It checks only when a node applies or records the
+ * value, and the missing votes may have been cast by then.
  */
 public final class NoticesAreTrue implements Property {
 

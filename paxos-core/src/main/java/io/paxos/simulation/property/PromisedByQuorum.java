@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a node proposes at a ballot only after durable promises of a phase-1 quorum (Paxos Made Simple, section
- * 2.2). It checks when the accept is sent, so finding the bug needs no competing proposer.
+ * 2.2). In Raft's terms, the node must have won the election.
+ *
+ * <p>The check runs when an accept message is sent. It therefore finds a premature proposal even if no other leader
+ * proposes a conflicting value.
  */
 public final class PromisedByQuorum implements Property {
 

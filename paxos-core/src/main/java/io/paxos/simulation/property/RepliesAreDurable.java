@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that every promise and vote in a message is on the sender's disk (Paxos Made Simple, section 2.5). This
- * includes the promise in a refusal, and the proposer's own promise in a prepare. It checks when the message is sent,
- * so finding the bug needs no crash.
+ * includes the promise that a rejection reports. It also includes the ballot of a prepare, which the sender must have
+ * promised itself.
+ *
+ * <p>The check runs when the message is sent. It therefore finds a premature message even if the sender never crashes.
  */
 public final class RepliesAreDurable implements Property {
 

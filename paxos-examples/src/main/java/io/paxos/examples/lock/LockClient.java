@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * The Java client of the lock service. Thread-safe.
  *
- * <p>The session applies each request once. If the answer to {@code acquire} is lost, the retry receives the original
- * token instead of waiting for its own lease.
+ * <p>{@link PaxosClient} retries requests, but the cluster applies each one only once. If the answer to {@code acquire}
+ * is lost, the retry therefore receives the original token. Without this guarantee, the retry would find the lock held
+ * by its own first attempt.
  */
 public final class LockClient implements AutoCloseable {
 

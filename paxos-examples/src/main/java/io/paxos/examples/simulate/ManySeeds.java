@@ -117,7 +117,8 @@ final class ManySeeds {
                 }
             }
         }
-        // The workers have ended. Holding the lock during the reduction would delay the answer to Ctrl-C.
+        // The workers have ended, so no lock is needed. reportFailure() takes seconds to shrink the failing run, and
+        // holding the lock would block the summary that Ctrl-C prints.
         if (lowestFailedOffset != Long.MAX_VALUE) {
             reportFailure();
             return Finding.VIOLATION;

@@ -95,7 +95,10 @@ final class OneSeed {
         output.out().flush();
     }
 
-    /** Prints the progress of a long run to the error stream. It is a property only to receive events. */
+    /**
+     * Prints the progress of a long run to the error stream. It checks nothing, and implements {@link Property} only to
+     * receive the run's events.
+     */
     private final class Progress implements Property {
         private final long safetyMillis;
         private volatile long reachedMicros;
