@@ -470,8 +470,7 @@
         <configuration>
           <useModulePath>false</useModulePath>
           <excludedGroups>${test.excludedTags}</excludedGroups>
-          <!-- The long simulation tests start first, so that the JVMs finish together. -->
-          <runOrder>reversealphabetical</runOrder>
+          <runOrder>alphabetical</runOrder>
           <!-- Jazzer attaches an agent to its own JVM. Newer JDKs warn about that without this flag. -->
           <argLine>${test.jvm} -XX:+EnableDynamicAgentLoading</argLine>
           <trimStackTrace>false</trimStackTrace>
