@@ -56,6 +56,13 @@ class SessionTableTest {
     }
 
     @Test
+    void aCommandOfAnEarlierBootIsRefused() {
+        openAndApply(3, 5);
+        judge(open(4));
+        assertEquals(Verdict.CLOSED, table.judge(command(3, 6), 0));
+    }
+
+    @Test
     void nothingIsTakenBeforeTheSessionIsOpened() {
         assertEquals(Verdict.NOT_OPEN, judge(command(1, 2)));
         assertEquals(1, table.nextSequence(SESSION, 1));

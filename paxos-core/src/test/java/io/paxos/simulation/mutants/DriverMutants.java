@@ -99,7 +99,10 @@ final class DriverMutants {
                         .in(
                                 TABLE,
                                 "if (command.boot() < session.boot) {\n            return Verdict.CLOSED;\n        }\n        session.activeMillis = agreedMillis;",
-                                "if (command.boot() < session.boot) {\n            return Verdict.APPLY;\n        }\n        session.activeMillis = agreedMillis;"),
+                                "if (command.boot() < session.boot) {\n            return Verdict.APPLY;\n        }\n        session.activeMillis = agreedMillis;")
+                        .caughtBy(
+                                "io.paxos.session.SessionTableTest#aCommandOfAnEarlierBootIsRefused",
+                                "a command rarely stays in flight until its node has restarted"),
                 Mutant.of("digests-shared", "V7", "later slots modify a report that was already published")
                         .in(
                                 "apply/LogApplier",
