@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * <p>It has no thread. {@link #flush} calls the other nodes' receivers on the sender's thread. Frames are immutable, so
  * they pass without encoding. Frames beyond the link's capacity are dropped and counted.
  *
+ * <p>It reaches every running node of its cluster, so it needs neither addresses nor the list of members.
+ *
  * <p>The transport remembers the boot numbers of its peers. It refuses a peer that repeats or lowers its number,
  * because that peer runs on a copied or restored directory.
  */
@@ -197,6 +199,11 @@ public final class InProcessTransport implements Transport {
     @Override
     public int frameVersion(NodeId peer) {
         return FrameCodec.VERSION_MAX;
+    }
+
+    @Override
+    public Map<String, Long> counterValues() {
+        return new TreeMap<>(Map.of("frames.dropped", framesDropped(), "frames.received", framesReceived()));
     }
 
     /** Returns the number of frames that this node sent and that were not delivered. */

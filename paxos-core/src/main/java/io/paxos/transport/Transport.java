@@ -4,7 +4,9 @@ package io.paxos.transport;
 import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -58,6 +60,59 @@ public interface Transport extends AutoCloseable {
      * may contain the local node. A node calls this before {@link #start}, to report members without an address.
      */
     default Optional<Set<NodeId>> addressedNodes() {
+        return Optional.empty();
+    }
+
+    /**
+     * Replaces the list of members. The node calls this after {@link #start} as soon as it knows its cluster's members,
+     * and again when a member or an address changes. Any thread may call it. Must not block or throw.
+     *
+     * <p>The list can be out of date, because the node may have missed a change. A transport should therefore also
+     * exchange frames with a node that finds itself in its own list.
+     *
+     * @param peers one entry for each member and each recently removed node, including the local node
+     */
+    default void members(List<Peer> peers) {}
+
+    /**
+     * Declares that this node waits to be added to a running cluster. Until {@link #members} lists it, refusals by
+     * members are expected and need no warning. Called before {@link #start}.
+     */
+    default void joining() {}
+
+    /**
+     * Returns the address at which other members reach this node, in the form of {@link Peer#address}. Empty if the
+     * transport needs no addresses, does not know its own, or is not started.
+     */
+    default Optional<String> advertisedAddress() {
+        return Optional.empty();
+    }
+
+    /**
+     * Checks the form of an address before it enters the log. Must not block.
+     *
+     * @throws IllegalArgumentException if this transport cannot use the address
+     */
+    default void checkAddress(String address) {}
+
+    /**
+     * Returns totals for monitoring, by names such as {@code frames.sent}. Every call returns the same names, and no
+     * value decreases. Any thread may call this method.
+     */
+    default Map<String, Long> counterValues() {
+        return Map.of();
+    }
+
+    /** Returns whether this transport refuses every connection without TLS. */
+    default boolean requiresTls() {
+        return false;
+    }
+
+    /**
+     * Returns when this node's certificate, or a CA on which it depends, expires. Empty without TLS and before the
+     * start. Any thread may call this method.
+     */
+    default Optional<Instant> certificateExpiry() {
         return Optional.empty();
     }
 

@@ -337,7 +337,12 @@ public final class NettyTransport implements Transport {
                 : link.security().and(current.local().registry().security(peer));
     }
 
-    /** Returns when the certificate for new connections expires. Empty without TLS and before the start. */
+    @Override
+    public boolean requiresTls() {
+        return tlsMode() == TlsMode.REQUIRED;
+    }
+
+    @Override
     public Optional<Instant> certificateExpiry() {
         Running current = running;
         return Optional.ofNullable(current == null ? null : current.local().tls())
@@ -352,6 +357,29 @@ public final class NettyTransport implements Transport {
     /** Returns the current values of the counters. */
     public NettyTransportCounters counters() {
         return metrics.counters();
+    }
+
+    @Override
+    public Map<String, Long> counterValues() {
+        return metrics.byName();
+    }
+
+    @Override
+    public void checkAddress(String address) {
+        Address.parse("address", address);
+    }
+
+    @Override
+    public Optional<String> advertisedAddress() {
+        Running current = running;
+        if (current == null) {
+            return Optional.empty();
+        }
+        int port = ((InetSocketAddress) current.server().localAddress()).getPort();
+        return Optional.of(settings.advertisedAddress(
+                        current.local().greeting().self().node(), port))
+                .filter(address -> !address.isWildcard())
+                .map(Address::toString);
     }
 
     /** Returns the listening address with the actual port, or null before the start. */

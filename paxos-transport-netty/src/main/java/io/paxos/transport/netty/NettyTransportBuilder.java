@@ -27,6 +27,7 @@ public final class NettyTransportBuilder {
 
     private final Map<NodeId, Address> peers = new TreeMap<>();
     private @Nullable Address bind;
+    private @Nullable Address advertise;
     private int frameBytesMax = TransportLimits.DEFAULT.frameBytesMax();
     private int sendBufferBytes = TransportLimits.DEFAULT.sendBufferBytes();
     private long peerBudgetBytesMax = TransportLimits.DEFAULT.peerBudgetBytesMax();
@@ -53,6 +54,15 @@ public final class NettyTransportBuilder {
      */
     public NettyTransportBuilder bind(String host, int port) {
         bind = Address.checked("bind", host, port, 0);
+        return this;
+    }
+
+    /**
+     * Sets the address that this node announces to other members, so that they find it after a move. Default: the local
+     * node's entry in the peer list, or else the listening address.
+     */
+    public NettyTransportBuilder advertise(String host, int port) {
+        advertise = Address.advertised(host, port);
         return this;
     }
 
@@ -256,7 +266,7 @@ public final class NettyTransportBuilder {
                 reconnectMillisMax);
         boolean plainByDefault = tlsFiles == null && tlsMode == null;
         return new NettyTransport(new TransportSettings(
-                bind, peers, limits, allocator, sockets, eventLoopGroup, loadTls(), plainByDefault));
+                bind, advertise, peers, limits, allocator, sockets, eventLoopGroup, loadTls(), plainByDefault));
     }
 
     private @Nullable TlsSettings loadTls() {

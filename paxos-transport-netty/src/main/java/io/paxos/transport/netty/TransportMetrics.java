@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The live counters behind {@link NettyTransportCounters}. Thread-safe. */
@@ -28,5 +30,20 @@ final class TransportMetrics {
                 hellosRefused.sum(),
                 strangersClosed.sum(),
                 framesSkipped.sum());
+    }
+
+    Map<String, Long> byName() {
+        Map<String, Long> values = new TreeMap<>();
+        values.put("frames.sent", framesSent.sum());
+        values.put("bytes.sent", bytesSent.sum());
+        values.put("frames.received", framesReceived.sum());
+        values.put("bytes.received", bytesReceived.sum());
+        values.put("frames.dropped", framesDropped.sum());
+        values.put("connections.opened", connectionsOpened.sum());
+        values.put("connections.accepted", connectionsAccepted.sum());
+        values.put("hellos.refused", hellosRefused.sum());
+        values.put("strangers.closed", strangersClosed.sum());
+        values.put("frames.skipped", framesSkipped.sum());
+        return values;
     }
 }

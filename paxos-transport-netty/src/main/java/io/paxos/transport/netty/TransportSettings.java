@@ -7,6 +7,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The values of a {@link NettyTransportBuilder}.
  *
  * @param bind the listening address, or null to take it from the peers
+ * @param advertise the address that this node announces, or null for the default
  * @param peers the members' addresses, which may include this node's
  * @param eventLoopGroup the application's event loops, or null if the transport creates its own
  * @param tls null in mode {@link TlsMode#OFF}
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 record TransportSettings(
         @Nullable Address bind,
+        @Nullable Address advertise,
         Map<NodeId, Address> peers,
         TransportLimits limits,
         ByteBufAllocator allocator,
@@ -43,9 +46,18 @@ record TransportSettings(
         return address;
     }
 
+    /** Returns the address that a node announces once it listens on the given port. The host can be a wildcard. */
+    Address advertisedAddress(NodeId node, int boundPort) {
+        Address address = advertise != null ? advertise : peers.get(node);
+        return address != null
+                ? address
+                : new Address(Objects.requireNonNull(bind).host(), boundPort);
+    }
+
     @Override
     public String toString() {
-        return "bind " + (bind == null ? "as in the peer list" : bind) + ", peers " + peers + ", " + limits
+        return "bind " + (bind == null ? "as in the peer list" : bind)
+                + (advertise == null ? "" : ", advertise " + advertise) + ", peers " + peers + ", " + limits
                 + ", allocator "
                 + allocator.getClass().getSimpleName()
                 + (tls == null ? "" : ", " + tls)

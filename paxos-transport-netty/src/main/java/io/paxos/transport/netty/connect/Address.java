@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.connect;
 
+import io.netty.util.NetUtil;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,10 +13,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A host name or IP address, and a port. */
 public record Address(String host, int port) {
     private static final int PORT_MAX = 65_535;
+    private static final int TEXT_LENGTH_MAX = 255;
     private static final Pattern HOST_AND_PORT = Pattern.compile("(?:([\\w.-]+)|\\[([\\w:.%-]+)\\]):([0-9]{1,5})");
 
     /**
@@ -32,6 +35,53 @@ public record Address(String host, int port) {
                     field + " port: " + port + " is outside the allowed range " + portMin + ".." + PORT_MAX);
         }
         return new Address(host, port);
+    }
+
+    /** Checks the setting {@code advertise}: other machines must be able to parse the address and connect to it. */
+    public static Address advertised(String host, int port) {
+        return parse("advertise", checked("advertise", host, port, 1).toString());
+    }
+
+    /**
+     * Parses the address of another process, such as {@code host:7101} or {@code [::1]:7101}.
+     *
+     * @param field the setting that error messages name
+     * @throws IllegalArgumentException if the text is malformed, or its host is a wildcard
+     */
+    public static Address parse(String field, String text) {
+        Address address = parseOrNull(text);
+        if (address == null) {
+            throw new IllegalArgumentException(field + ": '" + FailureText.printable(text)
+                    + "' is not of the form host:port or [IPv6 address]:port, with a port in 1.." + PORT_MAX);
+        }
+        if (address.isWildcard()) {
+            throw new IllegalArgumentException(
+                    field + ": " + address + " is a wildcard; name a host that others reach");
+        }
+        return address;
+    }
+
+    /** Parses the format of {@link #toString}. Returns null if the text is malformed or longer than 255 characters. */
+    public static @Nullable Address parseOrNull(String text) {
+        Matcher parts = HOST_AND_PORT.matcher(text);
+        if (text.length() > TEXT_LENGTH_MAX || !parts.matches()) {
+            return null;
+        }
+        int port = Integer.parseInt(parts.group(3));
+        String host = parts.group(1) != null ? parts.group(1) : parts.group(2);
+        return port < 1 || port > PORT_MAX ? null : new Address(host, port);
+    }
+
+    /** Returns whether the host is {@code 0.0.0.0} or {@code ::}. */
+    public boolean isWildcard() {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+        return literal != null && literal.isAnyLocalAddress();
+    }
+
+    /** Returns whether the host is a loopback address or {@code localhost}. Does not look up names. */
+    public boolean isLoopback() {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+        return literal != null ? literal.isLoopbackAddress() : host.equalsIgnoreCase("localhost");
     }
 
     /**

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport;
+
+import io.paxos.model.Incarnation;
+import io.paxos.model.NodeId;
+import java.util.Objects;
+
+/**
+ * A current or former member, as the log describes it. See {@link Transport#members}.
+ *
+ * @param node the node's id
+ * @param incarnation the data directory that holds the node's vote, or {@link Incarnation#NONE} if it has no vote. A
+ *     transport prefers this directory if two processes run as the node. It also serves any other directory, because a
+ *     replacement must catch up before it gets the vote
+ * @param address the address in the log, such as {@code 10.0.0.4:7101}, or the empty string if the log has none
+ * @param removed whether a completed change removed the node. It may still connect and ask for data
+ */
+public record Peer(NodeId node, Incarnation incarnation, String address, boolean removed) {
+
+    public Peer {
+        Objects.requireNonNull(incarnation, "incarnation");
+        Objects.requireNonNull(address, "address");
+        if (node.isNone()) {
+            throw new IllegalArgumentException("peer: NodeId.NONE is not allowed");
+        }
+    }
+}
