@@ -68,7 +68,7 @@ final class NodeClientGateway implements ClientGateway {
             boolean allowedForClients =
                     switch (command.kind()) {
                         case COMMAND, SESSION_OPEN, SESSION_CLOSE -> true;
-                        case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL -> false;
+                        case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL, MEMBERSHIP_COMPLETE, NODE_ADDRESS -> false;
                     };
             if (!allowedForClients) {
                 throw new IllegalArgumentException("kind: a client cannot send " + command);

@@ -159,7 +159,7 @@ public final class LogApplier {
         switch (command.kind()) {
             case NO_OP, TICK -> {}
             case SESSION_OPEN, COMMAND, SESSION_CLOSE -> judge(position, command);
-            case MEMBERSHIP, FEATURE_LEVEL ->
+            case MEMBERSHIP, FEATURE_LEVEL, MEMBERSHIP_COMPLETE, NODE_ADDRESS ->
                 throw new IllegalStateException("position " + position + ": this version cannot apply " + command);
         }
     }

@@ -3,6 +3,7 @@ package io.paxos.message;
 
 import io.paxos.model.Command;
 import io.paxos.model.Founding;
+import io.paxos.model.Membership;
 import io.paxos.model.MembershipCodec;
 import io.paxos.model.Value;
 
@@ -41,6 +42,12 @@ final class FieldMeter implements FieldSink {
     @Override
     public FieldSink putFounding(Founding founding) {
         fieldBytes += MembershipCodec.encodedLength(founding);
+        return this;
+    }
+
+    @Override
+    public FieldSink putMembership(Membership membership) {
+        fieldBytes += MembershipCodec.encodedLength(membership);
         return this;
     }
 

@@ -6,6 +6,7 @@ import io.paxos.model.Command;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
@@ -27,6 +28,8 @@ interface FieldSink {
     FieldSink putLong(long value);
 
     FieldSink putFounding(Founding founding);
+
+    FieldSink putMembership(Membership membership);
 
     FieldSink putCommand(Command command);
 

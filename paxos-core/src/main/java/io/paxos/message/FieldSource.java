@@ -9,6 +9,7 @@ import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.MembershipCodec;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
@@ -85,6 +86,10 @@ final class FieldSource {
 
     Founding getFounding() {
         return MembershipCodec.decodeFounding(fields);
+    }
+
+    Membership getMembership() {
+        return MembershipCodec.decode(fields);
     }
 
     NodeId getNode() {

@@ -4,6 +4,7 @@ package io.paxos.message;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Founding;
+import io.paxos.model.Membership;
 import io.paxos.model.MembershipCodec;
 import io.paxos.model.Value;
 import java.nio.ByteBuffer;
@@ -42,6 +43,12 @@ final class FieldWriter implements FieldSink {
     @Override
     public FieldSink putFounding(Founding founding) {
         MembershipCodec.encode(founding, out);
+        return this;
+    }
+
+    @Override
+    public FieldSink putMembership(Membership membership) {
+        MembershipCodec.encode(membership, out);
         return this;
     }
 

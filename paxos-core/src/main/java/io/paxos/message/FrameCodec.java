@@ -47,7 +47,10 @@ public final class FrameCodec {
     public static final int VERSION = 1;
 
     /** The highest frame version that this class reads and writes. */
-    public static final int VERSION_MAX = 2;
+    public static final int VERSION_MAX = 3;
+
+    /** The lowest frame version of a node that supports membership changes. */
+    public static final int MEMBERSHIP_VERSION = 3;
 
     /** Size of the header. This is the minimum frame size and the input that {@link #lengthOf} needs. */
     public static final int HEADER_BYTES = 64;

@@ -6,6 +6,7 @@ import io.paxos.model.Command;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
@@ -427,8 +428,8 @@ public sealed interface Message {
     }
 
     /**
-     * A learner reports the prefix that it holds durably. The report counts in no quorum. Voters use it for flow
-     * control, for monitoring, and to find a source for catch-up.
+     * Reports the sender's prefix, and counts in no quorum. A learner sends it to the voters, for flow control and
+     * monitoring. Any node sends it to a node that has missed a membership change, which then catches up.
      *
      * @param knownChosen the sender's known-chosen prefix
      */
@@ -534,6 +535,78 @@ public sealed interface Message {
             Slots.requirePrefix(knownChosen);
         }
     }
+
+    // ---- membership changes: frame version 3 -----------------------------------------------------------------
+
+    /**
+     * Answers the {@link FollowRequest} of a member's empty directory, in a cluster whose members have changed. The
+     * receiver adopts the founding, whatever members it is configured with.
+     */
+    record Admission(Founding founding) implements Message {}
+
+    /**
+     * Asks for a {@link DurableProgress}.
+     *
+     * @param knownChosen the sender's known-chosen prefix
+     */
+    record ProgressRequest(long knownChosen) implements Message {
+        public ProgressRequest {
+            Slots.requirePrefix(knownChosen);
+        }
+    }
+
+    /**
+     * Reports what the sender has forced to disk.
+     *
+     * @param knownChosen the durable known-chosen prefix, up to the first value that the disk has lost
+     * @param featureLevel the stored feature level
+     * @param promised the sender's promise
+     * @param snapshotBytesReceived the received part of the snapshot that the sender is fetching
+     * @param snapshotBytes the size of that snapshot, or 0 if there is none
+     */
+    record DurableProgress(
+            long knownChosen, int featureLevel, Ballot promised, long snapshotBytesReceived, long snapshotBytes)
+            implements Message {
+        public DurableProgress {
+            Slots.requirePrefix(knownChosen);
+            if (featureLevel < 0 || snapshotBytesReceived < 0 || snapshotBytes < 0) {
+                throw new IllegalArgumentException("durable progress: feature level " + featureLevel
+                        + " or snapshot bytes " + snapshotBytesReceived + " of " + snapshotBytes + " is out of range");
+            }
+        }
+    }
+
+    /**
+     * Asks the leader for a membership change, directly or through one relay. The origin repeats the request until its
+     * own log shows the outcome.
+     *
+     * @param relays how many members may still forward it; 1 or 0
+     * @param origin the requesting node, which receives the answer
+     * @param nonce identifies the request
+     * @param force whether to skip the checks that the new voters are reachable and caught up
+     * @param next the requested membership
+     */
+    record ChangeRequest(int relays, NodeId origin, long nonce, boolean force, Membership next) implements Message {
+        public ChangeRequest {
+            if (relays < 0 || relays > 1) {
+                throw new IllegalArgumentException(
+                        "change request relays: " + relays + " is outside the allowed range 0..1");
+            }
+        }
+    }
+
+    /**
+     * Explains why a {@link ChangeRequest} has to wait. The answer is never final.
+     *
+     * @param origin the requesting node, to which a relay forwards the answer
+     * @param nonce the nonce of the request
+     * @param reason the obstacle
+     * @param version the version of the sender's latest membership
+     * @param node a node that causes the wait, or {@link NodeId#NONE}
+     * @param lag the number of slots that this node lacks, or 0 if it does not answer
+     */
+    record ChangeAnswer(NodeId origin, long nonce, ChangeObstacle reason, long version, NodeId node, long lag)
+            implements Message {}
 
     // ---- validation ----------------------------------------------------------------------------------------
 

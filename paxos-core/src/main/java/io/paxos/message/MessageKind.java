@@ -269,7 +269,57 @@ enum MessageKind {
             112,
             Message.Remembered.class,
             (m, out) -> out.putBallot(m.promised()).putLong(m.slot()).putBallot(m.voted()),
-            in -> new Message.Remembered(in.getBallot(), in.getLong(), in.getBallot()));
+            in -> new Message.Remembered(in.getBallot(), in.getLong(), in.getBallot())),
+    ADMISSION(
+            120,
+            FrameCodec.MEMBERSHIP_VERSION,
+            Message.Admission.class,
+            (m, out) -> out.putFounding(m.founding()),
+            in -> new Message.Admission(in.getFounding())),
+    PROGRESS_REQUEST(
+            121,
+            FrameCodec.MEMBERSHIP_VERSION,
+            Message.ProgressRequest.class,
+            (m, out) -> out.putLong(m.knownChosen()),
+            in -> new Message.ProgressRequest(in.getLong())),
+    DURABLE_PROGRESS(
+            122,
+            FrameCodec.MEMBERSHIP_VERSION,
+            Message.DurableProgress.class,
+            (m, out) -> out.putLong(m.knownChosen())
+                    .putInt(m.featureLevel())
+                    .putBallot(m.promised())
+                    .putLong(m.snapshotBytesReceived())
+                    .putLong(m.snapshotBytes()),
+            in -> new Message.DurableProgress(in.getLong(), in.getInt(), in.getBallot(), in.getLong(), in.getLong())),
+    CHANGE_REQUEST(
+            123,
+            FrameCodec.MEMBERSHIP_VERSION,
+            Message.ChangeRequest.class,
+            (m, out) -> out.putByte(m.relays())
+                    .putNode(m.origin())
+                    .putLong(m.nonce())
+                    .putBoolean(m.force())
+                    .putMembership(m.next()),
+            in -> new Message.ChangeRequest(
+                    in.getByte(), in.getNode(), in.getLong(), in.getBoolean(), in.getMembership())),
+    CHANGE_ANSWER(
+            124,
+            FrameCodec.MEMBERSHIP_VERSION,
+            Message.ChangeAnswer.class,
+            (m, out) -> out.putNode(m.origin())
+                    .putLong(m.nonce())
+                    .putByte(m.reason().code())
+                    .putLong(m.version())
+                    .putNode(m.node())
+                    .putLong(m.lag()),
+            in -> new Message.ChangeAnswer(
+                    in.getNode(),
+                    in.getLong(),
+                    ChangeObstacle.ofCode(in.getByte()),
+                    in.getLong(),
+                    in.getNode(),
+                    in.getLong()));
 
     private static final MessageKind[] ALL = values();
 

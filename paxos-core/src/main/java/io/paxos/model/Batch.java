@@ -16,7 +16,7 @@ import java.util.List;
  *
  * @param group the log that this batch belongs to; nodes use only group 0
  * @param agreedTimeMillis the leader's timestamp; agreed time is the maximum over all batches up to this one
- * @param featureLevel the feature level that the commands require; nodes use only level 0
+ * @param featureLevel the feature level that the commands require; 1 for {@link MembershipCommands}, otherwise 0
  * @param commands at least one, at most {@link #COMMANDS_MAX}
  */
 public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Command> commands) {
@@ -31,6 +31,7 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
     public static final int COMMANDS_MAX = 65_536;
 
     private static final int TIME_OFFSET = 2 + 4;
+    private static final int FEATURE_LEVEL_OFFSET = TIME_OFFSET + 8;
 
     public Batch {
         commands = List.copyOf(commands);
@@ -145,9 +146,21 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
      * @throws CorruptValueException if the value is too short to be a batch
      */
     public static long agreedTimeMillisOf(Value value) {
+        requireHeader(value);
+        return value.buffer().getLong(TIME_OFFSET);
+    }
+
+    /** Returns the feature level of an encoded batch without decoding it. */
+    static int featureLevelOf(Value value) {
+        requireHeader(value);
+        byte[] bytes = value.bytes();
+        return Byte.toUnsignedInt(bytes[FEATURE_LEVEL_OFFSET]) << 8
+                | Byte.toUnsignedInt(bytes[FEATURE_LEVEL_OFFSET + 1]);
+    }
+
+    private static void requireHeader(Value value) {
         if (value.length() < HEADER_BYTES) {
             throw new CorruptValueException("batch: " + value.length() + " bytes is shorter than its header");
         }
-        return value.buffer().getLong(TIME_OFFSET);
     }
 }

@@ -20,7 +20,7 @@ public final class Command {
         COMMAND(1),
         /** Fills a gap in the log, or shows that a new leader can get values chosen. */
         NO_OP(2),
-        /** Reserved for membership changes. This version cannot apply it. */
+        /** Changes the membership. See {@link MembershipCommands}. */
         MEMBERSHIP(3),
         /** Opens a session. Commands from earlier boots of its owner can no longer take effect. */
         SESSION_OPEN(4),
@@ -28,8 +28,12 @@ public final class Command {
         SESSION_CLOSE(5),
         /** Adds a timestamp to the log of an idle cluster, so that sessions can expire. */
         TICK(6),
-        /** Reserved for raising the feature level. This version cannot apply it. */
-        FEATURE_LEVEL(7);
+        /** Raises the feature level, which excludes older releases from the cluster. */
+        FEATURE_LEVEL(7),
+        /** Records that the new voters hold the whole log, so that the previous voters may be deleted. */
+        MEMBERSHIP_COMPLETE(8),
+        /** Records the addresses of a node. */
+        NODE_ADDRESS(9);
 
         private static final Kind[] ALL = values();
 

@@ -65,4 +65,10 @@ public sealed interface DurableRecord {
 
     /** All voters have adopted the founding, so this member may take part in the protocol. */
     record FoundingActivated(FoundingId id) implements DurableRecord {}
+
+    /**
+     * The membership history has changed. This record precedes every {@link KnownChosen} and {@link Trimmed} record that
+     * covers the change, and the first promise of a new voter. It must be durable before any later record is.
+     */
+    record MembershipUpdated(MembershipHistory history) implements DurableRecord {}
 }

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param chosen the values recorded as chosen above {@code knownChosen}, in slot order
  * @param unknown damaged slots above the floor, in order. A slot up to {@code knownChosen} has lost its chosen value. A
  *     higher slot may have lost a vote, and is absent from {@code votes}
- * @param voteless whether the directory replaces a lost one and was formatted to follow without a vote
+ * @param voteless whether the directory was formatted to join a running cluster, and has never had a vote
+ * @param history the stored membership history, or null if the founding membership has never changed. After a crash it
+ *     may cover slots above {@code knownChosen}
  */
 public record DurableState(
         MemberId self,
@@ -37,7 +39,8 @@ public record DurableState(
         List<Proposal> votes,
         List<Proposal> chosen,
         List<SlotRange> unknown,
-        boolean voteless) {
+        boolean voteless,
+        @Nullable MembershipHistory history) {
 
     public DurableState {
         if (self.isNone() || boot < 1) {
@@ -53,6 +56,38 @@ public record DurableState(
             throw new IllegalArgumentException(
                     "durable state: voteless, but with promise " + promised + " and votes " + votes);
         }
+    }
+
+    /** Creates a state without a stored membership history. */
+    public DurableState(
+            MemberId self,
+            long boot,
+            @Nullable Founding founding,
+            boolean activated,
+            Ballot promised,
+            long attempt,
+            long floor,
+            long knownChosen,
+            long lastChosenTimeMillis,
+            List<Proposal> votes,
+            List<Proposal> chosen,
+            List<SlotRange> unknown,
+            boolean voteless) {
+        this(
+                self,
+                boot,
+                founding,
+                activated,
+                promised,
+                attempt,
+                floor,
+                knownChosen,
+                lastChosenTimeMillis,
+                votes,
+                chosen,
+                unknown,
+                voteless,
+                null);
     }
 
     /** Creates a state with {@code voteless} set to false. */

@@ -9,7 +9,7 @@ import java.util.List;
  * The voters, learners and quorum system of a cluster.
  *
  * <p>The name {@code alpha} (α) comes from Lamport, Malkhi and Zhou, Reconfiguring a State Machine (2010). There, a
- * membership change takes effect α slots after its own slot. This library uses the initial membership for all slots.
+ * membership change takes effect α slots after its own slot. See {@link MembershipHistory}.
  *
  * @param version the version of the membership, from 1
  * @param voters 1 to {@link #VOTERS_MAX} members with distinct nodes; stored in ascending order
@@ -101,5 +101,24 @@ public record Membership(long version, List<MemberId> voters, List<NodeId> learn
 
     public boolean isPhase2Quorum(VoterSet set) {
         return quorums.isPhase2Quorum(set, voters.size());
+    }
+
+    /** Whether both memberships have the same voters and the same quorum system. */
+    public boolean votesLike(Membership other) {
+        return voters.equals(other.voters) && quorums.equals(other.quorums);
+    }
+
+    /** Whether this membership can replace the other one: it has the next version and the same α. */
+    public boolean succeeds(Membership other) {
+        return version == other.version + 1 && alpha == other.alpha;
+    }
+
+    /** Returns the set of those members that are voters. */
+    public VoterSet votersAmong(Iterable<MemberId> members) {
+        VoterSet set = VoterSet.EMPTY;
+        for (MemberId member : members) {
+            set = add(set, member);
+        }
+        return set;
     }
 }

@@ -4,6 +4,8 @@ package io.paxos.protocol;
 import io.paxos.message.Message;
 import io.paxos.model.Command;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.SlotRange;
 import io.paxos.model.Slots;
@@ -66,10 +68,17 @@ public sealed interface Event {
      *
      * @param slot the last slot that the snapshot covers
      * @param agreedTimeMillis agreed time at that slot
+     * @param history the membership history at that slot, or null if the founding membership had never changed
      */
-    record SnapshotInstalled(long slot, long agreedTimeMillis) implements Event {
+    record SnapshotInstalled(
+            long slot, long agreedTimeMillis, @Nullable MembershipHistory history) implements Event {
         public SnapshotInstalled {
             Slots.requireSlot(slot);
+        }
+
+        /** Creates the event for a snapshot without a membership history. */
+        public SnapshotInstalled(long slot, long agreedTimeMillis) {
+            this(slot, agreedTimeMillis, null);
         }
     }
 
@@ -125,4 +134,14 @@ public sealed interface Event {
      * @param target the new leader, or null for the most up-to-date member
      */
     record TransferRequested(@Nullable NodeId target) implements Event {}
+
+    /**
+     * Requests a membership change. No replica stores the request, so the driver repeats it until the log shows the
+     * outcome. {@link Notice.ChangeDeferred} reports why it has to wait.
+     *
+     * @param nonce identifies the request
+     * @param next the requested membership
+     * @param force whether to skip the checks that the new voters are reachable and caught up
+     */
+    record ChangeRequested(long nonce, Membership next, boolean force) implements Event {}
 }

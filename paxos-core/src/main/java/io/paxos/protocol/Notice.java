@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.protocol;
 
+import io.paxos.message.Message.ChangeAnswer;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
@@ -103,7 +105,7 @@ public sealed interface Notice {
     record FoundingActivated(FoundingId id) implements Notice {}
 
     /**
-     * This replica replaces a voter whose directory was lost. It has joined the cluster, but will never vote.
+     * This replica has joined a running cluster with an empty directory. Only a membership change gives it a vote.
      *
      * @param id the founding
      */
@@ -146,4 +148,10 @@ public sealed interface Notice {
             this(by, founding, null);
         }
     }
+
+    /** The known-chosen prefix or an installed snapshot has changed the membership history. */
+    record MembershipChanged(MembershipHistory history) implements Notice {}
+
+    /** A requested membership change has to wait. It may still take effect. */
+    record ChangeDeferred(ChangeAnswer answer) implements Notice {}
 }

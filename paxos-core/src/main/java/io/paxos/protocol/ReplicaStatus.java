@@ -59,12 +59,13 @@ public record ReplicaStatus(
      * LEADING                yes    accepts    FOLLOWER on a higher ballot or a lost quorum; HANDING_OVER when a
      *                                          transfer starts; PREPARING on a higher promise that has no leader
      * HANDING_OVER           yes    refuses    FOLLOWER on takeover or timeout; the previous role without a successor
-     * FOLLOWER_WITHOUT_VOTE  no     forwards   none
-     * LEARNER                no     forwards   none
+     * FOLLOWER_WITHOUT_VOTE  no     forwards   FOLLOWER, LEARNER or REMOVED, by a membership change
+     * LEARNER                no     forwards   FOLLOWER or REMOVED, by a membership change
+     * REMOVED                no     refuses    LEARNER if its node is added again
      * </pre>
      *
      * <p>{@code RECOVERING} also has the transitions of {@code LEADING}. A role that forwards commands refuses them
-     * while it knows no leader. A replica with a full disk does not vote in any role.
+     * while it knows no leader. A replica with a full disk does not vote in any role. A voter becomes {@code LEARNER} or {@code REMOVED} when the change that takes its vote is complete.
      */
     public enum Role {
         /** Waits for the founding to be activated. Neither promises nor votes. */
@@ -81,10 +82,12 @@ public record ReplicaStatus(
         LEADING,
         /** Still leads, takes no commands, and waits for its successor. */
         HANDING_OVER,
-        /** Applies chosen values but never votes, because its directory replaces a lost one. */
+        /** Applies chosen values without a vote, because its directory is new to the cluster. */
         FOLLOWER_WITHOUT_VOTE,
         /** Applies chosen values but never votes, because the membership lists it as a learner. */
-        LEARNER
+        LEARNER,
+        /** Is not a member, because a completed change has removed it. Still serves chosen values. */
+        REMOVED
     }
 
     public ReplicaStatus {

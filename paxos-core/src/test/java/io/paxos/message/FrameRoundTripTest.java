@@ -54,7 +54,7 @@ class FrameRoundTripTest {
                 .as(Frame::new);
     }
 
-    /** A new kind does not compile until somebody says what its messages look like. */
+    /** The switch is exhaustive, so every new kind needs a generator. */
     private Arbitrary<? extends Message> messages(MessageKind kind) {
         return switch (kind) {
             case FOUNDING_GREETING ->
@@ -151,6 +151,33 @@ class FrameRoundTripTest {
             case REMEMBERED ->
                 Combinators.combine(ballotsOrNone(), prefixes(), ballotsOrNone())
                         .as(Message.Remembered::new);
+            case ADMISSION -> foundings().map(Message.Admission::new);
+            case PROGRESS_REQUEST -> prefixes().map(Message.ProgressRequest::new);
+            case DURABLE_PROGRESS ->
+                Combinators.combine(
+                                prefixes(),
+                                Arbitraries.integers().greaterOrEqual(0),
+                                ballotsOrNone(),
+                                prefixes(),
+                                prefixes())
+                        .as(Message.DurableProgress::new);
+            case CHANGE_REQUEST ->
+                Combinators.combine(
+                                Arbitraries.integers().between(0, 1),
+                                members().map(MemberId::node),
+                                nonces(),
+                                flags(),
+                                foundings().map(Founding::membership))
+                        .as(Message.ChangeRequest::new);
+            case CHANGE_ANSWER ->
+                Combinators.combine(
+                                members().map(MemberId::node),
+                                nonces(),
+                                Arbitraries.of(ChangeObstacle.values()),
+                                slots(),
+                                members().map(MemberId::node),
+                                prefixes())
+                        .as(Message.ChangeAnswer::new);
         };
     }
 

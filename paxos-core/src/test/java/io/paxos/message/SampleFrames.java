@@ -114,7 +114,13 @@ final class SampleFrames {
                         OptionalLong.of(0x99aabbccddeeff00L),
                         OptionalLong.empty(),
                         true),
-                new Message.Remembered(HIGH, 44, LOW));
+                new Message.Remembered(HIGH, 44, LOW),
+                new Message.Admission(new Founding(FOUNDING, MEMBERSHIP)),
+                new Message.ProgressRequest(47),
+                new Message.DurableProgress(46, 1, HIGH, 1_000, 1_234),
+                new Message.ChangeRequest(1, N3.node(), 0x7070707070707070L, true, MEMBERSHIP),
+                new Message.ChangeAnswer(
+                        N3.node(), 0x7070707070707070L, ChangeObstacle.NOT_CAUGHT_UP, 4, N2.node(), 12_345));
     }
 
     static Frame frame(Message message) {

@@ -84,6 +84,9 @@ class WireFormatPageTest {
                             .mapToInt(command -> 45 + ((Command) command).payload().length)
                             .sum();
         }
+        if (type.equals("membership")) {
+            return MembershipCodec.encodedLength(SampleFrames.MEMBERSHIP);
+        }
         if (type.equals("founding")) {
             return 16 + MembershipCodec.encodedLength(SampleFrames.MEMBERSHIP);
         }

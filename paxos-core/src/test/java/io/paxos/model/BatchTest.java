@@ -119,7 +119,7 @@ class BatchTest {
     @Test
     void kindsOfCommandsKeepTheirCodes() {
         assertEquals(
-                List.of(1, 2, 3, 4, 5, 6, 7),
+                List.of(1, 2, 3, 4, 5, 6, 7, 8, 9),
                 Arrays.stream(Command.Kind.values())
                         .map(kind -> (int) kind.code())
                         .toList());

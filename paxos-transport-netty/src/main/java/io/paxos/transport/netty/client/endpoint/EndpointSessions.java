@@ -152,7 +152,7 @@ final class EndpointSessions {
         return switch (command.kind()) {
             case COMMAND, SESSION_OPEN, SESSION_CLOSE ->
                 command.payload().length <= endpoint.gateway().commandBytesMax();
-            case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL -> false;
+            case NO_OP, MEMBERSHIP, TICK, FEATURE_LEVEL, MEMBERSHIP_COMPLETE, NODE_ADDRESS -> false;
         };
     }
 
