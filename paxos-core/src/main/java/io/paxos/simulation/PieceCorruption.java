@@ -40,7 +40,10 @@ final class PieceCorruption {
         byte[] bytes = piece.piece().bytes().clone();
         int kind = random.nextInt(3);
         if (kind == 0 && before != null && !before.id().equals(piece.id())) {
-            bytes = before.piece().bytes().clone();
+            // A piece cannot reach beyond the end of its snapshot.
+            long bytesLeft = piece.id().bytes() - piece.offset();
+            bytes = Arrays.copyOf(
+                    before.piece().bytes(), (int) Math.min(before.piece().length(), bytesLeft));
         } else if (kind == 1 && bytes.length > 1) {
             bytes = Arrays.copyOf(bytes, random.nextInt(1, bytes.length));
         } else {

@@ -25,7 +25,8 @@ final class SimulatedReads<I, O> {
     private static final int FIRST_READER = 1_000;
     private static final long PAUSE_MICROS_MAX = 120_000;
     private static final int TRIES = 64;
-    private static final List<ReadTask.Kind> KINDS = List.of(ReadTask.Kind.values());
+    private static final List<ReadTask.Kind> KINDS =
+            List.of(ReadTask.Kind.LINEARIZABLE, ReadTask.Kind.LEASED, ReadTask.Kind.AT_LEAST, ReadTask.Kind.LOCAL);
 
     private final SimulatedCluster cluster;
     private final VirtualTimeScheduler scheduler;
