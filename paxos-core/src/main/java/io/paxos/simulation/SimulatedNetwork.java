@@ -20,8 +20,33 @@ final class SimulatedNetwork {
     private static final int REMEMBERED_FRAMES = 64;
     private static final int FRAME_BUFFER_BYTES = 64 << 10;
 
-    /** A sent frame with its route and size. */
-    private record Packet(long id, SimulatedNode from, SimulatedNode to, Frame frame, int bytes) {}
+    /** The content of a packet. A duplicated or replayed packet calls it more than once. */
+    interface Payload {
+        void onArrival();
+
+        default void onLoss(Loss loss) {}
+    }
+
+    private record Packet(SimulatedNode from, SimulatedNode to, int bytes, Payload payload) {}
+
+    /** A frame of the replicated log. Its delivery or loss becomes a trace event. */
+    private record TracedFrame(EventRecorder recorder, long id, NodeId from, SimulatedNode to, Frame frame, int bytes)
+            implements Payload {
+        @Override
+        public void onArrival() {
+            Loss loss = to.receive(frame, bytes);
+            if (loss == null) {
+                recorder.delivered(id, from, to.id(), frame.message());
+            } else {
+                onLoss(loss);
+            }
+        }
+
+        @Override
+        public void onLoss(Loss loss) {
+            recorder.dropped(id, from, to.id(), frame.message(), loss);
+        }
+    }
 
     private final VirtualTimeScheduler scheduler;
     private final EventRecorder recorder;
@@ -36,6 +61,7 @@ final class SimulatedNetwork {
     private final @Nullable Packet[] replayCandidates = new @Nullable Packet[REMEMBERED_FRAMES];
     private ByteBuffer buffer = ByteBuffer.allocate(FRAME_BUFFER_BYTES);
     private long frames;
+    private @Nullable Regions regions;
 
     /** @param encodes whether frames pass through the codec */
     SimulatedNetwork(
@@ -54,6 +80,11 @@ final class SimulatedNetwork {
         this.cuts = new int[nodes.size()][nodes.size()];
         this.busyUntilMicros = new long[nodes.size()][nodes.size()];
         this.lastArrivalMicros = new long[nodes.size()][nodes.size()];
+    }
+
+    /** Adds the delays between regions to all later packets. */
+    void place(Regions placement) {
+        regions = placement;
     }
 
     // ---- cuts -----------------------------------------------------------------------------------------------
@@ -83,13 +114,18 @@ final class SimulatedNetwork {
         }
         long id = ++frames;
         recorder.sent(id, from.id(), address, carried.message(), bytes);
-        Packet packet = new Packet(id, from, to, carried, bytes);
+        carry(from, to, bytes, new TracedFrame(recorder, id, from.id(), to, carried, bytes));
+    }
+
+    /** Sends any payload, subject to the current cuts and conditions. */
+    void carry(SimulatedNode from, SimulatedNode to, int bytes, Payload payload) {
+        Packet packet = new Packet(from, to, bytes, payload);
         if (cuts[from.index()][to.index()] > 0) {
-            drop(packet, Loss.CUT);
+            packet.payload.onLoss(Loss.CUT);
             return;
         }
         if (conditions.lossPerMille > 0 && random.nextInt(1000) < conditions.lossPerMille) {
-            drop(packet, Loss.LOST);
+            packet.payload.onLoss(Loss.LOST);
             return;
         }
         if (conditions.replayPerMille > 0) {
@@ -136,13 +172,16 @@ final class SimulatedNetwork {
         if (conditions.bytesPerMilli > 0) {
             long queueMicros = Math.max(0, busyUntilMicros[from][to] - leavesMicros);
             if (queueMicros * conditions.bytesPerMilli / 1_000 > conditions.linkQueueBytesMax) {
-                drop(packet, Loss.LINK_FULL);
+                packet.payload.onLoss(Loss.LINK_FULL);
                 return;
             }
             leavesMicros += queueMicros + 1_000L * packet.bytes / conditions.bytesPerMilli;
             busyUntilMicros[from][to] = leavesMicros;
         }
         long arrivalMicros = leavesMicros + conditions.delayMicros(random);
+        if (regions != null) {
+            arrivalMicros += regions.oneWayMicros(packet.from.id(), packet.to.id());
+        }
         if (!conditions.reorders) {
             arrivalMicros = Math.max(arrivalMicros, lastArrivalMicros[from][to]);
             lastArrivalMicros[from][to] = arrivalMicros;
@@ -151,17 +190,6 @@ final class SimulatedNetwork {
     }
 
     private void deliverAt(long atMicros, Packet packet) {
-        scheduler.at(atMicros, () -> {
-            Loss loss = packet.to.receive(packet.frame, packet.bytes);
-            if (loss == null) {
-                recorder.delivered(packet.id, packet.from.id(), packet.to.id(), packet.frame.message());
-            } else {
-                drop(packet, loss);
-            }
-        });
-    }
-
-    private void drop(Packet packet, Loss loss) {
-        recorder.dropped(packet.id, packet.from.id(), packet.to.id(), packet.frame.message(), loss);
+        scheduler.at(atMicros, packet.payload::onArrival);
     }
 }
