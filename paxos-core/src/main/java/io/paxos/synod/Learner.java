@@ -42,8 +42,12 @@ public record Learner(
         if (!group.isPhase2Quorum(voters)) {
             return new Step<>(new Learner(group, accepted.ballot(), voters, null), Effects.NONE);
         }
-        Step<Learner> learnt = learn(accepted.value());
-        return new Step<>(learnt.next(), Effects.now(toOthers(self, new Chosen(accepted.ballot(), accepted.value()))));
+        return announce(self, new Chosen(accepted.ballot(), accepted.value()));
+    }
+
+    /** Learns a value that has a quorum of votes, and notifies the other members. */
+    Step<Learner> announce(MemberId self, Chosen notice) {
+        return new Step<>(learn(notice.value()).next(), Effects.now(toOthers(self, notice)));
     }
 
     Step<Learner> onChosen(Chosen notice) {

@@ -100,11 +100,11 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
         return new Step<>(this, Effects.NONE);
     }
 
-    private Step<Member> withAcceptor(Step<Acceptor> step) {
+    Step<Member> withAcceptor(Step<Acceptor> step) {
         return new Step<>(new Member(self, step.next(), proposer, learner), step.effects());
     }
 
-    private Step<Member> withLearner(Step<Learner> step) {
+    Step<Member> withLearner(Step<Learner> step) {
         return new Step<>(new Member(self, acceptor, proposer, step.next()), step.effects());
     }
 

@@ -15,6 +15,7 @@
  * <p>Read in this order: {@link io.paxos.synod.SynodMessage}, {@link io.paxos.synod.Acceptor},
  * {@link io.paxos.synod.Proposer}, {@link io.paxos.synod.Learner}, {@link io.paxos.synod.Member}. The model checker in
  * {@code simulation.explore} explores all interleavings of small configurations.
+ * {@link io.paxos.synod.FastMember} adds Fast Paxos to these roles.
  *
  * <p>What must never happen here: using a clock, thread, file, socket, logger, global randomness or hash order. This
  * package is an introduction to the protocol, so it must also stay easy to read.
