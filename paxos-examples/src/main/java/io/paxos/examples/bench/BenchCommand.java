@@ -68,9 +68,9 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        BenchOptions options = checkedOptions();
         // Hides the expected warnings about killed leaders. It must be set before the first logger exists.
         System.setProperty("paxos.log.level", "ERROR");
-        BenchOptions options = checkedOptions();
         Progress progress = new Progress(spec.commandLine().getErr(), Progress.errorStreamIsTerminal());
         Path data = options.data() == null ? Path.of(System.getProperty("java.io.tmpdir")) : options.data();
         Leftovers leftovers = new Leftovers(data);

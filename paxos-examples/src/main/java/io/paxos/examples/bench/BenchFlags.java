@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.kv.ProtocolOptions;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -8,6 +9,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Parses and validates the flags of {@code bench}. */
@@ -151,10 +153,18 @@ final class BenchFlags {
             description = "Write the results to PREFIX.tsv and PREFIX.html (default: paxos-bench-DATE-TIME).")
     private @Nullable Path out;
 
+    @Mixin
+    private ProtocolOptions protocol = new ProtocolOptions();
+
     BenchOptions check() throws BadFlagException {
         require("--nodes", nodes, 1, NODES_MAX);
         require("--seconds", seconds, 1, 3_600);
         require("--warm-up", warmUp, 0, 600);
+        try {
+            protocol.validate(nodes);
+        } catch (IllegalArgumentException invalid) {
+            throw new BadFlagException(String.valueOf(invalid.getMessage()));
+        }
         rejectConflictingFlags();
         boolean singleLoad = kills != null || soak != null;
         List<Integer> concurrencies = outstanding != null
@@ -180,6 +190,7 @@ final class BenchFlags {
         }
         return new BenchOptions(
                 nodes,
+                protocol,
                 concurrencies,
                 bytes,
                 seconds,
@@ -215,6 +226,10 @@ final class BenchFlags {
         if (kills != null && nodes < KILL_NODES_MIN) {
             throw new BadFlagException("--kills: with --nodes " + nodes + " no quorum survives a kill; at least "
                     + KILL_NODES_MIN + " are needed");
+        }
+        if (kills != null && !protocol.survivesOneFailure(nodes)) {
+            throw new BadFlagException(
+                    "--kills: no quorum survives a kill; both sizes of --quorums must be below " + nodes);
         }
     }
 

@@ -5,6 +5,7 @@ import io.paxos.NodeListener;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.examples.kv.ClusterOption;
+import io.paxos.examples.kv.ProtocolOptions;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -79,6 +81,9 @@ final class BenchNode implements Callable<Integer> {
     @Option(names = "--tls", arity = "3", description = "Certificate, private key and CA file for member TLS.")
     private @Nullable List<Path> tls;
 
+    @Mixin
+    private ProtocolOptions protocol = new ProtocolOptions();
+
     private final DigestMachine machine = new DigestMachine();
     private final PrintStream out = System.out;
 
@@ -122,7 +127,7 @@ final class BenchNode implements Callable<Integer> {
     }
 
     private PaxosNode start(NodeId self, ClusterOption members, NettyTransport transport) {
-        return PaxosNode.builder()
+        return protocol.applyTo(PaxosNode.builder(), members.voters().size())
                 .cluster(CLUSTER)
                 .node(self)
                 .voters(members.voters())

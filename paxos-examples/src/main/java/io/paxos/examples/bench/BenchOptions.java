@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.kv.ProtocolOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The validated options of a benchmark.
  *
  * @param nodes the cluster size
+ * @param protocol the quorums and the timing of the nodes
  * @param outstanding operations in flight, one load per value
  * @param sizes command sizes in bytes, one load per value
  * @param seconds the measured time per load
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 record BenchOptions(
         int nodes,
+        ProtocolOptions protocol,
         List<Integer> outstanding,
         List<Integer> sizes,
         int seconds,
@@ -59,6 +62,9 @@ record BenchOptions(
         List<String> facts = new ArrayList<>();
         facts.add(nodes + (nodes == 1 ? " node" : " nodes") + " as processes on one machine, every command forced on a"
                 + " quorum before it is answered");
+        if (!protocol.arguments().isEmpty()) {
+            facts.add("protocol options: " + String.join(" ", protocol.arguments()));
+        }
         facts.add("load made by " + place.description());
         facts.add("snapshots " + (snapshotEvery == 0 ? "off" : "every " + snapshotEvery + " bytes of log"));
         if (memberTls.contains(true)) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.bench;
 
+import io.paxos.examples.kv.ProtocolOptions;
 import io.paxos.examples.kv.ThisProgram;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -32,6 +33,7 @@ final class Cluster implements AutoCloseable {
      */
     record Settings(
             int nodes,
+            ProtocolOptions protocol,
             List<String> jvmOptions,
             long snapshotEvery,
             int inFlightMax,
@@ -72,6 +74,7 @@ final class Cluster implements AutoCloseable {
             command.addAll(List.of("--snapshot-every", "" + settings.snapshotEvery));
             command.addAll(List.of("--in-flight", "" + settings.inFlightMax));
             command.addAll(List.of("--in-flight-bytes", "" + settings.inFlightBytesMax));
+            command.addAll(settings.protocol.arguments());
             if (ca != null) {
                 TlsFiles files = ca.issue(home.resolve("tls"), new ClusterId(BenchNode.CLUSTER), new NodeId(i + 1));
                 command.addAll(
@@ -99,7 +102,9 @@ final class Cluster implements AutoCloseable {
 
     /** Waits until one node leads and all are ready. Returns the leader's index. */
     int awaitLeader() throws IOException {
-        for (long pollsLeft = TimeUnit.SECONDS.toMillis(READY_SECONDS) / POLL_MILLIS; pollsLeft > 0; pollsLeft--) {
+        long seconds =
+                READY_SECONDS + 2 * settings.protocol.electionTimeoutMax().toSeconds();
+        for (long pollsLeft = TimeUnit.SECONDS.toMillis(seconds) / POLL_MILLIS; pollsLeft > 0; pollsLeft--) {
             int leader = -1;
             int ready = 0;
             for (int i = 0; i < nodes.size(); i++) {
@@ -112,7 +117,7 @@ final class Cluster implements AutoCloseable {
             }
             pause();
         }
-        throw new IOException("the nodes have no leader after " + READY_SECONDS + " s");
+        throw new IOException("the nodes have no leader after " + seconds + " s");
     }
 
     /** Returns the index of a follower, or of the only node. */

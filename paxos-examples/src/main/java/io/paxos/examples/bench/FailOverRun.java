@@ -75,11 +75,13 @@ final class FailOverRun {
         progress.update("kill " + number + " of " + options.kills() + ": " + victim.id());
         gaps.watch(System.nanoTime());
         victim.kill();
-        long pollsLeft = TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS);
+        long seconds =
+                TIMEOUT_SECONDS + 2 * options.protocol().electionTimeoutMax().toSeconds();
+        long pollsLeft = TimeUnit.SECONDS.toMillis(seconds);
         while (!gaps.isOver(System.nanoTime())) {
             if (pollsLeft-- == 0) {
-                throw new IOException("kill " + number + ": no steady answers " + TIMEOUT_SECONDS
-                        + " s after the leader " + victim.id() + " was killed");
+                throw new IOException("kill " + number + ": no steady answers " + seconds + " s after the leader "
+                        + victim.id() + " was killed");
             }
             Thread.sleep(1);
         }

@@ -59,6 +59,7 @@ final class PlanRun {
     private static Cluster.Settings settings(BenchOptions options, LoadPlan plan, boolean memberTls) {
         return new Cluster.Settings(
                 options.nodes(),
+                options.protocol(),
                 options.jvmOptions(),
                 options.snapshotEvery(),
                 plan.inFlightMax(),

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -82,6 +83,9 @@ final class DemoCommand implements Callable<Integer> {
                     + CERTIFICATES + ".")
     private boolean tls;
 
+    @Mixin
+    private ProtocolOptions protocol = new ProtocolOptions();
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -89,6 +93,11 @@ final class DemoCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         require("--nodes", nodes, 1, ClusterOption.MEMBERS_MAX);
         require("--base-port", basePort, 1, 65_535 - PEER_PORT_OFFSET - nodes + 1);
+        try {
+            protocol.validate(nodes);
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(spec.commandLine(), invalid.getMessage());
+        }
         ClusterOption cluster = cluster();
         DemoDirectory home = DemoDirectory.open(dir);
         try {
@@ -158,7 +167,7 @@ final class DemoCommand implements Callable<Integer> {
         List<DemoNode> members = new ArrayList<>();
         for (NodeId id : cluster.voters()) {
             TlsFiles files = ca == null ? null : ca.issue(home.resolve(CERTIFICATES), DemoNode.CLUSTER_NAME, id);
-            members.add(DemoNode.of(id.toString(), cluster, home, basePort + members.size(), files));
+            members.add(DemoNode.of(id.toString(), cluster, protocol, home, basePort + members.size(), files));
         }
         return members;
     }
@@ -175,7 +184,8 @@ final class DemoCommand implements Callable<Integer> {
 
     /** Waits until every node answers a read. Returns the leader, or null if the demo stops first. */
     private @Nullable String awaitLeader(List<DemoNode> members) throws InterruptedException, OperatorException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
+        long seconds = READY_SECONDS + 2 * protocol.electionTimeoutMax().toSeconds();
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         String leader = "";
         for (DemoNode member : members) {
             while (!RespProbe.ask(member.clientPort(), "DBSIZE").startsWith(":")) {
@@ -188,7 +198,7 @@ final class DemoCommand implements Callable<Integer> {
                 }
                 if (System.nanoTime() > deadline) {
                     throw new OperatorException(
-                            member.id() + " does not answer after " + READY_SECONDS + " s; its log is " + member.log());
+                            member.id() + " does not answer after " + seconds + " s; its log is " + member.log());
                 }
             }
             leader = RespProbe.field(RespProbe.ask(member.clientPort(), "INFO"), "leader");
@@ -216,7 +226,7 @@ final class DemoCommand implements Callable<Integer> {
         int second = order.get(Math.min(1, order.size() - 1)).clientPort();
         print("  redis-cli -p %d set greeting hello%n", first);
         print("  redis-cli -p %d get greeting%n", second);
-        if (members.size() > 2) {
+        if (protocol.survivesOneFailure(nodes)) {
             long pid = order.get(order.size() - 1).pid();
             print("  %-36s # the leader; the others elect a new one%n", "kill -9 " + pid);
             print("  redis-cli -p %d get greeting%n", first);

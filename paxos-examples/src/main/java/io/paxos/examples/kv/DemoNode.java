@@ -37,7 +37,13 @@ final class DemoNode {
     }
 
     /** Prepares a node with its data in {@code home/id}. Without TLS files, it uses plain TCP. */
-    static DemoNode of(String id, ClusterOption cluster, Path home, int clientPort, @Nullable TlsFiles tls)
+    static DemoNode of(
+            String id,
+            ClusterOption cluster,
+            ProtocolOptions protocol,
+            Path home,
+            int clientPort,
+            @Nullable TlsFiles tls)
             throws IOException {
         List<String> command = ThisProgram.command(List.of());
         command.addAll(List.of("server", "--id", id, "--cluster", cluster.toString()));
@@ -47,6 +53,7 @@ final class DemoNode {
                 "--data",
                 home.resolve(id).toString()));
         command.addAll(List.of("--port", Integer.toString(clientPort)));
+        command.addAll(protocol.arguments());
         if (tls != null) {
             command.addAll(List.of("--tls-certificate", tls.certificate().toString()));
             command.addAll(List.of("--tls-key", tls.privateKey().toString()));

@@ -49,6 +49,7 @@ final class KvServer implements AutoCloseable {
             ClusterId name,
             NodeId id,
             ClusterOption cluster,
+            ProtocolOptions protocol,
             Path data,
             boolean directWrites,
             boolean rejoin,
@@ -132,7 +133,8 @@ final class KvServer implements AutoCloseable {
     }
 
     private PaxosNode startNode() {
-        PaxosNode started = PaxosNode.builder()
+        PaxosNode started = settings.protocol()
+                .applyTo(PaxosNode.builder(), settings.cluster().voters().size())
                 .cluster(settings.name())
                 .node(settings.id())
                 .voters(settings.cluster().voters())

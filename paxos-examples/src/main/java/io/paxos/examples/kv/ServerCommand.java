@@ -5,6 +5,7 @@ import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionOpening;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -172,6 +173,9 @@ final class ServerCommand implements Callable<Integer> {
     private long snapshotRetained;
 
     @Mixin
+    private ProtocolOptions protocol = new ProtocolOptions();
+
+    @Mixin
     private TlsOptions tls = new TlsOptions();
 
     @Option(names = "--parent", hidden = true, description = "Stop when the process with this id exits.")
@@ -182,6 +186,50 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        try (KvServer server = start()) {
+            Runtime.getRuntime().addShutdownHook(new Thread(server::close, "kv-shutdown"));
+            stopWithParent(server);
+            String failure = server.awaitEnd();
+            if (!failure.isEmpty()) {
+                throw new OperatorException(id + " stopped: " + failure);
+            }
+            return CommandLine.ExitCode.OK;
+        }
+    }
+
+    /** Checks the options and starts the server. */
+    KvServer start() throws IOException, OperatorException {
+        checkRanges();
+        StoreBound store = storeBytesMax == null ? StoreBound.ofThisHeap() : new StoreBound(storeBytesMax);
+        require("--store-bytes-max", store.bytesMax(), 1, BYTES_LIMIT);
+        try {
+            protocol.validate(cluster.voters().size());
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(spec.commandLine(), invalid.getMessage());
+        }
+        ClusterOption all = withLearners();
+        checkMembers(all);
+        KvServer.Settings settings = new KvServer.Settings(
+                name,
+                id,
+                all,
+                protocol,
+                data,
+                !bufferedWrites,
+                rejoin,
+                host,
+                port,
+                clientPort,
+                Duration.ofMillis(timeoutMillis),
+                Duration.ofMillis(onceTimeoutMillis),
+                valueBytesMax,
+                store,
+                new KvServer.SnapshotSettings(snapshotEvery, snapshotRate, snapshotWritePercent, snapshotRetained),
+                Main.Version.text());
+        return KvServer.start(settings, tls);
+    }
+
+    private void checkRanges() {
         tls.validate(spec.commandLine());
         require("--port", port, 1, 65_535);
         require("--client-port", clientPort, 0, 65_535);
@@ -196,9 +244,9 @@ final class ServerCommand implements Callable<Integer> {
         require("--snapshot-rate", snapshotRate, 0, BYTES_LIMIT);
         require("--snapshot-write-percent", snapshotWritePercent, 1, 100);
         require("--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
-        StoreBound store = storeBytesMax == null ? StoreBound.ofThisHeap() : new StoreBound(storeBytesMax);
-        require("--store-bytes-max", store.bytesMax(), 1, BYTES_LIMIT);
-        ClusterOption all = withLearners();
+    }
+
+    private void checkMembers(ClusterOption all) {
         ClusterOption.Address self = all.addresses().get(id);
         if (self == null) {
             throw invalidOption(
@@ -214,31 +262,6 @@ final class ServerCommand implements Callable<Integer> {
         }
         if (clientPort == port || (self.port() == clientPort && self.host().equals(host))) {
             throw invalidOption("--client-port", clientPort + " is already the Redis port or the member port");
-        }
-        KvServer.Settings settings = new KvServer.Settings(
-                name,
-                id,
-                all,
-                data,
-                !bufferedWrites,
-                rejoin,
-                host,
-                port,
-                clientPort,
-                Duration.ofMillis(timeoutMillis),
-                Duration.ofMillis(onceTimeoutMillis),
-                valueBytesMax,
-                store,
-                new KvServer.SnapshotSettings(snapshotEvery, snapshotRate, snapshotWritePercent, snapshotRetained),
-                Main.Version.text());
-        try (KvServer server = KvServer.start(settings, tls)) {
-            Runtime.getRuntime().addShutdownHook(new Thread(server::close, "kv-shutdown"));
-            stopWithParent(server);
-            String failure = server.awaitEnd();
-            if (!failure.isEmpty()) {
-                throw new OperatorException(id + " stopped: " + failure);
-            }
-            return CommandLine.ExitCode.OK;
         }
     }
 

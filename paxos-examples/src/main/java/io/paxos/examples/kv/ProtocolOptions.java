@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.NodeBuilder;
+import io.paxos.model.QuorumSystem;
+import io.paxos.protocol.Timing;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The options for quorums and timing, as a picocli mixin. The methods throw an {@link IllegalArgumentException} for a
+ * value that cannot work. Its message names the option and the rule.
+ */
+public final class ProtocolOptions {
+
+    private static final Pattern SIZES = Pattern.compile("(\\d{1,9})[,/](\\d{1,9})");
+    private static final Pattern TIME = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
+    private static final Map<String, Long> UNIT_MILLIS = Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L);
+    private static final long MILLIS_MAX = 3_600_000;
+
+    @Option(
+            names = "--quorums",
+            paramLabel = "Q1,Q2",
+            description = "The quorums of a new cluster: Q1 voters elect a leader, and Q2 voters choose a value. Q1 +"
+                    + " Q2 must exceed the number of voters (default: majority).")
+    private @Nullable String quorums;
+
+    @Option(
+            names = "--heartbeat",
+            paramLabel = "TIME",
+            description = "The leader's heartbeat interval (default: 50ms).")
+    private @Nullable String heartbeat;
+
+    @Option(
+            names = "--election-timeout",
+            paramLabel = "MIN[,MAX]",
+            description = "The range of the random time without a leader before an election. MIN is at least three"
+                    + " heartbeats. Without MAX, the range ends at 1.5 times MIN (default: 300ms,450ms).")
+    private @Nullable String electionTimeout;
+
+    /** Creates the defaults. */
+    public ProtocolOptions() {}
+
+    /** Returns whether {@code --quorums} was given. */
+    public boolean hasQuorums() {
+        return quorums != null;
+    }
+
+    /** Returns whether {@code --heartbeat} or {@code --election-timeout} was given. */
+    public boolean hasTiming() {
+        return heartbeat != null || electionTimeout != null;
+    }
+
+    /** Checks all options for a cluster with this number of voters. */
+    public void validate(int voters) {
+        quorums(voters);
+        timing(Timing.DEFAULT);
+    }
+
+    /** Returns the quorums for this number of voters. */
+    public QuorumSystem quorums(int voters) {
+        try {
+            QuorumSystem system = quorums == null ? new QuorumSystem.Majority() : parseQuorums(quorums);
+            system.requireFits(voters);
+            return system;
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException("--quorums: " + invalid.getMessage(), invalid);
+        }
+    }
+
+    /** Returns whether both quorums exist while one of the voters is down. */
+    public boolean survivesOneFailure(int voters) {
+        return hasBothQuorums(quorums(voters), voters - 1, voters);
+    }
+
+    /** Returns whether the available voters can elect a leader and choose values. */
+    static boolean hasBothQuorums(QuorumSystem system, long available, int voters) {
+        return system instanceof QuorumSystem.FlexibleSizes sizes
+                ? available >= Math.max(sizes.phase1(), sizes.phase2())
+                : available > voters / 2;
+    }
+
+    /** Parses {@code majority}, {@code 4,2} or {@code 4/2}. */
+    static QuorumSystem parseQuorums(String text) {
+        if (text.equalsIgnoreCase("majority")) {
+            return new QuorumSystem.Majority();
+        }
+        Matcher sizes = SIZES.matcher(text);
+        if (!sizes.matches()) {
+            throw new IllegalArgumentException("'" + text + "' is neither majority nor two sizes such as 4,2");
+        }
+        return new QuorumSystem.FlexibleSizes(Integer.parseInt(sizes.group(1)), Integer.parseInt(sizes.group(2)));
+    }
+
+    /** Returns the defaults with the given options in place. A longer heartbeat also delays retransmissions. */
+    public Timing timing(Timing defaults) {
+        long interval = heartbeat == null ? defaults.heartbeatMillis() : millis("--heartbeat", heartbeat);
+        long min = defaults.electionTimeoutMinMillis();
+        long max = defaults.electionTimeoutMaxMillis();
+        if (electionTimeout != null) {
+            String[] bounds = electionTimeout.split(",", 2);
+            min = millis("--election-timeout", bounds[0]);
+            max = bounds.length == 2 ? millis("--election-timeout", bounds[1]) : Math.min(MILLIS_MAX, min + min / 2);
+        }
+        if (min < 3 * interval) {
+            throw new IllegalArgumentException((electionTimeout == null ? "--heartbeat" : "--election-timeout")
+                    + ": the election timeout of " + min + "ms must be at least three heartbeats of " + interval
+                    + "ms; raise --election-timeout or lower --heartbeat");
+        }
+        if (max <= min) {
+            throw new IllegalArgumentException(
+                    "--election-timeout: the maximum of " + max + "ms must exceed the minimum of " + min + "ms");
+        }
+        long retransmit = Math.max(defaults.retransmitMillis(), heartbeat == null ? 0 : 2 * interval);
+        return new Timing(interval, min, max, retransmit, defaults.noticeMillis());
+    }
+
+    /** Returns the upper bound of a real node's election timeout. */
+    public Duration electionTimeoutMax() {
+        return Duration.ofMillis(timing(Timing.DEFAULT).electionTimeoutMaxMillis());
+    }
+
+    /** Sets the quorums and the timing of a node, and returns its builder. */
+    public NodeBuilder applyTo(NodeBuilder builder, int voters) {
+        Timing timing = timing(Timing.DEFAULT);
+        return builder.quorums(quorums(voters))
+                .heartbeat(Duration.ofMillis(timing.heartbeatMillis()))
+                .electionTimeout(Duration.ofMillis(timing.electionTimeoutMinMillis()), electionTimeoutMax())
+                .retransmit(Duration.ofMillis(timing.retransmitMillis()));
+    }
+
+    /** Returns the given options as arguments for another command line. */
+    public List<String> arguments() {
+        List<String> arguments = new ArrayList<>();
+        if (quorums != null) {
+            arguments.addAll(List.of("--quorums", quorums));
+        }
+        if (heartbeat != null) {
+            arguments.addAll(List.of("--heartbeat", heartbeat));
+        }
+        if (electionTimeout != null) {
+            arguments.addAll(List.of("--election-timeout", electionTimeout));
+        }
+        return arguments;
+    }
+
+    private static long millis(String option, String text) {
+        Matcher time = TIME.matcher(text);
+        if (!time.matches()) {
+            throw new IllegalArgumentException(option + ": '" + text + "' is not a time such as 500ms or 2s");
+        }
+        long millis = Long.parseLong(time.group(1)) * UNIT_MILLIS.getOrDefault(time.group(2), 0L);
+        if (millis < 1 || millis > MILLIS_MAX) {
+            throw new IllegalArgumentException(option + ": " + text + " is outside the allowed range 1ms..1h");
+        }
+        return millis;
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+
+/** The result of a {@code paxos-kv} command. */
+record CommandRun(int exitCode, String out, String err) {
+
+    /** Runs the command in this JVM. */
+    static CommandRun of(String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exitCode = Main.commandLine()
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(arguments);
+        return new CommandRun(exitCode, out.toString(), err.toString());
+    }
+
+    /** Asserts that the command succeeded, and returns its output. */
+    String assertSucceeded() {
+        assertEquals(0, exitCode, this::toString);
+        return out;
+    }
+
+    /** Asserts the exit code, and that the last line on standard error contains the text. */
+    void assertFailed(int expectedCode, String text) {
+        assertEquals(expectedCode, exitCode, this::toString);
+        String last = err.lines().reduce("", (earlier, later) -> later);
+        assertTrue(last.startsWith("paxos-kv") && last.contains(text), this::toString);
+    }
+}
