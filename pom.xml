@@ -53,6 +53,8 @@
     <netty.version>4.2.20.Final</netty.version>
     <!-- Nullness annotations, needed only to compile. -->
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- Optional for the library, and a runtime dependency of the examples. -->
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- Runtime dependencies of the examples. -->
     <picocli.version>4.7.7</picocli.version>
     <logback.version>1.6.6</logback.version>
@@ -146,6 +148,13 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>${micrometer.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -407,7 +416,8 @@
             <configuration>
               <compilerArgs>
                 <!-- The check "exports" would force modular applications to compile with JSpecify. -->
-                <arg>-Xlint:all,-exports</arg>
+                <!-- The check "requires-automatic" would reject Micrometer, which has no module descriptor. -->
+                <arg>-Xlint:all,-exports,-requires-automatic</arg>
                 <arg>-Werror</arg>
                 <!-- Error Prone requires these two options. -->
                 <arg>-XDcompilePolicy=simple</arg>

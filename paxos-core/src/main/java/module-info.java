@@ -4,9 +4,13 @@
  */
 @SuppressWarnings("module") // the target of the qualified exports is compiled later
 module io.paxos {
+    requires java.management;
+    requires jdk.jfr;
     requires org.slf4j;
     // Optional: without it, the journal writes through the page cache.
     requires static jdk.unsupported;
+    // Optional: only the package io.paxos.micrometer uses it.
+    requires static micrometer.core;
     requires static org.jspecify;
 
     exports io.paxos;

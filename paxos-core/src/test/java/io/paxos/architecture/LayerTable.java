@@ -21,7 +21,7 @@ final class LayerTable {
     static final String HOST = "(root)";
 
     /** The packages that use no clock, thread, file, socket, logger, global randomness or hash order. */
-    static final Set<String> PURE = Set.of("model", "message", "protocol", "synod", "session.client");
+    static final Set<String> PURE = Set.of("model", "message", "protocol", "synod", "session.client", "figures");
 
     private static final Map<String, Set<String>> MAY_USE = new LinkedHashMap<>();
 
@@ -30,6 +30,7 @@ final class LayerTable {
         MAY_USE.put("message", Set.of("model"));
         MAY_USE.put("protocol", Set.of("model", "message"));
         MAY_USE.put("synod", Set.of("model"));
+        MAY_USE.put("figures", Set.of("message"));
         MAY_USE.put("storage", Set.of());
         MAY_USE.put("journal", Set.of("model", "storage"));
         MAY_USE.put("snapshot", Set.of("model", "storage"));
@@ -44,6 +45,8 @@ final class LayerTable {
         MAY_USE.put("runtime", Set.copyOf(MAY_USE.keySet()));
         MAY_USE.put(HOST, Set.copyOf(MAY_USE.keySet()));
         MAY_USE.put("simulation", Set.copyOf(simulated));
+        // No layer may use this one, because Micrometer can be absent at run time.
+        MAY_USE.put("micrometer", Set.of(HOST));
     }
 
     private final String root;
