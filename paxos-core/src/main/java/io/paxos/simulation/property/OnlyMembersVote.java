@@ -3,11 +3,11 @@ package io.paxos.simulation.property;
 
 import io.paxos.message.Message;
 import io.paxos.model.DurableRecord;
-import io.paxos.model.Membership;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
-import java.util.EnumSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -19,46 +19,46 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OnlyMembersVote implements Property {
 
-    /** Nodes whose current incarnation is not a voter. */
-    private final TreeSet<NodeId> nonVoters = new TreeSet<>();
+    /** The running directories that have never had a vote. */
+    private final TreeMap<NodeId, MemberId> nonVoters = new TreeMap<>();
 
-    private @Nullable Membership membership;
+    /** The voters of all memberships so far. {@link RemovedMembersAreSilent} checks the former ones. */
+    private final Set<MemberId> voters = new TreeSet<>();
 
     /** Creates the property for one run. */
     public OnlyMembersVote() {}
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return EnumSet.of(
-                TraceEvent.Kind.RUN_BEGAN,
-                TraceEvent.Kind.STARTED,
-                TraceEvent.Kind.FORCED,
-                TraceEvent.Kind.MESSAGE_SENT);
+        return ObservedMemberships.kindsAnd(
+                TraceEvent.Kind.STARTED, TraceEvent.Kind.FORCED, TraceEvent.Kind.MESSAGE_SENT);
     }
 
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.MessageSent sent) {
-            return !nonVoters.isEmpty() && nonVoters.contains(sent.from()) && isVoterMessage(sent.message())
+            return !nonVoters.isEmpty() && nonVoters.containsKey(sent.from()) && isVoterMessage(sent.message())
                     ? sent.from() + " is not a voter, but sends " + sent.message()
                     : null;
         }
-        Membership voters = membership;
         if (event instanceof TraceEvent.Forced forced) {
             for (DurableRecord record : forced.records()) {
                 boolean votes = record instanceof DurableRecord.Promised || record instanceof DurableRecord.Accepted;
-                if (votes && voters != null && !voters.isVoter(forced.member())) {
+                if (votes && !voters.isEmpty() && !voters.contains(forced.member())) {
                     return forced.member() + " is not a voter, but writes " + record;
                 }
             }
         } else if (event instanceof TraceEvent.Started started) {
-            if (voters != null && !voters.isVoter(started.member())) {
-                nonVoters.add(started.member().node());
+            if (!voters.isEmpty() && !voters.contains(started.member())) {
+                nonVoters.put(started.member().node(), started.member());
             } else {
                 nonVoters.remove(started.member().node());
             }
         } else if (event instanceof TraceEvent.RunBegan began) {
-            membership = began.membership();
+            voters.addAll(began.membership().voters());
+        } else if (event instanceof TraceEvent.MembershipChanged changed) {
+            voters.addAll(changed.history().current().voters());
+            nonVoters.values().removeIf(voters::contains);
         }
         return null;
     }

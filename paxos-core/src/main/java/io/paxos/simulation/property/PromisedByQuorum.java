@@ -7,9 +7,9 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
-import io.paxos.model.VoterSet;
+import io.paxos.model.Proposal;
 import io.paxos.simulation.trace.TraceEvent;
-import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -17,35 +17,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a node proposes at a ballot only after durable promises of a phase-1 quorum (Paxos Made Simple, section
- * 2.2). In Raft's terms, the node must have won the election.
+ * 2.2). In Raft's terms, the node must have won the election. The quorum must be one of the slot's own membership.
  *
  * <p>The check runs when an accept message is sent. It therefore finds a premature proposal even if no other leader
  * proposes a conflicting value.
  */
 public final class PromisedByQuorum implements Property {
 
-    private final TreeMap<Ballot, VoterSet> promises = new TreeMap<>();
-    private final TreeSet<Ballot> checked = new TreeSet<>();
-    private @Nullable Membership membership;
+    private final TreeMap<Ballot, Set<MemberId>> promises = new TreeMap<>();
+
+    /** For each ballot, the version of the membership that was checked last. */
+    private final TreeMap<Ballot, Long> checked = new TreeMap<>();
+
+    private final ObservedMemberships memberships = new ObservedMemberships();
 
     /** Creates the property for one run. */
     public PromisedByQuorum() {}
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return EnumSet.of(
-                TraceEvent.Kind.RUN_BEGAN,
-                TraceEvent.Kind.FORCED,
-                TraceEvent.Kind.STARTED,
-                TraceEvent.Kind.MESSAGE_SENT);
+        return ObservedMemberships.kindsAnd(
+                TraceEvent.Kind.FORCED, TraceEvent.Kind.STARTED, TraceEvent.Kind.MESSAGE_SENT);
     }
 
     @Override
     public @Nullable String observe(TraceEvent event) {
         if (event instanceof TraceEvent.MessageSent sent) {
-            return sent.message() instanceof Message.Accept accept
-                    ? check(sent, accept.proposal().ballot())
-                    : null;
+            return sent.message() instanceof Message.Accept accept ? check(sent, accept.proposal()) : null;
         }
         if (event instanceof TraceEvent.Forced forced) {
             for (DurableRecord record : forced.records()) {
@@ -58,25 +56,24 @@ public final class PromisedByQuorum implements Property {
             if (found.attempt() != 0) {
                 promised(started.member(), found.promised());
             }
-        } else if (event instanceof TraceEvent.RunBegan began) {
-            membership = began.membership();
+        } else {
+            memberships.observe(event);
         }
         return null;
     }
 
     private void promised(MemberId member, Ballot ballot) {
-        Membership voters = membership;
-        if (voters != null && voters.isVoter(member)) {
-            promises.put(ballot, voters.add(promises.getOrDefault(ballot, VoterSet.EMPTY), member));
-        }
+        promises.computeIfAbsent(ballot, each -> new TreeSet<>()).add(member);
     }
 
-    private @Nullable String check(TraceEvent.MessageSent sent, Ballot ballot) {
-        Membership voters = membership;
-        if (voters == null || !checked.add(ballot)) {
+    private @Nullable String check(TraceEvent.MessageSent sent, Proposal proposal) {
+        Ballot ballot = proposal.ballot();
+        Membership voters = memberships.hasBegun() ? memberships.forSlot(proposal.slot()) : null;
+        if (voters == null || Objects.equals(checked.put(ballot, voters.version()), voters.version())) {
             return null;
         }
-        return voters.isPhase1Quorum(promises.getOrDefault(ballot, VoterSet.EMPTY))
+        return voters.isPhase1Quorum(
+                        ObservedMemberships.votersWhere(voters, promises.getOrDefault(ballot, Set.of())::contains))
                 ? null
                 : sent.from() + " proposes at " + ballot + ", which no phase-1 quorum has promised";
     }

@@ -2,10 +2,14 @@
 package io.paxos.simulation.property;
 
 import io.paxos.model.Ballot;
+import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipCommands;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
+import io.paxos.model.Value;
 import io.paxos.model.VoterSet;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.TreeMap;
@@ -17,15 +21,20 @@ import org.jspecify.annotations.Nullable;
  * phase-2 quorum has voted for it at one ballot (Paxos Made Simple, section 2.2). The observer reports each pair of
  * slot and ballot once.
  *
- * <p>A vote counts when its force completes, or when recovery finds it on the disk.
+ * <p>A vote counts when its force completes, or when recovery finds it on the disk. Only the voters of the slot's
+ * own membership count. {@link OneMembershipPerSlot} checks that no vote is cast before that membership is known.
  */
 public final class QuorumObserver {
 
     private final Consumer<TraceEvent> sink;
     private final DenseLongMap<TreeMap<Ballot, VoterSet>> votes = new DenseLongMap<>();
-    private @Nullable Membership membership;
+    private final DenseLongMap<Value> chosen = new DenseLongMap<>();
+    private final ObservedMemberships memberships = new ObservedMemberships();
 
-    /** Creates an observer that passes {@link TraceEvent.Chosen} events to the sink. */
+    /** Every slot up to here is chosen. */
+    private long prefix;
+
+    /** Creates an observer that passes {@link TraceEvent.Chosen} and {@link TraceEvent.MembershipChanged} to a sink. */
     public QuorumObserver(Consumer<TraceEvent> sink) {
         this.sink = sink;
     }
@@ -42,13 +51,18 @@ public final class QuorumObserver {
             for (Proposal found : started.remembered().votes()) {
                 vote(started.atMicros(), started.member(), found);
             }
-        } else if (event instanceof TraceEvent.RunBegan began) {
-            membership = began.membership();
+        } else if (event instanceof TraceEvent.RunBegan) {
+            memberships.observe(event);
         }
     }
 
+    /** Returns the history that results from the chosen slots up to this one. The run must have begun. */
+    public MembershipHistory historyAsOf(long slot) {
+        return memberships.asOf(slot);
+    }
+
     private void vote(long atMicros, MemberId member, Proposal vote) {
-        Membership voters = membership;
+        Membership voters = memberships.hasBegun() ? memberships.forSlot(vote.slot()) : null;
         if (voters == null || !voters.isVoter(member)) {
             return;
         }
@@ -58,6 +72,50 @@ public final class QuorumObserver {
         byBallot.put(vote.ballot(), after);
         if (voters.isPhase2Quorum(after) && !voters.isPhase2Quorum(before)) {
             sink.accept(new TraceEvent.Chosen(atMicros, vote));
+            chosen.putIfAbsent(vote.slot(), vote.value());
+            advancePrefix(atMicros);
         }
+    }
+
+    private void advancePrefix(long atMicros) {
+        for (Value value = chosen.get(prefix + 1); value != null; value = chosen.get(prefix + 1)) {
+            prefix++;
+            Command command = MembershipCommands.find(value);
+            MembershipHistory next = command == null ? null : effectOf(command, prefix, memberships.latest());
+            if (next != null) {
+                TraceEvent changed = new TraceEvent.MembershipChanged(atMicros, next);
+                memberships.observe(changed);
+                sink.accept(changed);
+            }
+        }
+    }
+
+    /**
+     * Returns the history after the command, or null if it has no effect. This repeats the rules of
+     * {@link MembershipHistory#after} on purpose: an observer that called that method would share its bugs.
+     */
+    private static @Nullable MembershipHistory effectOf(Command command, long slot, MembershipHistory before) {
+        int level = before.featureLevel();
+        Membership current = before.current();
+        boolean inProgress = before.previous() != null;
+        if (command.kind() == Command.Kind.FEATURE_LEVEL) {
+            return MembershipCommands.levelOf(command) == level + 1
+                    ? new MembershipHistory(level + 1, slot, current, before.effectiveFrom(), before.previous())
+                    : null;
+        }
+        if (command.kind() == Command.Kind.MEMBERSHIP_COMPLETE) {
+            return inProgress
+                            && MembershipCommands.versionOf(command) == current.version()
+                            && slot >= before.effectiveFrom()
+                    ? new MembershipHistory(level, slot, current, before.effectiveFrom(), null)
+                    : null;
+        }
+        Membership next = MembershipCommands.membershipOf(command);
+        if (level == 0 || inProgress || next.version() != current.version() + 1 || next.alpha() != current.alpha()) {
+            return null;
+        }
+        return next.voters().equals(current.voters()) && next.quorums().equals(current.quorums())
+                ? new MembershipHistory(level, slot, next, slot + 1, null)
+                : new MembershipHistory(level, slot, next, slot + current.alpha(), current);
     }
 }

@@ -79,6 +79,9 @@ public final class RepliesAreDurable implements Property {
                 }
             }
         } else if (event instanceof TraceEvent.Started started) {
+            if (started.remembered().boot() == 1) {
+                disks.remove(started.member().node()); // a new directory has none of the earlier promises and votes
+            }
             Disk disk = diskOf(started.member().node());
             disk.promised = Ballot.max(disk.promised, started.remembered().promised());
             started.remembered().votes().forEach(disk::vote);

@@ -5,8 +5,10 @@ import io.paxos.message.Message;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
+import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.Proposal;
@@ -55,7 +57,10 @@ public sealed interface TraceEvent {
         SESSION_ANSWERED,
         MEASURED,
         FAULTS_ENDED,
-        RUN_ENDED
+        RUN_ENDED,
+        MEMBERSHIP_CHANGED,
+        CHANGE_REQUESTED,
+        CHANGE_ANSWERED
     }
 
     // ---- the run --------------------------------------------------------------------------------------------
@@ -63,7 +68,7 @@ public sealed interface TraceEvent {
     /**
      * The run began.
      *
-     * @param membership the initial membership, which does not change during the run
+     * @param membership the initial membership; it does not name the spare nodes that a later change can add
      * @param electionTimeoutMaxMillis the longest election timeout; deadlines for progress are multiples of it
      * @param bounds the configured limits of the nodes
      */
@@ -207,7 +212,7 @@ public sealed interface TraceEvent {
         SNAPSHOTS_DAMAGED
     }
 
-    /** A node left the run permanently, because its directory is unusable. */
+    /** A node left the run, because its directory is unusable. An operator may bring it back with a new directory. */
     record LostForGood(long atMicros, NodeId node) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -459,5 +464,57 @@ public sealed interface TraceEvent {
         REFUSED,
         /** The operation may have taken effect, or may do so later. */
         UNKNOWN
+    }
+
+    // ---- membership -----------------------------------------------------------------------------------------
+
+    /**
+     * A chosen command raised the feature level, changed the membership or completed a change. All earlier slots are
+     * chosen too. The simulator derives this from the votes.
+     */
+    record MembershipChanged(long atMicros, MembershipHistory history) implements TraceEvent {
+        @Override
+        public Kind kind() {
+            return Kind.MEMBERSHIP_CHANGED;
+        }
+    }
+
+    /**
+     * An operator asked a node for a membership change.
+     *
+     * @param change its number in the run, from 1; a repeated request has the same number
+     * @param base the membership that the operator edited
+     * @param wanted the intended result. A new voter that loses its directory may get its vote in another incarnation
+     * @param forced whether the leader skips its checks of the new voters
+     */
+    record ChangeRequested(long atMicros, long change, NodeId node, Membership base, Membership wanted, boolean forced)
+            implements TraceEvent {
+        @Override
+        public Kind kind() {
+            return Kind.CHANGE_REQUESTED;
+        }
+
+        /** Returns whether the membership is the intended result, whatever the incarnations of the new voters. */
+        public boolean isMetBy(Membership result) {
+            return result.version() == wanted.version()
+                    && FoundingPlan.of(wanted).matches(result)
+                    && keptVoters(result).equals(keptVoters(wanted));
+        }
+
+        private List<MemberId> keptVoters(Membership membership) {
+            return membership.voters().stream().filter(base::isVoter).toList();
+        }
+    }
+
+    /**
+     * An operator received the outcome of a {@link ChangeRequested}.
+     *
+     * @param detail a human-readable description of the outcome
+     */
+    record ChangeAnswered(long atMicros, long change, NodeId node, Answer answer, String detail) implements TraceEvent {
+        @Override
+        public Kind kind() {
+            return Kind.CHANGE_ANSWERED;
+        }
     }
 }

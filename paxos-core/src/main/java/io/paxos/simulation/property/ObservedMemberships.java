@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.property;
+
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.VoterSet;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers the memberships that the {@link QuorumObserver} has reported, for a property that needs them by slot. */
+final class ObservedMemberships {
+
+    /** Each history, by the slot that created it. */
+    private final TreeMap<Long, MembershipHistory> histories = new TreeMap<>();
+
+    private final TreeMap<Long, Membership> byFirstSlot = new TreeMap<>();
+
+    /** Returns these kinds, and the ones that {@link #observe} needs. */
+    static Set<TraceEvent.Kind> kindsAnd(TraceEvent.Kind... others) {
+        Set<TraceEvent.Kind> kinds = EnumSet.of(TraceEvent.Kind.RUN_BEGAN, others);
+        kinds.add(TraceEvent.Kind.MEMBERSHIP_CHANGED);
+        return kinds;
+    }
+
+    void observe(TraceEvent event) {
+        if (event instanceof TraceEvent.RunBegan began) {
+            add(MembershipHistory.founded(began.membership()));
+        } else if (event instanceof TraceEvent.MembershipChanged changed) {
+            add(changed.history());
+        }
+    }
+
+    private void add(MembershipHistory history) {
+        histories.put(history.lastChangeSlot(), history);
+        byFirstSlot.put(history.effectiveFrom(), history.current());
+    }
+
+    boolean hasBegun() {
+        return !histories.isEmpty();
+    }
+
+    /** Returns whether the log has raised the feature level. Until then the members are fixed. */
+    boolean allowsChanges() {
+        return histories.size() > 1;
+    }
+
+    MembershipHistory latest() {
+        return asOf(Long.MAX_VALUE);
+    }
+
+    /** Returns the history of a node that knows all slots up to this one. */
+    MembershipHistory asOf(long slot) {
+        return Objects.requireNonNull(histories.floorEntry(slot)).getValue();
+    }
+
+    Membership forSlot(long slot) {
+        return Objects.requireNonNull(byFirstSlot.floorEntry(slot)).getValue();
+    }
+
+    @Nullable
+    Membership version(long version) {
+        return byFirstSlot.values().stream()
+                .filter(membership -> membership.version() == version)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns whether the member is a voter of any slot above this one. */
+    boolean votesAbove(long slot, MemberId member) {
+        return forSlot(slot + 1).isVoter(member)
+                || byFirstSlot.tailMap(slot + 1).values().stream().anyMatch(membership -> membership.isVoter(member));
+    }
+
+    static VoterSet votersWhere(Membership membership, Predicate<MemberId> condition) {
+        VoterSet set = VoterSet.EMPTY;
+        for (MemberId voter : membership.voters()) {
+            if (condition.test(voter)) {
+                set = membership.add(set, voter);
+            }
+        }
+        return set;
+    }
+}
