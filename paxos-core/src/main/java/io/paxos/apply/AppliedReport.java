@@ -3,6 +3,7 @@ package io.paxos.apply;
 
 import io.paxos.session.SessionResult;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The report that the driver receives after slots have been applied. A <em>boot</em> is one run of a node, numbered by
@@ -17,6 +18,7 @@ import java.util.List;
  * @param agreedTimeMillis agreed time at the slot
  * @param nothingExpiresBeforeMillis the earliest agreed time at which a session can expire
  * @param digests the state digests computed since the last report, in slot order
+ * @param members the member table at the slot; null at feature level 0
  */
 public record AppliedReport(
         long slot,
@@ -27,7 +29,8 @@ public record AppliedReport(
         long ownProcessId,
         long agreedTimeMillis,
         long nothingExpiresBeforeMillis,
-        List<StateDigest> digests) {
+        List<StateDigest> digests,
+        @Nullable MemberTable members) {
 
     /** Whether the report concerns the node's session, so the driver must process it at once. */
     public boolean isWaitedFor() {

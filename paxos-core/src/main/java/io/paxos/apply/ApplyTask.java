@@ -74,7 +74,8 @@ public sealed interface ApplyTask {
          * A read that is ready to run.
          *
          * @param read the read
-         * @param leaseEndMillis when the lease that permits the read ends, by the driver's clock; 0 without a lease
+         * @param leaseEndMillis when the lease or the reused read point that permits the read expires, by the driver's
+         *     clock; 0 if the read relies on neither
          * @param freshMillis when the state was last known to be current, by the same clock; -1 if unknown
          */
         public record Ready(ReadTask read, long leaseEndMillis, long freshMillis) {}
@@ -92,7 +93,7 @@ public sealed interface ApplyTask {
                 reader.read();
                 long nowMillis = clock.getAsLong();
                 if (each.leaseEndMillis != 0 && nowMillis >= each.leaseEndMillis) {
-                    again.add(each.read); // the lease has ended, so another member may lead
+                    again.add(each.read); // another member may lead, or the state may be too old
                 } else {
                     reader.answered(applied, ageOf(each, nowMillis));
                 }
@@ -101,6 +102,9 @@ public sealed interface ApplyTask {
         }
 
         private static long ageOf(Ready each, long nowMillis) {
+            if (each.read.ageMillisMax() > 0 && each.leaseEndMillis != 0) {
+                return nowMillis - each.freshMillis;
+            }
             return switch (each.read.kind()) {
                 case LINEARIZABLE, LEASED -> 0;
                 case AT_LEAST, LOCAL -> each.freshMillis < 0 ? -1 : Math.max(0, nowMillis - each.freshMillis);

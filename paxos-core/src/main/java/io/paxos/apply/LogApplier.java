@@ -4,6 +4,9 @@ package io.paxos.apply;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Entry;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
@@ -18,8 +21,11 @@ import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +54,10 @@ public final class LogApplier {
     private NodeProcesses processes = new NodeProcesses();
     private StateHashChain chain = new StateHashChain(0, true);
 
+    /** Null until the log raises the feature level, so that earlier snapshots keep their format. */
+    private @Nullable MemberTable members;
+
+    private volatile @Nullable Membership founding;
     private long applied;
     private long agreedTimeMillis;
     private boolean broken;
@@ -72,6 +82,11 @@ public final class LogApplier {
         this.digestEverySlots = digestEverySlots;
         this.own = new AttachedSession(ownSession, ownBoot, null);
         this.attached = new AttachedSessions(own);
+    }
+
+    /** Sets the membership from which the log's changes start. Any thread may call this, before the first slot. */
+    public void founded(Membership membership) {
+        founding = membership;
     }
 
     /**
@@ -100,7 +115,8 @@ public final class LogApplier {
                 processes.processOf(ownSession, ownBoot),
                 agreedTimeMillis,
                 sessions.nothingExpiresBeforeMillis(),
-                takeDigests());
+                takeDigests(),
+                members);
         attached.notifyReceivers();
         return report;
     }
@@ -121,7 +137,7 @@ public final class LogApplier {
             throw new IllegalStateException("slot " + slot + " was passed to apply after slot " + applied);
         }
         Batch batch = Batch.decode(proposal.value());
-        if (batch.group() != 0 || batch.featureLevel() != 0) {
+        if (batch.group() != 0 || batch.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
             throw new IllegalStateException("slot " + slot + ": group " + batch.group() + " at feature level "
                     + batch.featureLevel() + " is unknown to this version");
         }
@@ -158,9 +174,27 @@ public final class LogApplier {
     private void applyCommand(Position position, Command command) {
         switch (command.kind()) {
             case NO_OP, TICK -> {}
-            case SESSION_OPEN, COMMAND, SESSION_CLOSE -> judge(position, command);
-            case MEMBERSHIP, FEATURE_LEVEL, MEMBERSHIP_COMPLETE, NODE_ADDRESS ->
-                throw new IllegalStateException("position " + position + ": this version cannot apply " + command);
+            case SESSION_OPEN, COMMAND, SESSION_CLOSE, NODE_ADDRESS -> judge(position, command);
+            case MEMBERSHIP, MEMBERSHIP_COMPLETE, FEATURE_LEVEL -> changeMembers(position.slot(), command);
+        }
+    }
+
+    private void changeMembers(long slot, Command command) {
+        MemberTable before = members != null
+                ? members
+                : MemberTable.founded(Objects.requireNonNull(founding, "the founding membership was not set"));
+        MemberTable after = before.after(slot, command);
+        MembershipHistory history = after.history();
+        if (history.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
+            throw new IllegalStateException(
+                    "slot " + slot + ": feature level " + history.featureLevel() + " is unknown to this version");
+        }
+        if (history.lastChangeSlot() != slot) {
+            return;
+        }
+        members = after;
+        if (history.isComplete() && command.kind() != Command.Kind.FEATURE_LEVEL) {
+            sessions.dropResults(after::isOfRemovedMember);
         }
     }
 
@@ -195,6 +229,10 @@ public final class LogApplier {
                 throw new IllegalStateException("position " + position + ": this version cannot apply " + command);
             }
             return sessions.closed(position, agreedTimeMillis);
+        }
+        if (command.kind() == Command.Kind.NODE_ADDRESS && members != null) {
+            Map.Entry<NodeId, NodeAddress> entry = MemberTableCodec.decodeAddress(ByteBuffer.wrap(command.payload()));
+            members = members.withAddress(entry.getKey(), entry.getValue());
         }
         byte[] result = command.kind() == Command.Kind.COMMAND ? callStateMachine(position, command) : NO_RESULT;
         chain.result(result);
@@ -278,13 +316,21 @@ public final class LogApplier {
     public SnapshotContent capture() {
         ByteArrayOutputStream table = new ByteArrayOutputStream();
         try {
+            if (members != null) {
+                MemberTableCodec.write(members, new DataOutputStream(table));
+            }
             sessions.writeTo(new DataOutputStream(table));
             processes.writeTo(new DataOutputStream(table));
         } catch (IOException impossible) {
             throw new IllegalStateException("a table in memory could not be written", impossible);
         }
         return new SnapshotContent(
-                applied, agreedTimeMillis, chain.value(), table.toByteArray(), application.capture());
+                applied,
+                agreedTimeMillis,
+                chain.value(),
+                table.toByteArray(),
+                application.capture(),
+                members == null ? null : members.history());
     }
 
     /**
@@ -302,7 +348,8 @@ public final class LogApplier {
         boolean older = id.slot() <= applied;
         if (!older) {
             broken = true;
-            DataInputStream tables = new DataInputStream(new ByteArrayInputStream(table));
+            members = MemberTableCodec.read(table);
+            DataInputStream tables = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(table)));
             sessions = SessionTable.readFrom(tables);
             processes = NodeProcesses.readFrom(tables);
             application.restore(state);
@@ -315,7 +362,7 @@ public final class LogApplier {
         return new InstallResult(
                 id,
                 older,
-                new RestorePoint(applied, agreedTimeMillis, id.bytes()),
+                new RestorePoint(applied, agreedTimeMillis, id.bytes(), members),
                 sessions.nextSequence(ownSession, ownBoot),
                 sessions.resultsOf(ownSession, ownBoot),
                 sessions.nothingExpiresBeforeMillis(),

@@ -6,10 +6,16 @@ package io.paxos.apply;
  *
  * @param kind the consistency level
  * @param slot the slot that must be applied for {@link Kind#AT_LEAST}; otherwise 0
+ * @param ageMillisMax relaxes {@link Kind#LINEARIZABLE}: the read may miss the commands that completed at most this
+ *     long before it was requested; otherwise 0
  * @param timeoutMillis how long the read may wait
  * @param reader performs the read and receives the outcome
  */
-public record ReadTask(Kind kind, long slot, long timeoutMillis, Reader reader) {
+public record ReadTask(Kind kind, long slot, long ageMillisMax, long timeoutMillis, Reader reader) {
+    /** Creates a read without a bound on its age. */
+    public ReadTask(Kind kind, long slot, long timeoutMillis, Reader reader) {
+        this(kind, slot, 0, timeoutMillis, reader);
+    }
 
     /** The consistency level of a read. */
     public enum Kind {

@@ -1,15 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The point in the log to which a state machine was restored.
  *
  * @param slot the last slot in the snapshot; 0 without a snapshot
  * @param agreedTimeMillis agreed time at that slot
  * @param bytes size of the snapshot
+ * @param members the member table at the slot; null at feature level 0
  */
-public record RestorePoint(long slot, long agreedTimeMillis, long bytes) {
+public record RestorePoint(
+        long slot,
+        long agreedTimeMillis,
+        long bytes,
+        @Nullable MemberTable members) {
 
     /** A fresh state machine. */
     public static final RestorePoint NOTHING = new RestorePoint(0, 0, 0);
+
+    /** Creates a point at feature level 0. */
+    public RestorePoint(long slot, long agreedTimeMillis, long bytes) {
+        this(slot, agreedTimeMillis, bytes, null);
+    }
 }

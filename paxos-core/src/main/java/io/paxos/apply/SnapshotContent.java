@@ -1,14 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.apply;
 
+import io.paxos.model.MembershipHistory;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The content of a snapshot.
  *
  * @param slot the last slot that the snapshot includes
  * @param agreedTimeMillis agreed time at that slot
  * @param chain the hash chain over all slots up to that one
- * @param sessions the encoded session table
+ * @param sessions the encoded session table and member table
  * @param state the application's state
+ * @param history the memberships at that slot; null at feature level 0
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-public record SnapshotContent(long slot, long agreedTimeMillis, long chain, byte[] sessions, CapturedState state) {}
+public record SnapshotContent(
+        long slot,
+        long agreedTimeMillis,
+        long chain,
+        byte[] sessions,
+        CapturedState state,
+        @Nullable MembershipHistory history) {}

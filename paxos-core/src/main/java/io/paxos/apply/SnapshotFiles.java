@@ -3,6 +3,8 @@ package io.paxos.apply;
 
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.IncomingSnapshot;
@@ -62,8 +64,10 @@ public final class SnapshotFiles {
      * @param throttle limits the speed of writing
      */
     public SnapshotId write(Founding founding, SnapshotContent capture, WriteThrottle throttle) throws IOException {
-        SnapshotMeta meta = new SnapshotMeta(
-                founding.id(), founding.membership(), capture.slot(), capture.agreedTimeMillis(), capture.chain());
+        MembershipHistory history = capture.history();
+        Membership inForce = history == null ? founding.membership() : history.forSlot(capture.slot() + 1);
+        SnapshotMeta meta =
+                new SnapshotMeta(founding.id(), inForce, capture.slot(), capture.agreedTimeMillis(), capture.chain());
         try (SnapshotWriter writer = store.create(meta, capture.sessions(), throttle)) {
             capture.state().writeTo(writer.state());
             return writer.finish();

@@ -9,13 +9,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node knows about the members, for health reports.
  *
- * @param membership the membership that this node holds durably, or null
+ * @param membership the latest chosen membership; null until the founding is durable
  * @param refusingMembership the membership of a cluster that refuses this node's configuration, or null
  * @param replacedVoters while no leader is known: voters whose node runs on another directory and has no vote
+ * @param members the members' addresses and progress; null in the same case as {@code membership}
  */
 public record ClusterView(
-        @Nullable Membership membership, @Nullable Membership refusingMembership, List<NodeId> replacedVoters) {
+        @Nullable Membership membership,
+        @Nullable Membership refusingMembership,
+        List<NodeId> replacedVoters,
+        @Nullable MembersView members) {
 
     /** The view of a node that has received nothing from other members. */
-    public static final ClusterView EMPTY = new ClusterView(null, null, List.of());
+    public static final ClusterView EMPTY = new ClusterView(null, null, List.of(), null);
 }

@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.driver;
 
+import io.paxos.apply.MemberTable;
 import io.paxos.apply.StateDigest;
 import io.paxos.message.Message;
 import io.paxos.message.Message.StateHashes;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges {@link StateDigest}s with the voters, and passes those of equal slots to the {@link HashComparison}.
+ * Exchanges {@link StateDigest}s with the voters of their slots, and passes them to the {@link HashComparison}.
  *
  * <p>Members compute hashes at the same <em>comparison slots</em>. A hash covers only the slots since the last regular
  * comparison. If its message is lost, later hashes may not reveal a difference in those slots. A member therefore asks
@@ -49,7 +51,7 @@ final class DivergenceDetector {
     private final HashComparison comparison;
     private final TreeMap<Long, OwnHashes> own = new TreeMap<>();
     private final Map<MemberId, TreeMap<Long, StateDigest>> received = new TreeMap<>();
-    private @Nullable Membership membership;
+    private @Nullable MemberTable members;
     private long repeatAtMillis = Long.MIN_VALUE;
     private long floor;
 
@@ -64,10 +66,19 @@ final class DivergenceDetector {
         this.comparison = comparison;
     }
 
-    /** Sets the voters, whose hashes count. */
-    void setMembership(Membership current) {
-        membership = current;
-        received.keySet().removeIf(member -> !current.isVoter(member));
+    /** Sets the applied member table, and ends the reports about former voters. */
+    void setMembers(MemberTable table) {
+        members = table;
+        for (MemberId sender : List.copyOf(received.keySet())) {
+            if (!table.history().hasVoter(sender)) {
+                received.remove(sender);
+                comparison.forget(sender.node());
+            }
+        }
+    }
+
+    private @Nullable Membership membershipOf(long slot) {
+        return members == null ? null : members.forSlot(slot);
     }
 
     /** Discards earlier comparisons, because a snapshot of this slot has replaced the state. */
@@ -81,7 +92,7 @@ final class DivergenceDetector {
     void onPeerStarted(MemberId peer) {
         received.keySet().removeIf(member -> member.node().equals(peer.node()));
         comparison.forget(peer.node());
-        if (membership != null && membership.isVoter(peer)) {
+        if (members != null && members.history().hasVoter(peer)) {
             own.values().forEach(hashes -> hashes.repeatsLeft = REPEATS_MAX);
         }
     }
@@ -102,6 +113,7 @@ final class DivergenceDetector {
         if (here != null && message.wantsReply() && message.slot() > floor) {
             send.accept(from.node(), toMessage(here.digest, false));
         }
+        Membership membership = membershipOf(message.slot());
         if (membership == null || !membership.isVoter(from)) {
             return;
         }
@@ -155,6 +167,7 @@ final class DivergenceDetector {
     }
 
     private void sendToVoters(StateDigest digest, boolean onlyIfMissing) {
+        Membership membership = membershipOf(digest.slot());
         if (membership == null) {
             return;
         }
@@ -175,7 +188,9 @@ final class DivergenceDetector {
                 others.put(voter, there);
             }
         });
+        Membership membership = membershipOf(here.slot());
         if (membership != null) {
+            others.keySet().removeIf(member -> !membership.isVoter(member));
             comparison.compare(membership, here, others);
         }
     }

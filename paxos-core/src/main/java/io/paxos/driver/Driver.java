@@ -3,11 +3,13 @@ package io.paxos.driver;
 
 import io.paxos.apply.AppliedReport;
 import io.paxos.apply.InstallResult;
+import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.ReadTask;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.StateDigest;
 import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
 import io.paxos.message.Message.AppliedDigest;
 import io.paxos.message.Message.Heartbeat;
@@ -26,11 +28,13 @@ import io.paxos.model.SlotRange;
 import io.paxos.protocol.Event;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
+import io.paxos.protocol.ReplicaStatus;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.RetryBackoff;
 import io.paxos.transport.CopyRefusal;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +73,8 @@ public final class Driver {
     private final DivergenceDetector divergenceDetector;
     private final SnapshotCoordinator snapshots;
     private final ChosenValueDispatcher chosen;
+    private final KnownMembers members;
+    private final PendingChanges changes;
 
     /**
      * The reason to stop because this node's state has diverged, or null. The stop waits for the next iteration, so
@@ -77,6 +83,7 @@ public final class Driver {
     private @Nullable String divergedReason;
 
     private boolean begun;
+    private boolean removed;
     private @Nullable MemberId refusedBy;
     private @Nullable Membership refusingMembership;
 
@@ -105,7 +112,7 @@ public final class Driver {
         this.limiter = limiter;
         long heartbeatMillis = options.timing().heartbeatMillis();
         this.clock = new PauseAwareClock(options.timing().electionTimeoutMinMillis(), heartbeatMillis);
-        this.filter = new FrameFilter(self.node());
+        this.filter = new FrameFilter(self.node(), peer -> ports.frameVersion(peer) >= FrameCodec.MEMBERSHIP_VERSION);
         this.disk = new DiskMonitor(options, clock);
         this.outbox = new FrameSender(remembered, ports);
         this.core = new EffectExecutor(replica, self, outbox, disk, ports, new Host());
@@ -135,13 +142,9 @@ public final class Driver {
         this.divergenceDetector = new DivergenceDetector(
                 self,
                 options.retryMillis(),
-                outbox::sendIfReadable,
+                outbox::send,
                 new HashComparison(self, ports::diverged, reason -> divergedReason = reason));
         divergenceDetector.onRestored(restored.slot());
-        Founding founding = remembered.founding();
-        if (founding != null) {
-            divergenceDetector.setMembership(founding.membership());
-        }
         this.snapshots = new SnapshotCoordinator(
                 remembered,
                 restored,
@@ -154,6 +157,11 @@ public final class Driver {
                 session,
                 seed);
         this.chosen = new ChosenValueDispatcher(options, ports, clock, feed, snapshots, outbox);
+        var reports = new ProgressReports(self, clock, 2 * options.timing().electionTimeoutMaxMillis());
+        this.members = new KnownMembers(self, ports, filter, snapshots, divergenceDetector, reports);
+        this.changes = new PendingChanges(members, core, outbox, session, feed, clock, options.timing());
+        outbox.reportSnapshotsOf(snapshots::report);
+        members.recover(remembered, restored);
     }
 
     // ---- input ----------------------------------------------------------------------------------------------
@@ -175,6 +183,11 @@ public final class Driver {
         boolean timeAdvanced = clock.advance(nowMillis);
         if (!begun) {
             begun = true;
+            Founding founding = outbox.founding();
+            if (founding != null) {
+                ports.founded(founding.membership());
+            }
+            members.publishPeers();
             snapshots.begin(); // needs the clock for its writes, and must precede the first chosen slot
         }
         if (timeAdvanced && !clock.wasPaused()) {
@@ -213,6 +226,11 @@ public final class Driver {
         } else if (!(message instanceof AppliedDigest)) {
             if (message instanceof Heartbeat heartbeat) {
                 leader.onLeaderContact(heartbeat);
+            } else if (message instanceof Message.DurableProgress progress) {
+                members.reports().add(from, progress, feed.knownChosen());
+            } else if (message instanceof Message.ChangeRequest request
+                    && changes.defersForUpgrade(from.node(), request)) {
+                return;
             }
             core.stepAndDrain(new Event.MessageArrived(from, message));
         }
@@ -254,6 +272,20 @@ public final class Driver {
         core.stepAndDrain(new Event.TransferRequested(target));
     }
 
+    /**
+     * Requests a membership change. The caller may repeat the same request through any member.
+     *
+     * @param completion called once, within a heartbeat interval after the timeout at the latest; must return at once
+     */
+    public void changeMembership(ChangeRequest request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
+        changes.add(request, timeoutMillis, completion);
+    }
+
+    /** Sets this node's addresses. They enter the log once the cluster uses membership changes. */
+    public void advertise(NodeAddress address) {
+        members.advertise(address);
+    }
+
     /** Reports applied slots. */
     public void applied(AppliedReport report) {
         if (core.isStopped()) {
@@ -267,6 +299,7 @@ public final class Driver {
         feed.applied(report.slot(), report.bytes());
         session.applied(report, clock.iterationMillis());
         nextExpiry(report.nothingExpiresBeforeMillis());
+        members.onApplied(report.members());
         for (StateDigest digest : report.digests()) {
             divergenceDetector.onApplied(digest);
         }
@@ -352,6 +385,9 @@ public final class Driver {
         }
         session.expire(clock.iterationMillis());
         outcomeQueries.expire(clock.iterationMillis());
+        if (!core.isStopped()) {
+            advanceMembership();
+        }
         commands.endIteration();
         if (!core.isStopped()) {
             snapshots.endIteration();
@@ -374,11 +410,22 @@ public final class Driver {
         }
     }
 
+    private void advanceMembership() {
+        // Callers get the results of all slots that precede the removal.
+        removed = members.isOutsideMembership()
+                && feed.applied() == feed.knownChosen()
+                && replica.status().role() == ReplicaStatus.Role.REMOVED;
+        if (removed) {
+            session.onRemoved();
+            reads.onRemoved();
+        }
+        members.publishPeers();
+        members.announceAddress(session);
+        changes.endIteration(removed);
+    }
+
     private void startReads() {
-        Founding founding = outbox.founding();
-        if (leader.isHere()
-                && founding != null
-                && founding.membership().voters().size() == 1) {
+        if (leader.isHere() && members.isOnlyVoterOf(feed.knownChosen() + 1)) {
             leader.leadsAlone(feed.knownChosen());
         }
         reads.endIteration(
@@ -392,11 +439,12 @@ public final class Driver {
         }
     }
 
-    /** Stops the core and completes all pending commands and reads. */
+    /** Stops the core and completes all pending commands, reads and membership changes. */
     public void close() {
         core.close();
         session.close();
         reads.close();
+        changes.close();
     }
 
     // ---- callbacks ------------------------------------------------------------------------------------------
@@ -425,6 +473,11 @@ public final class Driver {
         } else if (notice instanceof Notice.SnapshotNeeded needed) {
             snapshots.needed(needed);
             return;
+        } else if (notice instanceof Notice.ChangeDeferred deferred) {
+            changes.onDeferred(deferred.answer());
+            return;
+        } else if (notice instanceof Notice.MembershipChanged changed) {
+            members.onChosen(changed.history());
         } else if (notice instanceof Notice.Refused refused) {
             refusedBy = refused.by();
             refusingMembership = refused.membership();
@@ -449,6 +502,7 @@ public final class Driver {
 
     private void onSnapshotInstalled(InstallResult report) {
         chosen.replaced();
+        members.onApplied(report.restored().members());
         divergenceDetector.onRestored(report.restored().slot());
         nextExpiry(report.nothingExpiresBeforeMillis());
     }
@@ -458,7 +512,8 @@ public final class Driver {
         @Override
         public void adopts(Founding founding) {
             snapshots.adopted(founding);
-            divergenceDetector.setMembership(founding.membership());
+            members.onFounded(founding.membership());
+            ports.founded(founding.membership());
         }
 
         @Override
@@ -468,6 +523,7 @@ public final class Driver {
 
         @Override
         public void chosen(List<Proposal> values) {
+            ports.chosen(values);
             chosen.chosen(values);
         }
 
@@ -484,7 +540,12 @@ public final class Driver {
      * All known-chosen slots must also have been fed to the state machine.
      */
     public boolean isReady() {
-        return !core.isStopped() && leader.isKnown() && session.isOpen() && disk.mayVote() && feed.isCaughtUp();
+        return !core.isStopped()
+                && !removed
+                && leader.isKnown()
+                && session.isOpen()
+                && disk.mayVote()
+                && feed.isCaughtUp();
     }
 
     /** Whether this node leads, and takes commands. */
@@ -515,9 +576,9 @@ public final class Driver {
     }
 
     private ClusterView clusterView() {
-        Founding founding = outbox.founding();
-        Membership membership = founding == null ? null : founding.membership();
+        MembersView view = outbox.founding() == null ? null : members.view(changes.progress(), List.of());
+        Membership membership = view == null ? null : view.history().current();
         List<NodeId> replaced = membership == null || leader.isKnown() ? List.of() : filter.replacedVoters(membership);
-        return new ClusterView(membership, refusingMembership, replaced);
+        return new ClusterView(membership, refusingMembership, replaced, view);
     }
 }

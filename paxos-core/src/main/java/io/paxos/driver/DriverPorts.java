@@ -5,9 +5,11 @@ import io.paxos.apply.ApplyTask;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.DurableRecord;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.protocol.Notice;
+import io.paxos.transport.Peer;
 import java.util.List;
 
 /**
@@ -31,6 +33,20 @@ public interface DriverPorts {
     default int frameVersion(NodeId node) {
         return FrameCodec.VERSION_MAX;
     }
+
+    /** Whether the transport seems to reach the node. Only then is its {@link #frameVersion} meaningful. */
+    default boolean isReachable(NodeId node) {
+        return true;
+    }
+
+    /** Passes the membership to {@link io.paxos.apply.LogApplier#founded}. Precedes the first {@link #apply}. */
+    default void founded(Membership membership) {}
+
+    /** Passes the peers to {@link io.paxos.transport.Transport#members}, once they are known and at each change. */
+    default void members(List<Peer> peers) {}
+
+    /** Reports newly chosen slots, for monitoring. */
+    default void chosen(List<Proposal> values) {}
 
     /**
      * Passes the values to {@link io.paxos.apply.LogApplier#apply} in call order, and then calls

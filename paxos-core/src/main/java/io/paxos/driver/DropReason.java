@@ -7,7 +7,7 @@ public enum DropReason {
      * The sender and this node have not adopted the same {@link io.paxos.model.Founding}, which identifies a cluster.
      */
     OTHER_FOUNDING,
-    /** The sender is not a voter, but the message is reserved for voters, such as a promise or a vote. */
+    /** The sender tries to lead, but its version does not support the membership changes that the cluster uses. */
     NO_VOTE,
     /** The frame belongs to a log other than group 0, the only one that a node hosts. */
     OTHER_GROUP,

@@ -6,20 +6,22 @@ import io.paxos.message.Message;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which frames reach the core, and counts the dropped ones.
  * <ul>
  *   <li>The sender must belong to this node's founding. Messages that establish the founding are exempt.
- *   <li>A non-voter may only send requests for data, commands and state hashes. Its votes must never reach the core.
- *   <li>A learner may also report its progress and serve values and snapshots.
+ *   <li>The core decides whose votes count. A node that missed a membership change needs data from unknown members.
+ *   <li>From feature level 1 on, a version without membership changes must not lead. It would count the wrong voters.
  *   <li>Frames from an earlier boot of a member are dropped, because they come from a previous process.
  * </ul>
  */
@@ -33,7 +35,12 @@ final class FrameFilter {
     private @Nullable Map<DropReason, Long> droppedCopy;
     private final TreeMap<MemberId, Long> boots = new TreeMap<>();
 
-    FrameFilter(NodeId self) {
+    private final Predicate<NodeId> supportsChanges;
+    private boolean changesEnabled;
+
+    /** @param supportsChanges whether a peer runs a version with membership changes */
+    FrameFilter(NodeId self, Predicate<NodeId> supportsChanges) {
+        this.supportsChanges = supportsChanges;
         this.self = self;
         for (DropReason reason : DropReason.values()) {
             dropped.put(reason, 0L);
@@ -54,6 +61,14 @@ final class FrameFilter {
         }
         count(reason, 1);
         return false;
+    }
+
+    /** Applies the history's feature level, and forgets the boots of removed members. */
+    void onHistory(MembershipHistory history) {
+        changesEnabled = history.allowsChanges();
+        if (changesEnabled && history.isComplete()) {
+            boots.keySet().removeIf(sender -> !history.current().contains(sender));
+        }
     }
 
     /** Returns the member's highest boot number (count of starts) that {@link #admits} has seen, or 0. */
@@ -82,7 +97,9 @@ final class FrameFilter {
             if (founding == null || !frame.founding().equals(founding.id())) {
                 return DropReason.OTHER_FOUNDING;
             }
-            if (!maySend(frame.sender(), frame.message(), founding.membership())) {
+            if (changesEnabled
+                    && isAttemptToLead(frame.message())
+                    && !supportsChanges.test(frame.sender().node())) {
                 return DropReason.NO_VOTE;
             }
         }
@@ -107,30 +124,15 @@ final class FrameFilter {
                 || message instanceof Message.FoundingActivation
                 || message instanceof Message.FoundingRefusal
                 || message instanceof Message.FollowRequest
-                || message instanceof Message.FollowAnswer;
+                || message instanceof Message.FollowAnswer
+                || message instanceof Message.Admission;
     }
 
-    private static boolean maySend(MemberId sender, Message message, Membership membership) {
-        return membership.isVoter(sender)
-                || isNonVoterMessage(message)
-                || (membership.isLearner(sender.node()) && isLearnerMessage(message));
-    }
-
-    /** Whether a learner may send the message, in addition to those of every non-voter. */
-    private static boolean isLearnerMessage(Message message) {
-        return message instanceof Message.Learned
-                || message instanceof Message.CatchUpPage
-                || message instanceof Message.SnapshotPiece;
-    }
-
-    /** Whether a non-voter may send the message. A non-voter's hashes get a reply, but never count for a majority. */
-    private static boolean isNonVoterMessage(Message message) {
-        return message instanceof Message.StateHashes
-                || message instanceof Message.AppliedDigest
-                || message instanceof Message.CatchUpRequest
-                || message instanceof Message.SnapshotRequest
-                || message instanceof Message.Forward
-                || message instanceof Message.ReadPointRequest;
+    private static boolean isAttemptToLead(Message message) {
+        return message instanceof Message.Accept
+                || message instanceof Message.Heartbeat
+                || message instanceof Message.Prepare
+                || message instanceof Message.Canvass;
     }
 
     /** Whether processing the message would add values to the write backlog. */

@@ -4,11 +4,13 @@ package io.paxos.driver;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
+import io.paxos.message.Message.DurableProgress;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ final class FrameSender {
     private @Nullable Founding founding;
     private @Nullable Founding pendingFounding;
     private long foundingWrite;
+    private @Nullable Supplier<SnapshotStatus> snapshots;
 
     FrameSender(DurableState remembered, DriverPorts ports) {
         this.self = remembered.self();
@@ -35,17 +38,34 @@ final class FrameSender {
         this.ports = ports;
     }
 
+    /** Sends the message if the receiver supports the frame version that it needs. Otherwise drops it. */
     void send(NodeId to, Message message) {
+        int version = FrameCodec.versionOf(message);
+        boolean readable = version == 1 || ports.frameVersion(to) >= version;
+        if (!readable) {
+            return;
+        }
         Founding durable = founding;
         FoundingId id = durable == null ? FoundingId.NONE : durable.id();
-        ports.send(to, new Frame(id, 0, self, boot, message));
+        ports.send(to, new Frame(id, 0, self, boot, withSnapshotProgress(message)));
     }
 
-    /** Sends the message if the receiver supports the frame version that it needs. Otherwise drops it. */
-    void sendIfReadable(NodeId to, Message message) {
-        if (ports.frameVersion(to) >= FrameCodec.versionOf(message)) {
-            send(to, message);
+    /** Sets the source of the snapshot progress, which the core cannot put into a {@link DurableProgress} itself. */
+    void reportSnapshotsOf(Supplier<SnapshotStatus> status) {
+        snapshots = status;
+    }
+
+    private Message withSnapshotProgress(Message message) {
+        if (message instanceof DurableProgress progress && snapshots != null) {
+            SnapshotStatus status = snapshots.get();
+            return new DurableProgress(
+                    progress.knownChosen(),
+                    progress.featureLevel(),
+                    progress.promised(),
+                    status.fetchedBytes(),
+                    status.fetching().bytes());
         }
+        return message;
     }
 
     /** Records the write that adopts a founding. */

@@ -27,6 +27,11 @@ public final class NodeOutcomes {
 
     static final String NODE_CLOSED = "the node was closed before its outcome was known";
 
+    static final String NODE_REMOVED = "this node was removed from the cluster: use a current member";
+
+    /** The outcome of a command that a removed node has not sent. */
+    public static final Refused REMOVED = new Refused(Reason.CLOSED, NODE_REMOVED);
+
     private NodeOutcomes() {}
 
     /** Returns the outcome of a command that was in flight at its deadline. */

@@ -3,18 +3,23 @@ package io.paxos.driver;
 
 import io.paxos.apply.AppliedReport;
 import io.paxos.apply.InstallResult;
+import io.paxos.apply.MemberTableCodec;
+import io.paxos.apply.NodeAddress;
 import io.paxos.apply.NodeProcesses;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
+import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionResult;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.session.client.RetryBackoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +99,16 @@ final class NodeSession {
         long deadline = nowMillis + submission.timeoutMillis();
         waiting.addLast(new Pending(Command.Kind.COMMAND, submission.payload(), submission.completion(), deadline));
         nextDeadlineMillis = Math.min(nextDeadlineMillis, deadline);
+    }
+
+    /** Submits a {@code NODE_ADDRESS} command, which has no caller and no deadline, unless an equal one is pending. */
+    void submitAddress(NodeId node, NodeAddress address) {
+        byte[] payload = MemberTableCodec.encodeAddress(node, address);
+        Predicate<Pending> equal =
+                other -> other.kind == Command.Kind.NODE_ADDRESS && Arrays.equals(other.payload, payload);
+        if (waiting.stream().noneMatch(equal) && sent.stream().noneMatch(equal)) {
+            waiting.addLast(new Pending(Command.Kind.NODE_ADDRESS, payload, null, Long.MAX_VALUE));
+        }
     }
 
     // ---- sending --------------------------------------------------------------------------------------------
@@ -341,6 +356,23 @@ final class NodeSession {
     private void noteDeadline(Pending pending) {
         if (pending.completion != null) {
             nextDeadlineMillis = Math.min(nextDeadlineMillis, pending.deadlineMillis);
+        }
+    }
+
+    /** Answers all callers on a removed node. Sent commands stay queued, because the node may be added again. */
+    void onRemoved() {
+        for (Pending pending : sent) {
+            if (pending.completion != null) {
+                finish(pending, new CommandOutcome.Unknown(id, boot, pending.sequence, NodeOutcomes.NODE_REMOVED));
+            }
+        }
+        for (Iterator<Pending> all = waiting.iterator(); all.hasNext(); ) {
+            Pending pending = all.next();
+            if (pending.kind == Command.Kind.COMMAND) {
+                all.remove();
+                release(pending);
+                finish(pending, NodeOutcomes.REMOVED);
+            }
         }
     }
 

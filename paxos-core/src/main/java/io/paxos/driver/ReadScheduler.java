@@ -5,6 +5,7 @@ import io.paxos.apply.ApplyTask;
 import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
+import io.paxos.driver.RecentReadPoints.ConfirmedPoint;
 import io.paxos.protocol.Event;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds this node's reads until they may run, and dispatches them to the applying thread.
@@ -30,6 +32,10 @@ import java.util.function.Consumer;
  * <p>Reads that arrive while a request is in flight share the next request. A request is retried with a new nonce until
  * one attempt is answered. Any attempt's answer is valid, because every attempt was sent after its reads arrived.
  *
+ * <p>A read with a bound on its age reuses one of the {@link RecentReadPoints}, or else runs as a linearizable read. The
+ * applying thread checks the age again, because the process may have paused since the iteration began. Once half of the
+ * bound has passed, such a read also triggers a request, so that later reads need not wait.
+ *
  * <p>Used only by the driver's thread.
  */
 final class ReadScheduler {
@@ -38,6 +44,7 @@ final class ReadScheduler {
         private final ReadTask read;
         private final long deadlineMillis;
         private long leaseEndMillis;
+        private @Nullable ConfirmedPoint reused;
 
         Waiting(ReadTask read, long deadlineMillis) {
             this.read = read;
@@ -61,6 +68,12 @@ final class ReadScheduler {
     private List<Waiting> asking = new ArrayList<>();
     private final TreeMap<Long, List<Waiting>> parked = new TreeMap<>();
     private final TreeMap<Long, List<Waiting>> dispatched = new TreeMap<>();
+
+    private final RecentReadPoints recent = new RecentReadPoints();
+    private boolean refreshWanted;
+    private boolean unanswered;
+    /** When the first attempt of the latest request was sent. */
+    private long askedMillis;
 
     private long lastNonce;
     private long firstNonce;
@@ -88,11 +101,24 @@ final class ReadScheduler {
         Waiting waiting = new Waiting(read, nowMillis + read.timeoutMillis());
         nextDeadlineMillis = Math.min(nextDeadlineMillis, waiting.deadlineMillis);
         switch (read.kind()) {
-            case LINEARIZABLE -> arrived.add(waiting);
+            case LINEARIZABLE -> addLinearizable(waiting, nowMillis);
             case LEASED -> byLease.add(waiting);
             case AT_LEAST -> park(read.slot(), waiting);
             case LOCAL -> park(0, waiting);
         }
+    }
+
+    private void addLinearizable(Waiting waiting, long nowMillis) {
+        long ageMillisMax = waiting.read.ageMillisMax();
+        ConfirmedPoint point = ageMillisMax > 0 ? recent.within(ageMillisMax, nowMillis) : null;
+        if (point == null) {
+            arrived.add(waiting);
+            return;
+        }
+        waiting.reused = point;
+        waiting.leaseEndMillis = point.expiryMillis(ageMillisMax);
+        park(point.slot(), waiting);
+        refreshWanted |= !recent.hasPointWithin(ageMillisMax / 2, nowMillis);
     }
 
     private void park(long slot, Waiting waiting) {
@@ -118,6 +144,11 @@ final class ReadScheduler {
             }
             byLease = new ArrayList<>();
         } else if (nonce >= firstNonce && nonce <= lastNonce) {
+            if (unanswered) {
+                unanswered = false;
+                refreshWanted = false;
+                recent.add(new ConfirmedPoint(point, askedMillis));
+            }
             for (Waiting each : asking) {
                 park(point, each);
             }
@@ -125,7 +156,7 @@ final class ReadScheduler {
         }
     }
 
-    /** Removes a finished group. Reads whose lease has ended start again as linearizable reads. */
+    /** Removes a finished group. Reads whose lease or read point has expired start again as linearizable reads. */
     void done(ReadBatchResult report) {
         List<Waiting> group = dispatched.remove(report.id());
         if (group == null || report.again().isEmpty()) {
@@ -161,6 +192,7 @@ final class ReadScheduler {
         if (leaderKnown) {
             requestReadPoint(nowMillis);
         }
+        recent.onFed(fedSlot);
         dispatch(fedSlot, freshMillis);
     }
 
@@ -173,13 +205,16 @@ final class ReadScheduler {
     }
 
     private void requestReadPoint(long nowMillis) {
-        if (asking.isEmpty() && !arrived.isEmpty()) {
+        if (asking.isEmpty() && (!arrived.isEmpty() || (refreshWanted && !unanswered))) {
             asking = arrived;
             arrived = new ArrayList<>();
             firstNonce = lastNonce + 1;
+            askedMillis = nowMillis;
+            unanswered = true;
             retryAtMillis = nowMillis;
         }
-        if (!asking.isEmpty() && nowMillis >= retryAtMillis) {
+        if ((!asking.isEmpty() || refreshWanted) && nowMillis >= retryAtMillis) {
+            refreshWanted = false;
             retryAtMillis = nowMillis + retryMillis;
             step.accept(new Event.ReadPointWanted(++lastNonce, false));
         }
@@ -195,7 +230,8 @@ final class ReadScheduler {
         }
         List<ApplyTask.Reads.Ready> ready = new ArrayList<>(group.size());
         for (Waiting each : group) {
-            ready.add(new ApplyTask.Reads.Ready(each.read, each.leaseEndMillis, freshMillis));
+            long currentAtMillis = each.reused == null ? freshMillis : each.reused.askedMillis();
+            ready.add(new ApplyTask.Reads.Ready(each.read, each.leaseEndMillis, currentAtMillis));
         }
         dispatched.put(++lastGroupId, group);
         execute.accept(new ApplyTask.Reads(lastGroupId, ready));
@@ -232,6 +268,14 @@ final class ReadScheduler {
                 nextDeadlineMillis = Math.min(nextDeadlineMillis, each.deadlineMillis);
             }
         }
+    }
+
+    /** Fails the reads that need a leader, because this node is no longer a member. */
+    void onRemoved() {
+        ReadFailure removed = ReadFailure.of(ReadFailure.Kind.CLOSED, NodeOutcomes.NODE_REMOVED);
+        expire(byLease, removed, Long.MAX_VALUE);
+        expire(arrived, removed, Long.MAX_VALUE);
+        expire(asking, removed, Long.MAX_VALUE);
     }
 
     /** Fails all pending reads. This object must not be used afterwards. */

@@ -10,14 +10,15 @@ import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.protocol.Event;
 import io.paxos.protocol.Notice;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,11 @@ public final class SnapshotCoordinator {
 
     private SnapshotId held = SnapshotId.NONE;
     private @Nullable Founding founding;
+    private List<NodeId> members = List.of();
+    private NodeId leader = NodeId.NONE;
+    /** The node that last reported that it has trimmed slots which this node needs. */
+    private NodeId trimmedBy = NodeId.NONE;
+
     private long nowMillis;
 
     SnapshotCoordinator(
@@ -124,18 +130,28 @@ public final class SnapshotCoordinator {
         retainServed();
     }
 
-    /** Records the founding, whose members can provide snapshots. */
     void adopted(Founding adopted) {
         founding = adopted;
-        List<NodeId> others = new ArrayList<>();
-        adopted.membership().voters().forEach(voter -> others.add(voter.node()));
-        others.addAll(adopted.membership().learners());
-        others.remove(self.node());
-        fetch.members(others);
     }
 
-    void leader(NodeId leader) {
-        fetch.leader(leader);
+    /** Sets the members, which can provide snapshots. Removed members count until their removal is complete. */
+    void members(List<NodeId> nodes) {
+        members = nodes;
+        updateSources();
+    }
+
+    /** A node that lags may know only members that no longer exist. So it also asks the nodes that it hears from. */
+    private void updateSources() {
+        fetch.members(Stream.concat(members.stream(), Stream.of(trimmedBy, leader))
+                .filter(node -> !node.isNone() && !node.equals(self.node()))
+                .distinct()
+                .toList());
+    }
+
+    void leader(NodeId current) {
+        leader = current;
+        updateSources();
+        fetch.leader(current);
     }
 
     /**
@@ -147,6 +163,8 @@ public final class SnapshotCoordinator {
     }
 
     void needed(Notice.SnapshotNeeded needed) {
+        trimmedBy = needed.from();
+        updateSources();
         fetch.needed(needed.from(), needed.floor(), feed.applied(), nowMillis);
     }
 
@@ -280,7 +298,9 @@ public final class SnapshotCoordinator {
 
     private void reportInstalled(RestorePoint point) {
         floor = Math.max(floor, point.slot());
-        core.stepAndDrain(new Event.SnapshotInstalled(point.slot(), point.agreedTimeMillis()));
+        MembershipHistory history =
+                point.members() == null ? null : point.members().history();
+        core.stepAndDrain(new Event.SnapshotInstalled(point.slot(), point.agreedTimeMillis(), history));
     }
 
     // ---- status ---------------------------------------------------------------------------------------------

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The replicated session table, which makes each command take effect at most once. Holds each session's last sequence
@@ -272,6 +273,15 @@ public final class SessionTable {
             evictOldest(session);
             if (!session.results.isEmpty()) {
                 byOldest.add(session);
+            }
+        }
+    }
+
+    /** Deletes the cached results of a removed node. Its sessions stay, so that late duplicates are still skipped. */
+    public void dropResults(Predicate<SessionId> removed) {
+        for (Session session : sessions.values()) {
+            if (removed.test(session.id)) {
+                clear(session);
             }
         }
     }

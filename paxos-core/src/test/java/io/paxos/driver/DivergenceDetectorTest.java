@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.apply.MemberTable;
 import io.paxos.apply.StateDigest;
 import io.paxos.message.Message;
 import io.paxos.message.Message.StateHashes;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipCommands;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import java.util.ArrayList;
@@ -36,8 +38,8 @@ class DivergenceDetectorTest {
     private long nowMillis;
 
     DivergenceDetectorTest() {
-        divergenceDetector.setMembership(
-                new Membership(1, List.of(A, B, C), List.of(), new QuorumSystem.Majority(), 64));
+        divergenceDetector.setMembers(
+                MemberTable.founded(new Membership(1, List.of(A, B, C), List.of(), new QuorumSystem.Majority(), 64)));
     }
 
     private static MemberId member(int number) {
@@ -235,5 +237,27 @@ class DivergenceDetectorTest {
         waitForAllRepeats(1_000);
         assertFalse(sent.contains("answer n2 10"));
         assertNoDifference();
+    }
+
+    @Test
+    void onlyTheVotersOfASlotJudgeItsHashes() {
+        Membership first = new Membership(1, List.of(A, B, C), List.of(), new QuorumSystem.Majority(), 64);
+        Membership second = new Membership(2, List.of(A, member(4), member(5)), List.of(), first.quorums(), 64);
+        divergenceDetector.setMembers(MemberTable.founded(first)
+                .after(1, MembershipCommands.featureLevel(1))
+                .after(250, MembershipCommands.change(second))
+                .after(320, MembershipCommands.complete(2)));
+        divergenceDetector.onApplied(digest(256, 0, 7));
+        compare(digest(512, 0, 7), digest(512, 0, 8));
+        assertEquals(
+                List.of("ask n2 256", "ask n3 256", "ask n4 512", "ask n5 512", "answer n2 512", "answer n3 512"),
+                sent);
+        receive(member(4), digest(256, 0, 8));
+        receive(member(5), digest(256, 0, 8));
+        assertNoDifference();
+
+        receive(member(4), digest(512, 0, 8));
+        receive(member(5), digest(512, 0, 8));
+        assertStopped("at slot 512");
     }
 }

@@ -399,17 +399,14 @@ class DriverTest {
         assertEquals(0, dropped.get(DropReason.JOURNAL_BEHIND));
     }
 
-    /**
-     * Hazard S18: n2's directory was lost, and it comes back as another incarnation. A vote of it is not even looked
-     * at.
-     */
     @Test
-    void votesOfANodeWithoutAVoteAreDroppedAndCountedButItsRequestsAreHeard() {
+    void wipedNodeCannotDisturbTheLeaderButGetsData() {
         TurnedNode leader = cluster.settle();
         FoundingId founding = leader.driver.status().replica().founding();
         Ballot ballot = leader.driver.status().replica().promised();
         MemberId wiped = new MemberId(cluster.followers().get(0).self.node(), new Incarnation(77));
         SlotRange slots = new SlotRange(1, 1);
+        int writes = leader.unforcedWrites();
         for (Message vote : List.of(
                 new Message.Accepted(ballot, slots, ballot, 0),
                 new Message.Promise(ballot, 5, slots, 0, 0, List.of(), List.of(), List.of()),
@@ -418,7 +415,9 @@ class DriverTest {
                 new Message.Canvass(5, 0))) {
             leader.driver.receive(new Frame(founding, 0, wiped, 1, vote));
         }
-        assertEquals(5, leader.driver.status().dropped().get(DropReason.NO_VOTE));
+        assertEquals(ballot, leader.driver.status().replica().promised());
+        assertEquals(writes, leader.unforcedWrites());
+        assertTrue(leader.driver.isLeading());
 
         leader.takeSent();
         leader.driver.receive(new Frame(FoundingId.NONE, 0, wiped, 1, new Message.FollowRequest(FoundingId.NONE)));
@@ -427,7 +426,6 @@ class DriverTest {
         assertEquals(List.of("FollowAnswer>" + wiped.node()), leader.takeSent());
         assertEquals(1, leader.reads.size());
         assertEquals(List.of("read none from 0, 64"), leader.snapshots.take());
-        assertEquals(5, leader.driver.status().dropped().get(DropReason.NO_VOTE));
     }
 
     /** Hazard R7: as long as it asks for more, and no longer. */

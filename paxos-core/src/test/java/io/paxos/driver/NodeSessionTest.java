@@ -337,7 +337,7 @@ class NodeSessionTest {
         for (int i = 0; i < results; i++) {
             told.add(result(first + i));
         }
-        return new AppliedReport(1, 0, told, gapExpected, false, 77, 0, Long.MAX_VALUE, List.of());
+        return new AppliedReport(1, 0, told, gapExpected, false, 77, 0, Long.MAX_VALUE, List.of(), null);
     }
 
     private static SessionResult result(long sequence) {

@@ -18,9 +18,12 @@ final class DriverMutants {
                                 "learners-digest-dropped",
                                 "C2",
                                 "a learner is not notified that its state differs from the voters'")
-                        .in("driver/FrameFilter", "return message instanceof Message.StateHashes", "return false")
+                        .in(
+                                "driver/DivergenceDetector",
+                                "here != null && message.wantsReply()",
+                                "here != null && members.history().hasVoter(from) && message.wantsReply()")
                         .caughtBy(
-                                "io.paxos.driver.FrameFilterTest#aLearnerIsHeardOfWhatItHasAndNotOfVotes",
+                                "io.paxos.driver.DivergenceDetectorTest#onlyTheVotersOfASlotJudgeItsHashes",
                                 "simulated members do not diverge"),
                 Mutant.of("reply-before-force", "S1", "answers leave before the writes they reveal are forced")
                         .in(RELEASE, "if (first == null || first.after > forced) {", "if (first == null) {"),

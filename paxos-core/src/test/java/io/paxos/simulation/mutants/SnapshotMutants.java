@@ -142,7 +142,7 @@ final class SnapshotMutants {
                 Mutant.of("membership-not-in-the-snapshot", "R8", "a snapshot contains the wrong membership")
                         .in(
                                 "apply/SnapshotFiles",
-                                "founding.id(), founding.membership(), capture.slot()",
+                                "founding.id(), inForce, capture.slot()",
                                 "founding.id(), new io.paxos.model.Membership(1, founding.membership().voters().subList(0, 1), List.of(), new io.paxos.model.QuorumSystem.Majority(), 8), capture.slot()")
                         .caughtBy(
                                 "io.paxos.apply.SnapshotFilesTest#aSnapshotHoldsTheMembershipInForceAndItsFounding",

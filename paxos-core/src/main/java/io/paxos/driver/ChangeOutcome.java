@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.model.Membership;
+
+/** The outcome of a {@link ChangeRequest}. */
+public sealed interface ChangeOutcome {
+    /**
+     * The change took effect and is complete. Removed members may be stopped.
+     *
+     * @param membership the membership that the change created
+     * @param slot the slot in which it was chosen
+     */
+    record Done(Membership membership, long slot) implements ChangeOutcome {}
+
+    /**
+     * The change will never take effect. Nodes that it has added as learners remain learners.
+     *
+     * @param detail a human-readable explanation
+     */
+    record Refused(Reason reason, String detail) implements ChangeOutcome {}
+
+    /**
+     * The change may take effect or not. The caller can repeat the same request through any member.
+     *
+     * @param detail a human-readable description of the progress or the obstacle
+     */
+    record Open(Reason reason, String detail) implements ChangeOutcome {}
+
+    /** Why a change is refused or still open. */
+    enum Reason {
+        /** Another change has replaced the base version. */
+        STALE_VERSION,
+        /** This change or an earlier one is not complete. */
+        CHANGE_IN_PROGRESS,
+        /** A new voter does not answer. */
+        UNREACHABLE,
+        /** A new voter, or the node that was asked, lacks part of the log. */
+        NOT_CAUGHT_UP,
+        /** The reachable voters of the new membership form no quorum. */
+        NO_QUORUM,
+        /** A new voter runs on a directory that an earlier change removed. */
+        ALREADY_REMOVED,
+        /** The edits do not fit the base version. */
+        INVALID,
+        /** A member runs a version without membership changes. */
+        UPGRADE_REQUIRED,
+        /** No leader has answered. */
+        NO_LEADER
+    }
+}

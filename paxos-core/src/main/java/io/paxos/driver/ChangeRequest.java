@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.apply.NodeAddress;
+import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A membership change, expressed as edits of one version. Every node derives the same steps from it. So a caller may
+ * repeat it through any member at any time, and it takes effect at most once.
+ *
+ * @param baseVersion the version of the membership to edit
+ * @param edits the edits, in the order in which they apply
+ * @param quorums the new quorum system, or null to keep that of the base version
+ * @param force whether the leader skips its checks that new voters have caught up and that a quorum is reachable
+ */
+public record ChangeRequest(
+        long baseVersion, List<Edit> edits, @Nullable QuorumSystem quorums, boolean force) {
+    /** The kinds of edit. The methods of {@link ChangeRequest} describe them. */
+    public enum EditKind {
+        ADD,
+        ADD_LEARNER,
+        REMOVE,
+        PROMOTE,
+        DEMOTE,
+        REPLACE,
+        REMOVE_ALL_VOTERS
+    }
+
+    /**
+     * One edit.
+     *
+     * @param node the node to edit; {@link NodeId#NONE} for {@link EditKind#REMOVE_ALL_VOTERS}
+     * @param address the node's address for other members; empty if the transport knows it or needs none
+     */
+    public record Edit(EditKind kind, NodeId node, String address) {
+        public Edit {
+            NodeAddress.requireValid(address);
+        }
+    }
+
+    public ChangeRequest {
+        if (baseVersion < 1) {
+            throw new IllegalArgumentException("base version: " + baseVersion + " is below 1");
+        }
+        edits = List.copyOf(edits);
+    }
+
+    /** Returns a request without edits. */
+    public static ChangeRequest basedOn(long version) {
+        return new ChangeRequest(version, List.of(), null, false);
+    }
+
+    /** Adds a voter. A node that is not a member first becomes a learner and catches up. */
+    public ChangeRequest add(NodeId node, String address) {
+        return with(EditKind.ADD, node, address);
+    }
+
+    /** Adds a learner. */
+    public ChangeRequest addLearner(NodeId node, String address) {
+        return with(EditKind.ADD_LEARNER, node, address);
+    }
+
+    /** Removes a voter or a learner. */
+    public ChangeRequest remove(NodeId node) {
+        return with(EditKind.REMOVE, node, "");
+    }
+
+    /** Makes a learner a voter. */
+    public ChangeRequest promote(NodeId node) {
+        return with(EditKind.PROMOTE, node, "");
+    }
+
+    /** Makes a voter a learner. */
+    public ChangeRequest demote(NodeId node) {
+        return with(EditKind.DEMOTE, node, "");
+    }
+
+    /** Moves a voter's vote to the new directory on which its node runs. */
+    public ChangeRequest replace(NodeId node) {
+        return with(EditKind.REPLACE, node, "");
+    }
+
+    /** Makes exactly these nodes the voters, and removes the other voters. The map's values are the addresses. */
+    public ChangeRequest voters(Map<NodeId, String> voters) {
+        ChangeRequest request = with(EditKind.REMOVE_ALL_VOTERS, NodeId.NONE, "");
+        for (Map.Entry<NodeId, String> voter : new TreeMap<>(voters).entrySet()) {
+            request = request.add(voter.getKey(), voter.getValue());
+        }
+        return request;
+    }
+
+    /** Changes the quorum system. */
+    public ChangeRequest quorums(QuorumSystem system) {
+        return new ChangeRequest(baseVersion, edits, system, force);
+    }
+
+    /** Returns a copy with {@link #force} set. */
+    public ChangeRequest forced() {
+        return new ChangeRequest(baseVersion, edits, quorums, true);
+    }
+
+    private ChangeRequest with(EditKind kind, NodeId node, String address) {
+        List<Edit> all = new ArrayList<>(edits);
+        all.add(new Edit(kind, node, address));
+        return new ChangeRequest(baseVersion, all, quorums, force);
+    }
+}

@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.apply.MemberTable;
+import io.paxos.apply.NodeAddress;
+import io.paxos.apply.RestorePoint;
+import io.paxos.message.FrameCodec;
+import io.paxos.model.DurableState;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.MemberProgress;
+import io.paxos.transport.Peer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the members, passes them to the components that need them, and announces this node's address.
+ *
+ * <p>There are two sources. The core's {@link MembershipHistory} covers the chosen log, and decides with whom the node
+ * communicates. The {@link MemberTable} covers only the applied log, and holds addresses and earlier versions.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class KnownMembers {
+    /** Maximum number of removed nodes that the transport still serves. */
+    private static final int REMOVED_PEERS_MAX = 64;
+
+    private final MemberId self;
+    private final DriverPorts ports;
+    private final FrameFilter filter;
+    private final SnapshotCoordinator snapshots;
+    private final DivergenceDetector divergenceDetector;
+    private final ProgressReports reports;
+    private @Nullable MembershipHistory history;
+    private @Nullable MemberTable table;
+    private List<NodeId> others = List.of();
+    private List<Peer> peers = List.of();
+    private boolean peersOutdated;
+    private NodeAddress ownAddress = NodeAddress.UNKNOWN;
+    /** The membership version at which this node last compared its address with the log. */
+    private long announcedVersion;
+
+    KnownMembers(
+            MemberId self,
+            DriverPorts ports,
+            FrameFilter filter,
+            SnapshotCoordinator snapshots,
+            DivergenceDetector divergenceDetector,
+            ProgressReports reports) {
+        this.self = self;
+        this.ports = ports;
+        this.filter = filter;
+        this.snapshots = snapshots;
+        this.divergenceDetector = divergenceDetector;
+        this.reports = reports;
+    }
+
+    void recover(DurableState remembered, RestorePoint restored) {
+        if (remembered.founding() != null) {
+            onFounded(remembered.founding().membership());
+            onChosen(remembered.history());
+            onApplied(restored.members());
+        }
+    }
+
+    void onFounded(Membership founding) {
+        onChosen(MembershipHistory.founded(founding));
+        onApplied(MemberTable.founded(founding));
+    }
+
+    /** Takes the core's history. Null stands for the founding membership, and changes nothing. */
+    void onChosen(@Nullable MembershipHistory chosen) {
+        if (chosen == null) {
+            return;
+        }
+        history = chosen;
+        List<NodeId> nodes = new ArrayList<>(chosen.voterNodes());
+        nodes.addAll(chosen.current().learners());
+        others = nodes.stream()
+                .distinct()
+                .filter(node -> !node.equals(self.node()))
+                .toList();
+        filter.onHistory(chosen);
+        snapshots.members(others);
+        reports.retain(others);
+        peersOutdated = true;
+    }
+
+    /** Takes the table of the applying thread. Null stands for the founding membership, and changes nothing. */
+    @SuppressWarnings("ReferenceEquality") // every report carries the table, which is the same object until it changes
+    void onApplied(@Nullable MemberTable applied) {
+        if (applied != null && applied != table) {
+            table = applied;
+            divergenceDetector.setMembers(applied);
+            peersOutdated = true;
+        }
+    }
+
+    /** Passes the peers to the transport if they have changed. */
+    void publishPeers() {
+        if (peersOutdated && history != null && table != null) {
+            peersOutdated = false;
+            List<Peer> latest = peersOf(history, table);
+            if (!latest.equals(peers)) {
+                peers = latest;
+                ports.members(latest);
+            }
+        }
+    }
+
+    private static List<Peer> peersOf(MembershipHistory history, MemberTable table) {
+        Map<NodeId, Incarnation> members = new TreeMap<>();
+        if (history.previous() != null) {
+            putMembers(history.previous(), members);
+        }
+        putMembers(history.current(), members);
+        Map<NodeId, Peer> peers = new TreeMap<>();
+        members.forEach((node, incarnation) -> peers.put(
+                node, new Peer(node, incarnation, table.addressOf(node).member(), false)));
+        for (int i = table.versions().size() - 1; i >= 0; i--) {
+            for (NodeId node : MemberTable.nodesOf(table.versions().get(i).membership())) {
+                if (peers.size() < members.size() + REMOVED_PEERS_MAX) {
+                    peers.putIfAbsent(
+                            node,
+                            new Peer(
+                                    node,
+                                    Incarnation.NONE,
+                                    table.addressOf(node).member(),
+                                    true));
+                }
+            }
+        }
+        return List.copyOf(peers.values());
+    }
+
+    private static void putMembers(Membership membership, Map<NodeId, Incarnation> members) {
+        membership.voters().forEach(voter -> members.put(voter.node(), voter.incarnation()));
+        membership.learners().forEach(learner -> members.putIfAbsent(learner, Incarnation.NONE));
+    }
+
+    void advertise(NodeAddress address) {
+        ownAddress = address;
+        announcedVersion = 0;
+    }
+
+    /**
+     * Submits this node's address if the log has another one. It does so at most once per version, because two processes
+     * with the same node id would otherwise overwrite each other indefinitely.
+     */
+    void announceAddress(NodeSession session) {
+        // An open session shows that the table includes everything that was chosen before this process started.
+        if (table == null
+                || !table.history().allowsChanges()
+                || !session.isOpen()
+                || table.history().current().version() == announcedVersion) {
+            return;
+        }
+        announcedVersion = table.history().current().version();
+        NodeAddress stored = table.addressOf(self.node());
+        if (table.isMember(self.node())
+                && table.removedIn(self) == 0
+                && !stored.updatedBy(ownAddress).equals(stored)) {
+            session.submitAddress(self.node(), ownAddress);
+        }
+    }
+
+    /** Whether the node is reachable and runs a version without membership changes. */
+    boolean isOutdated(NodeId node) {
+        return !node.equals(self.node())
+                && ports.isReachable(node)
+                && ports.frameVersion(node) < FrameCodec.MEMBERSHIP_VERSION;
+    }
+
+    /** Returns a member that the first change would stop, or null. Later changes may remove such a member. */
+    @Nullable
+    NodeId blockingUpgrade() {
+        return history == null || history.allowsChanges()
+                ? null
+                : others.stream().filter(this::isOutdated).findFirst().orElse(null);
+    }
+
+    boolean isOnlyVoterOf(long slot) {
+        return history != null
+                && history.forSlot(slot).voters().size() == 1
+                && history.forSlot(slot).isVoter(self);
+    }
+
+    /** Whether this directory may have been removed. Unlike the core's status, this check allocates nothing. */
+    boolean isOutsideMembership() {
+        return history != null && history.allowsChanges() && !history.current().contains(self);
+    }
+
+    /** Returns the other members, including the voters that a change in progress removes. */
+    List<NodeId> others() {
+        return others;
+    }
+
+    @Nullable
+    MemberTable table() {
+        return table;
+    }
+
+    ProgressReports reports() {
+        return reports;
+    }
+
+    @Nullable
+    MembersView view(List<ChangeOutcome.Open> openChanges, List<MemberProgress> progress) {
+        return history == null || table == null
+                ? null
+                : new MembersView(history, table.addresses(), openChanges, progress, reports.snapshotPercent());
+    }
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.apply.NodeAddress;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.MemberProgress;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The members and their progress, as one node sees them.
+ *
+ * @param history the latest chosen membership, and the change in progress
+ * @param addresses the addresses in the applied log; may include recently removed nodes
+ * @param openChanges the progress of the requests that wait on this node
+ * @param progress the last reports of other members; omits members that have not reported to this node
+ * @param snapshotPercent how much of a snapshot each fetching member has received; known only during a change
+ */
+public record MembersView(
+        MembershipHistory history,
+        Map<NodeId, NodeAddress> addresses,
+        List<ChangeOutcome.Open> openChanges,
+        List<MemberProgress> progress,
+        Map<NodeId, Integer> snapshotPercent) {}

@@ -1,0 +1,292 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.apply.MemberTable;
+import io.paxos.apply.MemberTable.ChosenMembership;
+import io.paxos.apply.NodeAddress;
+import io.paxos.driver.ChangeOutcome.Open;
+import io.paxos.driver.ChangeOutcome.Reason;
+import io.paxos.message.ChangeObstacle;
+import io.paxos.message.Message;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.protocol.Event;
+import io.paxos.protocol.Timing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives the membership changes that callers have requested through this node.
+ * <pre>
+ *   base version ──▶ learner step ──▶ addresses ──▶ new voters ──▶ final step ──▶ complete: Done
+ *   applied          chosen           stored        answer         chosen
+ *        └────────────────┴───────────────┴─────────────┴──▶ another change takes a version: Refused
+ * </pre>
+ *
+ * <p>A request stores no stage. Each attempt derives the next step from the applied {@link MemberTable}, so another node
+ * can continue the same request. Only that table decides a final outcome. A leader's objection is never final, because
+ * an earlier leader may have left a vote for the change.
+ *
+ * <p>Used only by the driver's thread.
+ */
+final class PendingChanges {
+    /** Maximum number of waiting requests. */
+    static final int WAITING_MAX = 64;
+
+    private static final class Waiting {
+        private final ChangeRequest request;
+        private final long startMillis;
+        private final long timeoutMillis;
+        private final Consumer<ChangeOutcome> completion;
+        private final Set<NodeId> correctedAddresses = new TreeSet<>();
+        private Open progress = ChangeMessages.NO_LEADER;
+        /** The membership that the leader was last asked for. Each one has its own nonce. */
+        private @Nullable Membership requested;
+
+        private long nonce;
+        private Message.@Nullable ChangeAnswer answer;
+
+        Waiting(ChangeRequest request, long startMillis, long timeoutMillis, Consumer<ChangeOutcome> completion) {
+            this.request = request;
+            this.startMillis = startMillis;
+            this.timeoutMillis = timeoutMillis;
+            this.completion = completion;
+        }
+    }
+
+    private final KnownMembers members;
+    private final ProgressReports reports;
+    private final EffectExecutor core;
+    private final FrameSender outbox;
+    private final NodeSession session;
+    private final ApplyFeed feed;
+    private final PauseAwareClock clock;
+    private final Timing timing;
+    private final List<Waiting> waiting = new ArrayList<>();
+    private long lastNonce;
+    private long attemptAtMillis;
+
+    PendingChanges(
+            KnownMembers members,
+            EffectExecutor core,
+            FrameSender outbox,
+            NodeSession session,
+            ApplyFeed feed,
+            PauseAwareClock clock,
+            Timing timing) {
+        this.members = members;
+        this.reports = members.reports();
+        this.core = core;
+        this.outbox = outbox;
+        this.session = session;
+        this.feed = feed;
+        this.clock = clock;
+        this.timing = timing;
+    }
+
+    void add(ChangeRequest request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
+        if (waiting.size() >= WAITING_MAX) {
+            completion.accept(ChangeMessages.TOO_MANY);
+            return;
+        }
+        waiting.add(new Waiting(request, clock.iterationMillis(), timeoutMillis, completion));
+        attemptAtMillis = Long.MIN_VALUE;
+    }
+
+    void onDeferred(Message.ChangeAnswer answer) {
+        for (Waiting each : waiting) {
+            if (each.nonce == answer.nonce()) {
+                each.answer = answer;
+            }
+        }
+    }
+
+    /** Answers another node's request if a member must be upgraded first. Returns whether it did. */
+    boolean defersForUpgrade(NodeId from, Message.ChangeRequest request) {
+        NodeId outdated = members.blockingUpgrade();
+        if (outdated != null) {
+            outbox.send(
+                    from,
+                    new Message.ChangeAnswer(
+                            request.origin(),
+                            request.nonce(),
+                            ChangeObstacle.UPGRADE_REQUIRED,
+                            request.next().version() - 1,
+                            outdated,
+                            0));
+        }
+        return outdated != null;
+    }
+
+    /** Advances all requests and checks their deadlines, once per heartbeat interval. */
+    void endIteration(boolean removed) {
+        long nowMillis = clock.iterationMillis();
+        if (waiting.isEmpty() || nowMillis < attemptAtMillis) {
+            return;
+        }
+        attemptAtMillis = nowMillis + timing.heartbeatMillis();
+        for (Waiting each : List.copyOf(waiting)) {
+            ChangeOutcome outcome = advance(each);
+            // An open outcome with a stale version is forgotten, so waiting would not help.
+            if (outcome instanceof Open open && open.reason() != Reason.STALE_VERSION) {
+                each.progress = open;
+                if (removed) {
+                    outcome = ChangeMessages.NODE_REMOVED;
+                } else if (nowMillis - each.startMillis < each.timeoutMillis) {
+                    continue;
+                }
+            }
+            waiting.remove(each);
+            each.completion.accept(outcome);
+        }
+        if (!waiting.isEmpty()) {
+            members.others().forEach(node -> outbox.send(node, new Message.ProgressRequest(feed.knownChosen())));
+        }
+    }
+
+    private ChangeOutcome advance(Waiting change) {
+        MemberTable table = members.table();
+        if (table == null) {
+            return ChangeMessages.NOT_JOINED;
+        }
+        ChangeRequest request = change.request;
+        Membership current = table.history().current();
+        if (request.baseVersion() > current.version()) {
+            return ChangeMessages.baseUnknown(request, current);
+        }
+        ChosenMembership base = table.version(request.baseVersion());
+        if (base == null) {
+            return ChangeMessages.forgotten(request, current);
+        }
+        ChangePlan plan;
+        try {
+            plan = new ChangePlan(request, base.membership());
+        } catch (IllegalArgumentException invalid) {
+            return request.baseVersion() < current.version()
+                    ? ChangeMessages.stale(request, current, List.of())
+                    : ChangeMessages.invalid(String.valueOf(invalid.getMessage()), table.history());
+        }
+        return follow(change, plan, table);
+    }
+
+    private ChangeOutcome follow(Waiting change, ChangePlan plan, MemberTable table) {
+        Membership current = table.history().current();
+        Membership learnerStep = plan.learnerStep();
+        if (learnerStep != null) {
+            ChosenMembership taken = table.version(learnerStep.version());
+            if (taken == null) {
+                return request(change, learnerStep, table);
+            }
+            if (!taken.membership().equals(learnerStep)) {
+                return ChangeMessages.stale(change.request, current, List.of());
+            }
+        }
+        ChosenMembership result = table.version(plan.finalVersion());
+        if (result != null && !plan.isResult(result.membership())) {
+            return ChangeMessages.stale(
+                    change.request,
+                    current,
+                    plan.joiningVoters().stream().filter(current::isLearner).toList());
+        }
+        NodeId withoutAddress = storeAddresses(change, plan, table);
+        if (withoutAddress != null) {
+            return ChangeMessages.addressNotStored(withoutAddress);
+        }
+        if (result == null) {
+            return requestFinalStep(change, plan, table);
+        }
+        boolean complete =
+                current.version() > plan.finalVersion() || table.history().isComplete();
+        return complete ? new ChangeOutcome.Done(result.membership(), result.chosenSlot()) : incomplete(table);
+    }
+
+    /**
+     * Submits the request's addresses, and returns a learner that has none in the log yet, or null. A stored address is
+     * corrected only if its node does not answer, because the node may have announced that address itself.
+     */
+    private @Nullable NodeId storeAddresses(Waiting change, ChangePlan plan, MemberTable table) {
+        if (!table.history().allowsChanges()) {
+            return null;
+        }
+        boolean mayCorrect = clock.iterationMillis() - change.startMillis >= timing.electionTimeoutMinMillis();
+        NodeId withoutAddress = null;
+        for (Map.Entry<NodeId, String> wanted : plan.addresses().entrySet()) {
+            NodeId node = wanted.getKey();
+            String stored = table.addressOf(node).member();
+            if (!table.isMember(node) || stored.equals(wanted.getValue())) {
+                continue;
+            }
+            boolean silent = mayCorrect && reports.answeredSince(node, change.startMillis) == null;
+            if (stored.isEmpty() || (silent && change.correctedAddresses.add(node))) {
+                session.submitAddress(node, new NodeAddress(wanted.getValue(), ""));
+            }
+            if (stored.isEmpty() && table.history().current().isLearner(node)) {
+                withoutAddress = node;
+            }
+        }
+        return withoutAddress;
+    }
+
+    private Open requestFinalStep(Waiting change, ChangePlan plan, MemberTable table) {
+        List<MemberId> newVoters = new ArrayList<>();
+        for (NodeId node : plan.newVoters()) {
+            if (members.isOutdated(node)) {
+                return ChangeMessages.upgradeRequired(node);
+            }
+            // An earlier answer may come from a directory that the operator has wiped since.
+            MemberId voter = reports.answeredSince(node, change.startMillis);
+            if (voter == null) {
+                return ChangeMessages.unreachable(node, table);
+            }
+            if (table.history().current().isVoter(voter)) {
+                return ChangeMessages.notReplaced(node);
+            }
+            if (table.removedIn(voter) != 0) {
+                return ChangeMessages.alreadyRemoved(node, table.removedIn(voter));
+            }
+            newVoters.add(voter);
+        }
+        return request(change, plan.finalStep(newVoters), table);
+    }
+
+    private Open request(Waiting change, Membership next, MemberTable table) {
+        if (!table.history().isComplete()) {
+            return incomplete(table);
+        }
+        NodeId outdated = members.blockingUpgrade();
+        if (outdated != null) {
+            return ChangeMessages.upgradeRequired(outdated);
+        }
+        if (!next.equals(change.requested)) {
+            change.requested = next;
+            change.nonce = ++lastNonce;
+            change.answer = null;
+        }
+        core.stepAndDrain(new Event.ChangeRequested(change.nonce, next, change.request.force()));
+        return change.answer == null
+                ? ChangeMessages.notChosen(next)
+                : ChangeMessages.deferred(change.answer, next, table, reports);
+    }
+
+    private Open incomplete(MemberTable table) {
+        return ChangeMessages.incomplete(table.history(), reports, feed.knownChosen());
+    }
+
+    List<Open> progress() {
+        return waiting.isEmpty()
+                ? List.of()
+                : waiting.stream().map(each -> each.progress).toList();
+    }
+
+    void close() {
+        List<Waiting> all = List.copyOf(waiting);
+        waiting.clear();
+        all.forEach(each -> each.completion.accept(ChangeMessages.NODE_CLOSED));
+    }
+}

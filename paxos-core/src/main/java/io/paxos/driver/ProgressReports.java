@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import io.paxos.message.Message.DurableProgress;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers the last {@link DurableProgress} of each node, to find its directory and to describe its progress. */
+final class ProgressReports {
+    /** @param lag the number of slots that the sender lacked, compared with this node */
+    private record Received(MemberId sender, DurableProgress progress, long lag, long atMillis) {}
+
+    private final MemberId self;
+    private final PauseAwareClock clock;
+    private final long silenceMillis;
+    private final Map<NodeId, Received> reports = new TreeMap<>();
+
+    /** @param silenceMillis a node whose last report is older counts as unreachable */
+    ProgressReports(MemberId self, PauseAwareClock clock, long silenceMillis) {
+        this.self = self;
+        this.clock = clock;
+        this.silenceMillis = silenceMillis;
+    }
+
+    void add(MemberId sender, DurableProgress progress, long knownChosen) {
+        long lag = Math.max(0, knownChosen - progress.knownChosen());
+        reports.put(sender.node(), new Received(sender, progress, lag, clock.iterationMillis()));
+    }
+
+    void retain(List<NodeId> members) {
+        reports.keySet().retainAll(members);
+    }
+
+    /** Returns the member id under which the node last answered, or null if it has not answered since that time. */
+    @Nullable
+    MemberId answeredSince(NodeId node, long millis) {
+        if (node.equals(self.node())) {
+            return self;
+        }
+        Received report = reports.get(node);
+        return report != null && report.atMillis >= millis ? report.sender : null;
+    }
+
+    boolean isReachable(MemberId member) {
+        return member.equals(answeredSince(member.node(), clock.iterationMillis() - silenceMillis));
+    }
+
+    /** Describes the voter if it is unreachable or does not store all slots up to the given one. Otherwise returns null. */
+    @Nullable
+    String describeIfBefore(MemberId voter, long slot) {
+        if (!isReachable(voter)) {
+            return voter.node() + " is not reachable";
+        }
+        Received report = reports.get(voter.node());
+        return report != null && report.progress.knownChosen() < slot && report.lag > 0
+                ? describeLag(voter.node(), report.lag)
+                : null;
+    }
+
+    String describeLag(NodeId node, long lag) {
+        Integer percent = snapshotPercent().get(node);
+        return String.format(Locale.ROOT, "%s is %,d %s behind", node, lag, lag == 1 ? "slot" : "slots")
+                + (percent == null ? "" : ", snapshot " + percent + " %");
+    }
+
+    /** Returns the progress of the reachable nodes that are fetching a snapshot. */
+    Map<NodeId, Integer> snapshotPercent() {
+        if (reports.isEmpty()) {
+            return Map.of();
+        }
+        Map<NodeId, Integer> percent = new TreeMap<>();
+        reports.forEach((node, report) -> {
+            long bytes = report.progress.snapshotBytes();
+            if (bytes > 0 && isReachable(report.sender)) {
+                percent.put(node, (int) (100 * report.progress.snapshotBytesReceived() / bytes));
+            }
+        });
+        return percent;
+    }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.driver;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the latest read points for reads with a bound on their age. A read point that this node requested at time
+ * <i>t</i> covers every command that completed before <i>t</i>. So only this node's clock matters.
+ *
+ * <p>All times include pauses of the process, unlike the core's time.
+ */
+final class RecentReadPoints {
+    /** Larger bounds are reduced to this one, which prevents an overflow. */
+    private static final long AGE_MILLIS_MAX = 1L << 40;
+
+    /** @param askedMillis a time at or before the first request for the point */
+    record ConfirmedPoint(long slot, long askedMillis) {
+        /** Returns when the point is too old for the bound. Allows for rounding and a clock that is 10 percent slow. */
+        long expiryMillis(long ageMillisMax) {
+            return askedMillis + Math.min(ageMillisMax, AGE_MILLIS_MAX) * 9 / 10 - 1;
+        }
+    }
+
+    private @Nullable ConfirmedPoint newest;
+    /** The newest point whose slot is known to have been fed to the state machine. */
+    private @Nullable ConfirmedPoint fed;
+
+    void add(ConfirmedPoint point) {
+        newest = point;
+    }
+
+    void onFed(long slot) {
+        if (newest != null && newest.slot() <= slot) {
+            fed = newest;
+        }
+    }
+
+    /** Returns a point that satisfies the bound, or null. Prefers one that needs no further slots. */
+    @Nullable
+    ConfirmedPoint within(long ageMillisMax, long nowMillis) {
+        if (fed != null && nowMillis < fed.expiryMillis(ageMillisMax)) {
+            return fed;
+        }
+        return hasPointWithin(ageMillisMax, nowMillis) ? newest : null;
+    }
+
+    boolean hasPointWithin(long ageMillisMax, long nowMillis) {
+        return newest != null && nowMillis < newest.expiryMillis(ageMillisMax);
+    }
+}
