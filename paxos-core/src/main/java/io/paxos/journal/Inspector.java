@@ -208,9 +208,7 @@ final class Inspector implements RecoveryObserver {
      * recovery leaves out of the index, so this method indexes them first.
      */
     private static long lastTimestamp(JournalDirectory directory, Recovery.Log log) throws IOException {
-        for (RecoveredLog.RecordLocation each : log.tail()) {
-            log.index().add(log.tailSegment(), each.offset(), each.length(), each.valueSlot());
-        }
+        log.indexTail();
         ChosenValueReader reader = new ChosenValueReader(
                 directory.storage(), directory.identity().self().incarnation(), log.index());
         return JournalReadView.lastAgreedTime(

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalDirectory implements Closeable {
 
-    private static final String LOCK = "lock";
+    static final String LOCK = "lock";
     private static final String IDENTITY = "identity";
     private static final String TEMPORARY_SUFFIX = ".new";
     private static final String SNAPSHOT = "snapshot-";
@@ -48,14 +48,14 @@ final class JournalDirectory implements Closeable {
 
     private int nextIdentityBytes;
 
-    private JournalDirectory(Storage storage, Closeable lock, Identity identity) throws IOException {
+    JournalDirectory(Storage storage, Closeable lock, Identity identity) throws IOException {
         this.identityStatus = storage.status(IDENTITY);
         this.storage = storage;
         this.lock = lock;
         this.identity = identity;
     }
 
-    private static Closeable lock(Storage storage) throws IOException {
+    static Closeable lock(Storage storage) throws IOException {
         try {
             return storage.lock(LOCK);
         } catch (DirectoryLockedException held) {
@@ -65,14 +65,24 @@ final class JournalDirectory implements Closeable {
     }
 
     static boolean isFormatted(Storage storage) throws IOException {
-        return storage.list().contains(IDENTITY);
-    }
+        List<String> files = storage.list();
+RestoreDirectory.requireNoMarker(storage, files);
+return files.contains(IDENTITY);
+}
+
+/** Returns whether this is the name of an identity, a segment or a snapshot, complete or not. */
+static boolean isDataFile(String file) {
+ String name = file.endsWith(TEMPORARY_SUFFIX) ? file.substring(0, file.length() - TEMPORARY_SUFFIX.length()) : file;
+ return name.equals(IDENTITY) || SegmentHeader.sequenceOf(name) > 0 || name.startsWith(SNAPSHOT);
+}
 
     /** Creates an empty journal. Refuses a directory that holds a journal or its remains. */
     static void format(Storage storage, Identity fresh) throws IOException {
         Closeable lock = lock(storage);
         try (lock) {
-            for (String file : storage.list()) {
+List<String> files = storage.list();
+RestoreDirectory.requireNoMarker(storage, files);
+for (String file : files) {
                 if (file.equals(IDENTITY) || SegmentHeader.sequenceOf(file) > 0 || file.startsWith(SNAPSHOT)) {
                     throw new JournalException(
                             JournalException.Kind.ALREADY_FORMATTED,

@@ -64,7 +64,7 @@ public final class SegmentedJournal implements Journal {
     private volatile @Nullable Throwable failure;
     private volatile boolean isClosed;
 
-    private SegmentedJournal(JournalDirectory directory, JournalOptions options) throws IOException {
+    SegmentedJournal(JournalDirectory directory, JournalOptions options) throws IOException {
         this.directory = directory;
         this.options = options;
         Recovery.Log log = Recovery.run(directory);

@@ -10,6 +10,7 @@ final class ChunkReader {
 
     private final SnapshotFile file;
     private final ByteBuffer buffer = ByteBuffer.allocate(SnapshotLayout.BUFFER_BYTES);
+    private boolean isRestored;
     private int checksum;
     private long position;
     private byte kind;
@@ -29,6 +30,7 @@ final class ChunkReader {
         SnapshotMeta meta = SnapshotHeader.decode(header, file.path());
         checksum = SnapshotHeader.checksum(header);
         position = SnapshotLayout.HEADER_BYTES;
+isRestored = meta.isRestored();
         return meta;
     }
 
@@ -67,12 +69,12 @@ final class ChunkReader {
     private byte requireHead(int head, int payloadBytes) throws SnapshotException {
         byte nextKind = (byte) (head >>> 24);
         boolean isKnown = nextKind >= SnapshotLayout.KIND_SESSIONS
-                && nextKind <= SnapshotLayout.KIND_END
+                && nextKind <= (isRestored ? SnapshotLayout.KIND_LOG : SnapshotLayout.KIND_END)
                 && (head & 0xffffff) == 0;
         boolean isValidLength = nextKind == SnapshotLayout.KIND_END
                 ? payloadBytes == SnapshotLayout.END_PAYLOAD_BYTES
                 : payloadBytes >= 1 && payloadBytes <= SnapshotLayout.PAYLOAD_BYTES_MAX;
-        if (!isKnown || !isValidLength || nextKind < kind) {
+        if (!isKnown || !isValidLength || (nextKind < kind && nextKind != SnapshotLayout.KIND_END)) {
             throw damaged("the chunk has an invalid kind or length");
         }
         return nextKind;

@@ -10,7 +10,10 @@ import java.nio.ByteBuffer;
  */
 final class ChunkWriter {
 
-    private final SnapshotFile file;
+    /** Receives the bytes of the file, in order. */
+    interface Destination { void write(ByteBuffer bytes, long position) throws SnapshotException; }
+
+    private final Destination file;
     private final long slot;
     private final ByteBuffer buffer = ByteBuffer.allocate(SnapshotLayout.BUFFER_BYTES);
     private byte kind = SnapshotLayout.KIND_SESSIONS;
@@ -21,7 +24,7 @@ final class ChunkWriter {
     private long stateBytes;
 
     /** Writes the header. */
-    ChunkWriter(SnapshotFile file, SnapshotMeta meta) throws SnapshotException {
+    ChunkWriter(Destination file, SnapshotMeta meta) throws SnapshotException {
         this.file = file;
         this.slot = meta.slot();
         ByteBuffer header = SnapshotHeader.encode(meta);
@@ -31,19 +34,13 @@ final class ChunkWriter {
         buffer.position(SnapshotLayout.BUFFER_PAYLOAD);
     }
 
-    /** Writes the whole session table. Call this before any state is written. */
-    void sessions(byte[] bytes) throws SnapshotException {
-        put(bytes, 0, bytes.length);
-        sessionsBytes = bytes.length;
-        flush();
-        kind = SnapshotLayout.KIND_STATE;
-    }
-
-    /** Appends bytes of the state. */
-    void state(byte[] bytes, int from, int length) throws SnapshotException {
-        put(bytes, from, length);
-        stateBytes += length;
-    }
+    /** Appends bytes of any kind but the end. The caller passes the kinds in the order of the layout. */
+void append(byte payloadKind, byte[] bytes, int from, int length) throws SnapshotException {
+ if (payloadKind != kind) { flush(); kind = payloadKind; }
+ put(bytes, from, length);
+ sessionsBytes += kind == SnapshotLayout.KIND_SESSIONS ? length : 0;
+ stateBytes += kind == SnapshotLayout.KIND_STATE ? length : 0;
+}
 
     private void put(byte[] bytes, int from, int length) throws SnapshotException {
         int at = from;
@@ -60,7 +57,7 @@ final class ChunkWriter {
     }
 
     /** Writes any buffered payload as a chunk. */
-    private void flush() throws SnapshotException {
+    void flush() throws SnapshotException {
         if (buffer.position() > SnapshotLayout.BUFFER_PAYLOAD) {
             writeChunk();
             chunks++;

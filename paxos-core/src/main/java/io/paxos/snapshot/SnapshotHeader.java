@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
+import io.paxos.model.ClusterId;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.FoundingId;
@@ -12,16 +15,17 @@ import java.nio.ByteBuffer;
 /**
  * The first page of a snapshot file. The layout is big-endian and fixed; see {@code docs/snapshot-format.md}.
  * <pre>
- * magic u64 | formatVersion u16 | flags u16 | 0 u32 | founding u128 | slot u64 | agreedTime u64 | chain u64
- * | membershipLength u32 | membership | pendingLength u32 | pending | 0 … | CRC32C u32
+ * magic u64 | formatVersion u16 | flags u16 (1 restored) | 0 u32 | founding u128 | slot u64 | agreedTime u64
+ * | chain u64 | membershipLength u32 | membership | pendingLength u32 | pending
+ * | clusterLength u8 | cluster | stateSlot u64, if restored | 0 … | CRC32C u32
  * </pre>
  *
- * <p>The fixed size lets a reader verify the checksum before it uses any length. The pending membership is empty in
- * version 1.
+ * <p>The fixed size lets a reader verify the checksum before it uses any length. An absent field has length 0.
  */
 final class SnapshotHeader {
 
     private static final long MAGIC = 0x5041584f53534e50L; // "PAXOSSNP"
+    private static final int FLAG_RESTORED = 1;
     private static final int CRC_OFFSET = SnapshotLayout.HEADER_BYTES - SnapshotLayout.CRC_BYTES;
 
     private SnapshotHeader() {}
@@ -30,13 +34,16 @@ final class SnapshotHeader {
         ByteBuffer out = ByteBuffer.allocate(SnapshotLayout.HEADER_BYTES);
         out.putLong(MAGIC)
                 .putShort((short) SnapshotLayout.FORMAT_VERSION)
-                .putShort((short) 0)
+                .putShort((short) (meta.isRestored() ? FLAG_RESTORED : 0))
                 .putInt(0);
         out.putLong(meta.founding().high()).putLong(meta.founding().low());
         out.putLong(meta.slot()).putLong(meta.agreedTimeMillis()).putLong(meta.chain());
-        out.putInt(MembershipCodec.encodedLength(meta.membership()));
-        MembershipCodec.encode(meta.membership(), out);
-        out.putInt(0);
+        putMembership(meta.membership(), out);
+putMembership(meta.pending(), out);
+ClusterId cluster = meta.cluster();
+byte[] name = cluster == null ? new byte[0] : cluster.name().getBytes(StandardCharsets.US_ASCII);
+out.put((byte) name.length).put(name);
+if (meta.isRestored()) { out.putLong(meta.stateSlot()); }
         out.putInt(CRC_OFFSET, Crc32c.of(out, 0, CRC_OFFSET));
         return out.rewind();
     }
@@ -62,7 +69,7 @@ final class SnapshotHeader {
         in.position(Long.BYTES);
         int version = Short.toUnsignedInt(in.getShort());
         int flags = Short.toUnsignedInt(in.getShort());
-        if (version != SnapshotLayout.FORMAT_VERSION || flags != 0) {
+        if (version != SnapshotLayout.FORMAT_VERSION || (flags & ~FLAG_RESTORED) != 0) {
             throw unsupported(file, "format version " + version + " with flags " + flags);
         }
         in.getInt();
@@ -71,16 +78,14 @@ final class SnapshotHeader {
             long slot = in.getLong();
             long agreedTimeMillis = in.getLong();
             long chain = in.getLong();
-            int membershipLength = in.getInt();
-            int start = in.position();
-            Membership membership = MembershipCodec.decode(in);
-            if (in.position() - start != membershipLength) {
-                throw SnapshotException.damaged(file, start, "the membership does not match its length field");
-            }
-            if (in.getInt() != 0) {
-                throw unsupported(file, "a pending membership");
-            }
-            return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain);
+            Membership membership = getMembership(in.getInt(), in, file);
+int pendingLength = in.getInt();
+Membership pending = pendingLength == 0 ? null : getMembership(pendingLength, in, file);
+byte[] name = new byte[Byte.toUnsignedInt(in.get())];
+in.get(name);
+ClusterId cluster = name.length == 0 ? null : new ClusterId(new String(name, StandardCharsets.US_ASCII));
+long stateSlot = flags == FLAG_RESTORED ? in.getLong() : slot;
+return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot);
         } catch (CorruptValueException | IllegalArgumentException | BufferUnderflowException malformed) {
             throw SnapshotException.damaged(file, 0, "the header holds a field out of range: " + malformed);
         }
@@ -92,4 +97,19 @@ final class SnapshotHeader {
                 file,
                 what + " is not supported; this release reads format version " + SnapshotLayout.FORMAT_VERSION);
     }
+
+private static void putMembership(@Nullable Membership membership, ByteBuffer out) {
+if (membership == null) { out.putInt(0); } else {
+out.putInt(MembershipCodec.encodedLength(membership));
+MembershipCodec.encode(membership, out); }
+}
+
+private static Membership getMembership(int length, ByteBuffer in, String file) throws SnapshotException {
+int start = in.position();
+Membership membership = MembershipCodec.decode(in);
+if (in.position() - start != length) {
+ throw SnapshotException.damaged(file, start, "the membership does not match its length field");
+}
+return membership;
+}
 }

@@ -18,11 +18,14 @@ final class SnapshotLayout {
     static final int FORMAT_VERSION = 1;
     static final int HEADER_BYTES = 4096;
 
-    /** Session chunks come first, then state chunks, then one end chunk. */
+    /** Session chunks come first, then state chunks, then log chunks, then one end chunk. */
     static final byte KIND_SESSIONS = 1;
 
     static final byte KIND_STATE = 2;
     static final byte KIND_END = 3;
+
+    /** Only in a restored snapshot. The payloads form a sequence of {@code slot u64 | length u32 | value}. */
+    static final byte KIND_LOG = 4;
 
     static final int HEAD_BYTES = 8;
     static final int PAYLOAD_BYTES_MAX = 64 << 10;

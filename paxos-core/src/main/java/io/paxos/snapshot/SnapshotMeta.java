@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
+import io.paxos.model.ClusterId;
+import org.jspecify.annotations.Nullable;
 
 import io.paxos.model.FoundingId;
 import io.paxos.model.Membership;
@@ -11,10 +13,15 @@ import io.paxos.model.Slots;
  * @param founding the id that the cluster received at its first start; never {@link FoundingId#NONE}
  * @param membership the membership in force after the slot
  * @param slot the last included slot, 1..{@link Slots#MAX}
- * @param agreedTimeMillis the cluster's clock, as recorded in that slot
+ * @param agreedTimeMillis the cluster's clock, as recorded in {@code stateSlot}
  * @param chain the hash of all applied slots and their results
+ * @param pending the membership that is chosen and not in force yet, or null
+ * @param cluster the name of the cluster in a backup file; null in the snapshots that a node writes
+ * @param stateSlot the slot of the stored state and session table. It equals {@code slot}, except in a
+ *     {@linkplain #isRestored restored} snapshot. There, 0 stands for the state of a fresh state machine
  */
-public record SnapshotMeta(FoundingId founding, Membership membership, long slot, long agreedTimeMillis, long chain) {
+public record SnapshotMeta(FoundingId founding, Membership membership, long slot, long agreedTimeMillis, long chain,
+ @Nullable Membership pending, @Nullable ClusterId cluster, long stateSlot) {
 
     public SnapshotMeta {
         if (founding.isNone()) {
@@ -24,5 +31,29 @@ public record SnapshotMeta(FoundingId founding, Membership membership, long slot
             throw new IllegalArgumentException(
                     "snapshot slot: " + slot + " is outside the allowed range 1.." + Slots.MAX);
         }
+        if (stateSlot < 0 || stateSlot > slot) {
+            throw new IllegalArgumentException("snapshot state slot: " + stateSlot + " is outside the allowed range 0.." + slot);
+        }
     }
+
+/** Creates the metadata of a node's snapshot without a pending membership. */
+public SnapshotMeta(FoundingId founding, Membership membership, long slot, long agreedTimeMillis, long chain) {
+ this(founding, membership, slot, agreedTimeMillis, chain, null, null, slot);
+}
+
+/** Returns a copy with this pending membership. */
+public SnapshotMeta withPending(@Nullable Membership next) {
+ return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, next, cluster, stateSlot);
+}
+
+/** Returns a copy that names its cluster. */
+public SnapshotMeta withCluster(ClusterId name) {
+ return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, pending, name, stateSlot);
+}
+
+    /**
+     * Returns whether this is the first snapshot of a restored cluster. Such a snapshot holds a state of the old
+     * cluster, and the log that followed this state.
+     */
+public boolean isRestored() { return stateSlot < slot; }
 }

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
+import io.paxos.model.Proposal;
+import java.util.function.Consumer;
+import io.paxos.model.Value;
+import io.paxos.model.Ballot;
 
 import io.paxos.model.SnapshotId;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +27,7 @@ public final class SnapshotReader implements Closeable {
     private final ChunkReader chunks;
     private final SnapshotMeta meta;
     private final byte[] sessions;
-    private final DataInputStream state = new DataInputStream(new StateStream());
+    private final DataInputStream state = new DataInputStream(new PayloadStream(SnapshotLayout.KIND_STATE));
     private int consumedPayloadBytes;
 
     /** Reads the header and the session table. If this fails, the caller closes the file. */
@@ -75,7 +79,7 @@ public final class SnapshotReader implements Closeable {
         return meta;
     }
 
-    private static void requireLength(SnapshotFile file, long bytes) throws SnapshotException {
+    static void requireLength(SnapshotFile file, long bytes) throws SnapshotException {
         long size = file.size();
         if (size != bytes) {
             throw SnapshotException.damaged(
@@ -113,26 +117,53 @@ public final class SnapshotReader implements Closeable {
     }
 
     /**
-     * Verifies the remainder of the file.
+     * Verifies the remainder of the state. Only in a restored snapshot, more follows: see {@link #readLog}.
      *
      * @return the number of state bytes that the application left unread
      * @throws SnapshotException if the file is damaged or unreadable
      */
     public long readToEnd() throws SnapshotException {
         long left = 0;
-        while (!chunks.isAtEnd()) {
+        while (chunks.kind() == SnapshotLayout.KIND_STATE) {
             left += chunks.payloadLength() - consumedPayloadBytes;
             nextChunk();
         }
         return left;
     }
 
+    /**
+     * Passes the log of a {@linkplain SnapshotMeta#isRestored restored} snapshot to the consumer, in slot order. The
+     * ballots have no meaning. Call {@link #readToEnd} first.
+     */
+public void readLog(Consumer<Proposal> consumer) throws IOException {
+ Ballot ballot = new Ballot(1, meta.membership().voters().get(0));
+ PayloadStream payloads = new PayloadStream(SnapshotLayout.KIND_LOG);
+ DataInputStream log = new DataInputStream(payloads);
+ long previous = meta.stateSlot();
+ while (payloads.hasBytes()) {
+  long slot = log.readLong();
+  int length = log.readInt();
+  if (slot <= previous || slot >= meta.slot() || length < 0 || length > id.bytes()) {
+   throw SnapshotException.damaged(file.path(), chunks.position(), "slot " + slot + " or length " + length + " is out of range");
+  }
+  byte[] value = new byte[length];
+  log.readFully(value);
+  consumer.accept(new Proposal(slot, ballot, Value.of(value)));
+  previous = slot;
+ }
+}
+
     @Override
     public void close() {
         file.close();
     }
 
-    private final class StateStream extends InputStream {
+    /** The payloads of the consecutive chunks of one kind. */
+private final class PayloadStream extends InputStream {
+private final byte kind;
+
+PayloadStream(byte kind) { this.kind = kind; }
+
 
         @Override
         public int read() throws IOException {
@@ -159,14 +190,14 @@ public final class SnapshotReader implements Closeable {
 
         @Override
         public int available() {
-            return chunks.isAtEnd() ? 0 : chunks.payloadLength() - consumedPayloadBytes;
+            return chunks.kind() != kind ? 0 : chunks.payloadLength() - consumedPayloadBytes;
         }
 
         private boolean hasBytes() throws SnapshotException {
-            while (!chunks.isAtEnd() && consumedPayloadBytes == chunks.payloadLength()) {
+            while (chunks.kind() == kind && consumedPayloadBytes == chunks.payloadLength()) {
                 nextChunk();
             }
-            return !chunks.isAtEnd();
+            return chunks.kind() == kind;
         }
     }
 }

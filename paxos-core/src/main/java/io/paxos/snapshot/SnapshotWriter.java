@@ -43,8 +43,9 @@ public final class SnapshotWriter implements Closeable {
         this.file = file;
         this.temporaryName = temporaryName;
         this.throttle = throttle;
-        chunks = new ChunkWriter(file, meta);
-        chunks.sessions(sessions);
+        chunks = new ChunkWriter(file::write, meta);
+        chunks.append(SnapshotLayout.KIND_SESSIONS, sessions, 0, sessions.length);
+chunks.flush();
     }
 
     /**
@@ -125,7 +126,7 @@ public final class SnapshotWriter implements Closeable {
             Objects.checkFromIndexSize(from, length, bytes.length);
             requireOpen();
             try {
-                chunks.state(bytes, from, length);
+                chunks.append(SnapshotLayout.KIND_STATE, bytes, from, length);
             } catch (SnapshotException failed) {
                 throw giveUp(failed);
             }

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+import org.slf4j.LoggerFactory;
+
+/** Observes an operation of {@link Backup}, on the calling thread. An exception aborts the operation. */
+public interface BackupListener {
+    /**
+     * Reports progress, up to thousands of times a second. It moves back if a snapshot turns out to be damaged.
+     *
+     * @param bytesRead the number of bytes read so far
+     * @param bytesTotal an upper bound of the bytes to read
+     */
+default void progress(long bytesRead, long bytesTotal) {}
+
+/** Reports a finding that does not stop the operation, such as skipped damage. The default logs it. */
+default void warning(String text) { LoggerFactory.getLogger(Backup.class).warn("backup or restore: {}", text); }
+}

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+/**
+ * The result of {@link Backup#restore}. All slots but {@code firstNewSlot} are those of the old cluster.
+ *
+ * @param certainSlot up to this slot, the new cluster has exactly the commands and results of the old one
+ * @param uncertainSlots the number of further slots that rest on the survivor's votes. They may hold commands that were
+ *     never acknowledged. If the survivor had missed an election, they may also lack acknowledged commands
+ * @param lastSlot the last restored slot. Commands in later slots are lost
+ * @param firstNewSlot the first slot that the new cluster uses
+ */
+public record RestoreReport(long certainSlot, long uncertainSlots, long lastSlot, long firstNewSlot) {}
