@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.model.NodeId;
-import java.util.Objects;
+
 import io.paxos.model.ClusterId;
-import java.nio.file.Path;
+import io.paxos.model.NodeId;
 import io.paxos.runtime.WallClock;
-import java.io.OutputStream;
-import java.security.SecureRandom;
 import io.paxos.snapshot.SnapshotException;
-import java.io.IOException;
+import io.paxos.snapshot.SnapshotSource;
 import io.paxos.storage.FileStorage;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Objects;
 
 /**
  * Copies the state of a node into a file, and makes a new cluster from such a file or from a surviving directory.
@@ -26,9 +27,9 @@ import java.nio.file.Files;
  * source. Their memory does not grow with the state. See {@code docs/backup.md}.
  */
 public final class Backup {
-private static final BackupListener LOGGING = new BackupListener() {};
+    private static final BackupListener LOGGING = new BackupListener() {};
 
-private Backup() {}
+    private Backup() {}
 
     /**
      * Copies the newest intact snapshot of a running or stopped node. On return, the file is durable. Only its owner
@@ -36,35 +37,41 @@ private Backup() {}
      *
      * @throws IOException if the directory holds no intact snapshot, or the target cannot be written
      */
-public static BackupInfo copy(Path nodeDirectory, Path target) throws IOException { return copy(nodeDirectory, target, LOGGING); }
+    public static BackupInfo copy(Path nodeDirectory, Path target) throws IOException {
+        return copy(nodeDirectory, target, LOGGING);
+    }
 
-/** Like {@link #copy(Path, Path)}, and reports to the listener. */
-public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener) throws IOException {
- return new BackupWriter(nodeDirectory, listener).toFile(target);
-}
+    /** Like {@link #copy(Path, Path)}, and reports to the listener. */
+    public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener) throws IOException {
+        return new BackupWriter(nodeDirectory, listener).toFile(target);
+    }
 
     /**
      * Like {@link #copy(Path, Path, BackupListener)}, but writes to a stream, which is flushed and stays open. Reads
      * the snapshot twice, because it must be verified before the first byte is written.
      */
-public static BackupInfo copy(Path nodeDirectory, OutputStream target, BackupListener listener) throws IOException {
- return new BackupWriter(nodeDirectory, listener).toStream(target);
-}
+    public static BackupInfo copy(Path nodeDirectory, OutputStream target, BackupListener listener) throws IOException {
+        return new BackupWriter(nodeDirectory, listener).toStream(target);
+    }
 
     /**
      * Verifies every checksum of a backup.
      *
      * @throws IOException if the file is unreadable, is damaged or has a newer format
      */
-public static BackupInfo verify(Path backup) throws IOException { return verify(backup, LOGGING); }
+    public static BackupInfo verify(Path backup) throws IOException {
+        return verify(backup, LOGGING);
+    }
 
-/** Like {@link #verify(Path)}, and reports to the listener. */
-public static BackupInfo verify(Path backup, BackupListener listener) throws IOException {
- try (SnapshotSource source = open(backup)) {
-  source.verify(bytes -> listener.progress(bytes, source.bytes()));
-  return new BackupInfo(source.meta().slot(), source.bytes());
- } catch (SnapshotException unusable) { throw explain(backup, unusable); }
-}
+    /** Like {@link #verify(Path)}, and reports to the listener. */
+    public static BackupInfo verify(Path backup, BackupListener listener) throws IOException {
+        try (SnapshotSource source = open(backup)) {
+            source.verify(bytes -> listener.progress(bytes, source.bytes()));
+            return new BackupInfo(source.meta().slot(), source.bytes());
+        } catch (SnapshotException unusable) {
+            throw explain(backup, unusable);
+        }
+    }
 
     /**
      * Creates the directory of a new cluster with one voter. Stop all members of the old cluster first. If the restore
@@ -80,28 +87,51 @@ public static BackupInfo verify(Path backup, BackupListener listener) throws IOE
      * @throws IllegalArgumentException if the old cluster has the same name
      * @throws IOException if the source is unusable or in use, or the new directory is not empty or cannot be written
      */
-public static RestoreReport restore(Path source, Path newDirectory, ClusterId cluster, NodeId node) throws IOException {
- return restore(source, newDirectory, cluster, node, LOGGING);
-}
+    public static RestoreReport restore(Path source, Path newDirectory, ClusterId cluster, NodeId node)
+            throws IOException {
+        return restore(source, newDirectory, cluster, node, LOGGING);
+    }
 
-/** Like {@link #restore(Path, Path, ClusterId, NodeId)}, and reports to the listener. */
-public static RestoreReport restore(Path source, Path newDirectory, ClusterId cluster, NodeId node, BackupListener listener) throws IOException {
- if (Files.exists(newDirectory) && !Files.isDirectory(newDirectory)) { throw new IOException(newDirectory + " is not a directory"); }
- RestoreWriter writer = new RestoreWriter(new FileStorage(newDirectory, false), cluster, node, new SecureRandom(), WallClock.epochMicros(), listener);
- if (Files.isDirectory(source)) { return writer.fromDirectory(new FileStorage(source)); }
- try (SnapshotSource backup = open(source)) { return writer.fromBackup(backup); }
- catch (SnapshotException unusable) { throw explain(source, unusable); }
-}
+    /** Like {@link #restore(Path, Path, ClusterId, NodeId)}, and reports to the listener. */
+    public static RestoreReport restore(
+            Path source, Path newDirectory, ClusterId cluster, NodeId node, BackupListener listener)
+            throws IOException {
+        if (Files.exists(newDirectory) && !Files.isDirectory(newDirectory)) {
+            throw new IOException(newDirectory + " is not a directory");
+        }
+        RestoreWriter writer = new RestoreWriter(
+                new FileStorage(newDirectory, false),
+                cluster,
+                node,
+                new SecureRandom(),
+                WallClock.epochMicros(),
+                listener);
+        if (Files.isDirectory(source)) {
+            return writer.fromDirectory(new FileStorage(source));
+        }
+        try (SnapshotSource backup = open(source)) {
+            return writer.fromBackup(backup);
+        } catch (SnapshotException unusable) {
+            throw explain(source, unusable);
+        }
+    }
 
-private static SnapshotSource open(Path backup) throws IOException {
- if (Files.notExists(backup)) { throw new IOException(backup + " does not exist"); }
- Path file = backup.toRealPath();
- if (!Files.isRegularFile(file)) { throw new IOException(backup + " is not a regular file"); }
- return SnapshotSource.open(new FileStorage(Objects.requireNonNull(file.getParent())), String.valueOf(file.getFileName()));
-}
+    private static SnapshotSource open(Path backup) throws IOException {
+        if (Files.notExists(backup)) {
+            throw new IOException(backup + " does not exist");
+        }
+        Path file = backup.toRealPath();
+        if (!Files.isRegularFile(file)) {
+            throw new IOException(backup + " is not a regular file");
+        }
+        return SnapshotSource.open(
+                new FileStorage(Objects.requireNonNull(file.getParent())), String.valueOf(file.getFileName()));
+    }
 
-private static IOException explain(Path backup, SnapshotException unusable) {
- return unusable.kind() == SnapshotException.Kind.DAMAGED
-  ? new IOException(backup + " is damaged at offset " + unusable.offset() + "; use another backup", unusable) : unusable;
-}
+    private static IOException explain(Path backup, SnapshotException unusable) {
+        return unusable.kind() == SnapshotException.Kind.DAMAGED
+                ? new IOException(
+                        backup + " is damaged at offset " + unusable.offset() + "; use another backup", unusable)
+                : unusable;
+    }
 }

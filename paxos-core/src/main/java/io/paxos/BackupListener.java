@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
+
 import org.slf4j.LoggerFactory;
 
 /** Observes an operation of {@link Backup}, on the calling thread. An exception aborts the operation. */
@@ -10,8 +11,10 @@ public interface BackupListener {
      * @param bytesRead the number of bytes read so far
      * @param bytesTotal an upper bound of the bytes to read
      */
-default void progress(long bytesRead, long bytesTotal) {}
+    default void progress(long bytesRead, long bytesTotal) {}
 
-/** Reports a finding that does not stop the operation, such as skipped damage. The default logs it. */
-default void warning(String text) { LoggerFactory.getLogger(Backup.class).warn("backup or restore: {}", text); }
+    /** Reports a finding that does not stop the operation, such as skipped damage. The default logs it. */
+    default void warning(String text) {
+        LoggerFactory.getLogger(Backup.class).warn("backup or restore: {}", text);
+    }
 }

@@ -1,102 +1,129 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.snapshot.SnapshotCopy;
-import io.paxos.storage.Storage;
+
 import io.paxos.journal.SurvivingLog;
-import io.paxos.model.SnapshotId;
-import java.util.List;
-import io.paxos.storage.StorageOutputStream;
-import io.paxos.storage.ChannelFile;
-import java.nio.file.StandardOpenOption;
-import java.nio.channels.FileChannel;
 import io.paxos.model.ClusterId;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.io.OutputStream;
-import java.nio.file.StandardCopyOption;
+import io.paxos.model.SnapshotId;
+import io.paxos.snapshot.SnapshotCopy;
 import io.paxos.snapshot.SnapshotException;
-import java.io.IOException;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.storage.ChannelFile;
 import io.paxos.storage.FileStorage;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Implements {@link Backup#copy}. A backup is a snapshot whose header also names the cluster. */
 final class BackupWriter {
-private final Path directory;
-private final Storage storage;
-private final ClusterId cluster;
-private final BackupListener listener;
+    private final Path directory;
+    private final Storage storage;
+    private final ClusterId cluster;
+    private final BackupListener listener;
 
-private interface CopyAttempt { BackupInfo run(SnapshotSource source) throws IOException; }
+    private interface CopyAttempt {
+        BackupInfo run(SnapshotSource source) throws IOException;
+    }
 
-BackupWriter(Path directory, BackupListener listener) throws IOException {
- if (!Files.isDirectory(directory)) { throw new IOException(directory + " is not a directory"); }
- this.directory = directory;
- this.storage = new FileStorage(directory);
- this.cluster = SurvivingLog.ownerOf(storage).cluster();
- this.listener = listener;
-}
+    BackupWriter(Path directory, BackupListener listener) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            throw new IOException(directory + " is not a directory");
+        }
+        this.directory = directory;
+        this.storage = new FileStorage(directory);
+        this.cluster = SurvivingLog.ownerOf(storage).cluster();
+        this.listener = listener;
+    }
 
-BackupInfo toFile(Path target) throws IOException {
- Path parent = parentOf(target);
- return copyNewest(source -> {
-  Path temporary = Files.createTempFile(parent, "backup-", ".new"); // has mode 0600
-  try (OutputStream out = new StorageOutputStream(new ChannelFile(FileChannel.open(temporary, StandardOpenOption.WRITE)))) {
-   BackupInfo info = write(source, out, target.toString(), 0);
-   Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-   new FileStorage(parent).force();
-   return info;
-  } finally { Files.deleteIfExists(temporary); }
- });
-}
+    BackupInfo toFile(Path target) throws IOException {
+        Path parent = parentOf(target);
+        return copyNewest(source -> {
+            Path temporary = Files.createTempFile(parent, "backup-", ".new"); // has mode 0600
+            try (OutputStream out =
+                    new StorageOutputStream(new ChannelFile(FileChannel.open(temporary, StandardOpenOption.WRITE)))) {
+                BackupInfo info = write(source, out, target.toString(), 0);
+                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+                new FileStorage(parent).force();
+                return info;
+            } finally {
+                Files.deleteIfExists(temporary);
+            }
+        });
+    }
 
-/** Returns the real directory of the target. Refuses a target that a backup must not replace. */
-private Path parentOf(Path target) throws IOException {
- Path parent = target.toAbsolutePath().getParent();
- if (parent == null || Files.isSymbolicLink(target) || (Files.exists(target) && !Files.isRegularFile(target))) { throw new IOException(target + " is not a regular file"); }
- if (!Files.isDirectory(parent)) { throw new IOException(parent + " is not a directory"); }
- if (Files.isSameFile(parent, directory)) { throw new IOException(target + " is in the node's directory; choose a place on another disk"); }
- return parent.toRealPath();
-}
+    /** Returns the real directory of the target. Refuses a target that a backup must not replace. */
+    private Path parentOf(Path target) throws IOException {
+        Path parent = target.toAbsolutePath().getParent();
+        if (parent == null || Files.isSymbolicLink(target) || (Files.exists(target) && !Files.isRegularFile(target))) {
+            throw new IOException(target + " is not a regular file");
+        }
+        if (!Files.isDirectory(parent)) {
+            throw new IOException(parent + " is not a directory");
+        }
+        if (Files.isSameFile(parent, directory)) {
+            throw new IOException(target + " is in the node's directory; choose a place on another disk");
+        }
+        return parent.toRealPath();
+    }
 
-BackupInfo toStream(OutputStream out) throws IOException {
- return copyNewest(source -> {
-  source.verify(bytes -> listener.progress(bytes, 2 * source.bytes()));
-  try { return write(source, out, "(stream)", source.bytes()); }
-  catch (SnapshotException failed) {
-   // The stream already holds some bytes, so no other snapshot may be tried.
-   throw new IOException(failed.getMessage(), failed);
-  }
- });
-}
+    BackupInfo toStream(OutputStream out) throws IOException {
+        return copyNewest(source -> {
+            source.verify(bytes -> listener.progress(bytes, 2 * source.bytes()));
+            try {
+                return write(source, out, "(stream)", source.bytes());
+            } catch (SnapshotException failed) {
+                // The stream already holds some bytes, so no other snapshot may be tried.
+                throw new IOException(failed.getMessage(), failed);
+            }
+        });
+    }
 
-private BackupInfo write(SnapshotSource source, OutputStream out, String name, long bytesBefore) throws IOException {
- SnapshotCopy copy = new SnapshotCopy(source.meta().withCluster(cluster), out, name);
- source.copyTo(copy, bytes -> listener.progress(bytesBefore + bytes, bytesBefore + source.bytes()));
- SnapshotId id = copy.finish();
- out.flush();
- return new BackupInfo(id.slot(), id.bytes());
-}
+    private BackupInfo write(SnapshotSource source, OutputStream out, String name, long bytesBefore)
+            throws IOException {
+        SnapshotCopy copy = new SnapshotCopy(source.meta().withCluster(cluster), out, name);
+        source.copyTo(copy, bytes -> listener.progress(bytesBefore + bytes, bytesBefore + source.bytes()));
+        SnapshotId id = copy.finish();
+        out.flush();
+        return new BackupInfo(id.slot(), id.bytes());
+    }
 
-/** Lists the directory for each attempt, because a running node replaces its snapshots. */
-private BackupInfo copyNewest(CopyAttempt attempt) throws IOException {
- List<Long> damaged = new ArrayList<>();
- while (true) {
-  long slot = newestExcept(damaged);
-  try (SnapshotSource source = SnapshotSource.open(storage, SnapshotSource.fileOf(slot))) {
-   BackupInfo info = attempt.run(source);
-   damaged.forEach(each -> listener.warning("the snapshot of slot " + each + " is damaged; copied the one of slot " + slot));
-   return info;
-  } catch (SnapshotException failed) {
-   if (failed.kind() == SnapshotException.Kind.DAMAGED) { damaged.add(slot); }
-   else if (!(failed.getCause() instanceof NoSuchFileException) || SnapshotSource.slotsIn(storage).contains(slot)) { throw failed; }
-  }
- }
-}
+    /** Lists the directory for each attempt, because a running node replaces its snapshots. */
+    private BackupInfo copyNewest(CopyAttempt attempt) throws IOException {
+        List<Long> damaged = new ArrayList<>();
+        while (true) {
+            long slot = newestExcept(damaged);
+            try (SnapshotSource source = SnapshotSource.open(storage, SnapshotSource.fileOf(slot))) {
+                BackupInfo info = attempt.run(source);
+                damaged.forEach(each -> listener.warning(
+                        "the snapshot of slot " + each + " is damaged; copied the one of slot " + slot));
+                return info;
+            } catch (SnapshotException failed) {
+                if (failed.kind() == SnapshotException.Kind.DAMAGED) {
+                    damaged.add(slot);
+                } else if (!(failed.getCause() instanceof NoSuchFileException)
+                        || SnapshotSource.slotsIn(storage).contains(slot)) {
+                    throw failed;
+                }
+            }
+        }
+    }
 
-private long newestExcept(List<Long> damaged) throws IOException {
- for (long slot : SnapshotSource.slotsIn(storage)) { if (!damaged.contains(slot)) { return slot; } }
- throw new IOException(directory + (damaged.isEmpty() ? " holds no snapshot yet" : " holds only damaged snapshots") + "; take one with --server or PaxosNode.snapshot()");
-}
+    private long newestExcept(List<Long> damaged) throws IOException {
+        for (long slot : SnapshotSource.slotsIn(storage)) {
+            if (!damaged.contains(slot)) {
+                return slot;
+            }
+        }
+        throw new IOException(
+                directory + (damaged.isEmpty() ? " holds no snapshot yet" : " holds only damaged snapshots")
+                        + "; take one with --server or PaxosNode.snapshot()");
+    }
 }

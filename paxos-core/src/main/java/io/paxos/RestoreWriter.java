@@ -1,31 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
-import io.paxos.model.Proposal;
-import io.paxos.model.QuorumSystem;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.journal.RestoreDirectory;
-import io.paxos.snapshot.SnapshotCopy;
-import io.paxos.storage.FileStatus;
-import org.jspecify.annotations.Nullable;
+
 import io.paxos.journal.JournalException;
-import io.paxos.storage.Storage;
-import io.paxos.model.NodeId;
-import io.paxos.journal.SurvivingLog;
-import java.util.function.LongConsumer;
-import java.util.List;
-import io.paxos.storage.StorageOutputStream;
-import io.paxos.model.Membership;
-import java.util.Random;
-import io.paxos.model.Founding;
-import io.paxos.model.MemberId;
 import io.paxos.journal.JournalInspection;
+import io.paxos.journal.RestoreDirectory;
+import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
-import io.paxos.snapshot.SnapshotMeta;
-import java.io.OutputStream;
+import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.model.QuorumSystem;
+import io.paxos.snapshot.SnapshotCopy;
 import io.paxos.snapshot.SnapshotException;
+import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.storage.FileStatus;
+import io.paxos.storage.Storage;
+import io.paxos.storage.StorageOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Random;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link Backup#restore}. The new directory gets an empty log and one <em>restored snapshot</em>. That file
@@ -36,15 +37,15 @@ import java.io.IOException;
  * the first one's position as its token. At other positions the release would fail, although it was acknowledged.
  */
 final class RestoreWriter {
-/** The gap to the old slots if the clock is unusable. At 20,000 slots per second, it covers 21 months. */
-private static final long FALLBACK_GAP_SLOTS = 1L << 40;
+    /** The gap to the old slots if the clock is unusable. At 20,000 slots per second, it covers 21 months. */
+    private static final long FALLBACK_GAP_SLOTS = 1L << 40;
 
-private final Storage target;
-private final ClusterId cluster;
-private final MemberId voter;
-private final FoundingId foundingId;
-private final long epochMicros;
-private final BackupListener listener;
+    private final Storage target;
+    private final ClusterId cluster;
+    private final MemberId voter;
+    private final FoundingId foundingId;
+    private final long epochMicros;
+    private final BackupListener listener;
 
     /**
      * Prepares one restore.
@@ -52,124 +53,169 @@ private final BackupListener listener;
      * @param random the source of the new incarnation and founding id
      * @param epochMicros the time of day
      */
-RestoreWriter(Storage target, ClusterId cluster, NodeId node, Random random, long epochMicros, BackupListener listener) {
- this.target = target;
- this.cluster = cluster;
- this.voter = new MemberId(node, new Incarnation(random.nextLong() | 1));
- this.foundingId = new FoundingId(random.nextLong(), random.nextLong() | 1);
- this.epochMicros = epochMicros;
- this.listener = listener;
-}
+    RestoreWriter(
+            Storage target, ClusterId cluster, NodeId node, Random random, long epochMicros, BackupListener listener) {
+        this.target = target;
+        this.cluster = cluster;
+        this.voter = new MemberId(node, new Incarnation(random.nextLong() | 1));
+        this.foundingId = new FoundingId(random.nextLong(), random.nextLong() | 1);
+        this.epochMicros = epochMicros;
+        this.listener = listener;
+    }
 
-RestoreReport fromBackup(SnapshotSource backup) throws IOException {
- ClusterId oldCluster = backup.meta().cluster();
- if (oldCluster == null) {
-  listener.warning("a plain snapshot does not name its cluster; make sure that '" + cluster + "' is a new name");
- } else { requireNewName(oldCluster); }
- return write(backup.meta().membership(), backup, null, bytes -> listener.progress(bytes, backup.bytes()));
-}
+    RestoreReport fromBackup(SnapshotSource backup) throws IOException {
+        ClusterId oldCluster = backup.meta().cluster();
+        if (oldCluster == null) {
+            listener.warning(
+                    "a plain snapshot does not name its cluster; make sure that '" + cluster + "' is a new name");
+        } else {
+            requireNewName(oldCluster);
+        }
+        return write(backup.meta().membership(), backup, null, bytes -> listener.progress(bytes, backup.bytes()));
+    }
 
-RestoreReport fromDirectory(Storage source) throws IOException {
- if (SurvivingLog.isInUse(source)) { throw new IOException(source + " is in use by a running node; stop it first"); }
- Founding old = foundingOf(source);
- RestoreDirectory.requireEmpty(target);
- List<Long> snapshots = SnapshotSource.slotsIn(source);
- FileStatus newest = snapshots.isEmpty() ? null : source.status(SnapshotSource.fileOf(snapshots.get(0)));
- long logBytes = SurvivingLog.bytesIn(source);
- long total = 2 * logBytes + (newest == null ? 0 : newest.bytes()); // the log is verified, and then copied
- SurvivingLog log = new SurvivingLog(source, bytes -> listener.progress(bytes, total));
- LongConsumer progress = bytes -> listener.progress(Math.min(logBytes + bytes, total), total);
- for (long slot : snapshots) {
-  try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
-   if (!snapshot.meta().founding().equals(old.id())) {
-    throw new IOException("the snapshot of slot " + slot + " in " + source + " belongs to another cluster than the log; move it away");
-   }
-   return write(old.membership(), snapshot, log, progress);
-  } catch (SnapshotException failed) {
-   if (failed.kind() != SnapshotException.Kind.DAMAGED) { throw failed; }
-   listener.warning("skipped the damaged snapshot of slot " + slot);
-  }
- }
- if (log.chosenFrom(1).isEmpty() && log.voteIn(1) == null) {
-  throw new IOException(source + " holds neither an intact snapshot nor the start of the log; use another survivor or a backup");
- }
- return write(old.membership(), null, log, progress);
-}
+    RestoreReport fromDirectory(Storage source) throws IOException {
+        if (SurvivingLog.isInUse(source)) {
+            throw new IOException(source + " is in use by a running node; stop it first");
+        }
+        Founding old = foundingOf(source);
+        RestoreDirectory.requireEmpty(target);
+        List<Long> snapshots = SnapshotSource.slotsIn(source);
+        FileStatus newest = snapshots.isEmpty() ? null : source.status(SnapshotSource.fileOf(snapshots.get(0)));
+        long logBytes = SurvivingLog.bytesIn(source);
+        long total = 2 * logBytes + (newest == null ? 0 : newest.bytes()); // the log is verified, and then copied
+        SurvivingLog log = new SurvivingLog(source, bytes -> listener.progress(bytes, total));
+        LongConsumer progress = bytes -> listener.progress(Math.min(logBytes + bytes, total), total);
+        for (long slot : snapshots) {
+            try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
+                if (!snapshot.meta().founding().equals(old.id())) {
+                    throw new IOException("the snapshot of slot " + slot + " in " + source
+                            + " belongs to another cluster than the log; move it away");
+                }
+                return write(old.membership(), snapshot, log, progress);
+            } catch (SnapshotException failed) {
+                if (failed.kind() != SnapshotException.Kind.DAMAGED) {
+                    throw failed;
+                }
+                listener.warning("skipped the damaged snapshot of slot " + slot);
+            }
+        }
+        if (log.chosenFrom(1).isEmpty() && log.voteIn(1) == null) {
+            throw new IOException(source
+                    + " holds neither an intact snapshot nor the start of the log; use another survivor or a backup");
+        }
+        return write(old.membership(), null, log, progress);
+    }
 
-private Founding foundingOf(Storage source) throws IOException {
- JournalInspection.Owner owner;
- try { owner = SurvivingLog.ownerOf(source); } catch (JournalException unusable) {
-  if (unusable.kind() == JournalException.Kind.UNSUPPORTED) { throw unusable; }
-  throw new IOException(source + " holds no usable log of a node; restore from a backup, or from one snapshot file", unusable);
- }
- requireNewName(owner.cluster());
- Founding founding = owner.founding();
- if (founding == null) { throw new IOException(source + " holds no data, because its node never joined a cluster"); }
- return founding;
-}
+    private Founding foundingOf(Storage source) throws IOException {
+        JournalInspection.Owner owner;
+        try {
+            owner = SurvivingLog.ownerOf(source);
+        } catch (JournalException unusable) {
+            if (unusable.kind() == JournalException.Kind.UNSUPPORTED) {
+                throw unusable;
+            }
+            throw new IOException(
+                    source + " holds no usable log of a node; restore from a backup, or from one snapshot file",
+                    unusable);
+        }
+        requireNewName(owner.cluster());
+        Founding founding = owner.founding();
+        if (founding == null) {
+            throw new IOException(source + " holds no data, because its node never joined a cluster");
+        }
+        return founding;
+    }
 
-private void requireNewName(ClusterId old) {
- if (old.equals(cluster)) {
-  throw new IllegalArgumentException("choose another cluster name than '" + old + "', so that old members cannot interfere");
- }
-}
+    private void requireNewName(ClusterId old) {
+        if (old.equals(cluster)) {
+            throw new IllegalArgumentException(
+                    "choose another cluster name than '" + old + "', so that old members cannot interfere");
+        }
+    }
 
-private RestoreReport write(Membership old, @Nullable SnapshotSource snapshot, @Nullable SurvivingLog log, LongConsumer progress) throws IOException {
- long snapshotSlot = snapshot == null ? 0 : snapshot.meta().slot();
- long snapshotBytes = snapshot == null ? 0 : snapshot.bytes();
- long floor = slotAbove(Math.max(snapshotSlot, log == null ? 0 : log.highestSlot()));
- Membership membership = new Membership(1, List.of(voter), List.of(), new QuorumSystem.Majority(), old.alpha());
- SnapshotMeta meta = new SnapshotMeta(foundingId, membership, floor, snapshot == null ? 0 : snapshot.meta().agreedTimeMillis(), 0, null, null, snapshot == null ? 0 : snapshot.meta().stateSlot());
- String name = SnapshotSource.fileOf(floor);
- try (RestoreDirectory directory = RestoreDirectory.begin(target);
-      OutputStream out = new StorageOutputStream(target.create(name))) {
-  SnapshotCopy copy = new SnapshotCopy(meta, out, target + "/" + name);
-  if (snapshot != null) { snapshot.copyTo(copy, progress); }
-  RestoreReport report = new RestoreReport(snapshotSlot, 0, snapshotSlot, floor + 1);
-  if (log != null) {
-   report = appendLog(log, report, copy, bytes -> progress.accept(snapshotBytes + bytes));
-   checkLog(log, report.lastSlot());
-  }
-  copy.finish();
-  out.flush();
-  directory.complete(cluster, new Founding(foundingId, membership), floor);
-  return report;
- }
-}
+    private RestoreReport write(
+            Membership old, @Nullable SnapshotSource snapshot, @Nullable SurvivingLog log, LongConsumer progress)
+            throws IOException {
+        long snapshotSlot = snapshot == null ? 0 : snapshot.meta().slot();
+        long snapshotBytes = snapshot == null ? 0 : snapshot.bytes();
+        long floor = slotAbove(Math.max(snapshotSlot, log == null ? 0 : log.highestSlot()));
+        Membership membership = new Membership(1, List.of(voter), List.of(), new QuorumSystem.Majority(), old.alpha());
+        SnapshotMeta meta = new SnapshotMeta(
+                foundingId,
+                membership,
+                floor,
+                snapshot == null ? 0 : snapshot.meta().agreedTimeMillis(),
+                0,
+                null,
+                null,
+                snapshot == null ? 0 : snapshot.meta().stateSlot());
+        String name = SnapshotSource.fileOf(floor);
+        try (RestoreDirectory directory = RestoreDirectory.begin(target);
+                OutputStream out = new StorageOutputStream(target.create(name))) {
+            SnapshotCopy copy = new SnapshotCopy(meta, out, target + "/" + name);
+            if (snapshot != null) {
+                snapshot.copyTo(copy, progress);
+            }
+            RestoreReport report = new RestoreReport(snapshotSlot, 0, snapshotSlot, floor + 1);
+            if (log != null) {
+                report = appendLog(log, report, copy, bytes -> progress.accept(snapshotBytes + bytes));
+                checkLog(log, report.lastSlot());
+            }
+            copy.finish();
+            out.flush();
+            directory.complete(cluster, new Founding(foundingId, membership), floor);
+            return report;
+        }
+    }
 
     /**
      * Returns a slot above all slots that the old cluster, or a cluster restored from it, can have used. A fixed gap
      * would give two restores of one backup the same slots. The time in microseconds grows faster than any log.
      */
-private long slotAbove(long highestKnown) {
- if (epochMicros > Math.max(highestKnown, FALLBACK_GAP_SLOTS)) { return epochMicros; }
- listener.warning("the clock is wrong, or was wrong at an earlier restore; another restore of this data may repeat positions");
- return highestKnown + FALLBACK_GAP_SLOTS;
-}
+    private long slotAbove(long highestKnown) {
+        if (epochMicros > Math.max(highestKnown, FALLBACK_GAP_SLOTS)) {
+            return epochMicros;
+        }
+        listener.warning(
+                "the clock is wrong, or was wrong at an earlier restore; another restore of this data may repeat positions");
+        return highestKnown + FALLBACK_GAP_SLOTS;
+    }
 
-/** Copies chosen values and votes up to the first gap. Every slot from the first vote on is uncertain. */
-private static RestoreReport appendLog(SurvivingLog log, RestoreReport before, SnapshotCopy copy, LongConsumer progress) throws IOException {
- long last = before.lastSlot();
- long certain = last;
- long bytes = 0;
- while (true) {
-  List<Proposal> page = log.chosenFrom(last + 1);
-  if (page.isEmpty()) {
-   Proposal vote = log.voteIn(last + 1);
-   if (vote == null) { return new RestoreReport(certain, last - certain, last, before.firstNewSlot()); }
-   page = List.of(vote);
-  } else if (certain == last) { certain += page.size(); }
-  for (Proposal each : page) { copy.appendSlot(each.slot(), each.value()); bytes += each.value().length(); }
-  last += page.size();
-  progress.accept(bytes);
- }
-}
+    /** Copies chosen values and votes up to the first gap. Every slot from the first vote on is uncertain. */
+    private static RestoreReport appendLog(
+            SurvivingLog log, RestoreReport before, SnapshotCopy copy, LongConsumer progress) throws IOException {
+        long last = before.lastSlot();
+        long certain = last;
+        long bytes = 0;
+        while (true) {
+            List<Proposal> page = log.chosenFrom(last + 1);
+            if (page.isEmpty()) {
+                Proposal vote = log.voteIn(last + 1);
+                if (vote == null) {
+                    return new RestoreReport(certain, last - certain, last, before.firstNewSlot());
+                }
+                page = List.of(vote);
+            } else if (certain == last) {
+                certain += page.size();
+            }
+            for (Proposal each : page) {
+                copy.appendSlot(each.slot(), each.value());
+                bytes += each.value().length();
+            }
+            last += page.size();
+            progress.accept(bytes);
+        }
+    }
 
-private void checkLog(SurvivingLog log, long lastCopied) throws IOException {
- if (log.isOutdated()) { throw new IOException("a node has started on the old directory during the restore; stop it first"); }
- log.damage().stream().findFirst().ifPresent(first -> listener.warning("the old log is damaged: " + first));
- if (log.highestSlot() > lastCopied) {
-  listener.warning("slot " + (lastCopied + 1) + " is missing or damaged, so the slots up to " + log.highestSlot() + " were left out; another survivor may have them");
- }
-}
+    private void checkLog(SurvivingLog log, long lastCopied) throws IOException {
+        if (log.isOutdated()) {
+            throw new IOException("a node has started on the old directory during the restore; stop it first");
+        }
+        log.damage().stream().findFirst().ifPresent(first -> listener.warning("the old log is damaged: " + first));
+        if (log.highestSlot() > lastCopied) {
+            listener.warning("slot " + (lastCopied + 1) + " is missing or damaged, so the slots up to "
+                    + log.highestSlot() + " were left out; another survivor may have them");
+        }
+    }
 }

@@ -123,7 +123,8 @@ final class DurableStateBuilder {
                 withoutUnknown(votes),
                 List.copyOf(chosen.values()),
                 unknownSlots.ranges(),
-                identity.voteless());
+                identity.voteless(),
+                identity.history());
     }
 
     /**

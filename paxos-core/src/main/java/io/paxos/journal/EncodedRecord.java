@@ -24,8 +24,7 @@ record EncodedRecord(RecordType type, long slot, Ballot ballot, Value payload) {
     static final EncodedRecord IDLE_MARK = new EncodedRecord(RecordType.IDLE_MARK, 0, Ballot.NONE, EMPTY_PAYLOAD);
 
     /**
-     * Encodes any record except those about the cluster's bootstrap (founding), which go into the {@link Identity}
-     * file.
+     * Encodes any record except those about founding and membership, which go into the {@link Identity} file.
      */
     static EncodedRecord of(DurableRecord record) {
         if (record instanceof DurableRecord.Promised promised) {

@@ -2,11 +2,13 @@
 package io.paxos.journal;
 
 import io.paxos.model.ClusterId;
+import io.paxos.model.CorruptValueException;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.storage.Crc32c;
@@ -21,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * The content of the {@code identity} file, which names the owner of a journal. The layout is big-endian and fixed; see
  * {@code docs/log-format.md}.
  * <pre>
- * identity    magic u64 | formatVersion u16 | flags u16 (1 adopted, 2 activated, 4 voteless) | length u32
+ * identity    magic u64 | formatVersion u16 | flags u16 (1 adopted, 2 activated, 4 voteless, 8 history) | length u32
  *             | clusterLength u32 | cluster | node u32 | incarnation u64 | boot u64
  *             | lastSegment u64 | keptFrom u64 | forced (record u64, promise (round u64, incarnation u64, node u32),
  *             highestSlot u64)
- *             | founding, if adopted | CRC32C u32
+ *             | founding, if adopted | history, if any, and zeros that fill 4,096 bytes | CRC32C u32
  * founding    id u128 | version u64 | quorumKind u8 (1 majority, 2 flexible) | phase1 u32 | phase2 u32 | alpha u32
  *             | voters u32 | member × voters | learners u32 | (node u32 | 0 u64) × learners
  * member      node u32 | incarnation u64
@@ -39,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * @param forced the last record known to be forced when this file was written
  * @param founding the id and membership from the cluster's bootstrap; null until this node has adopted them
  * @param activated whether the bootstrap is complete on this node, which implies that segments exist
- * @param voteless whether this directory replaces a lost one, so that its node never votes
+ * @param voteless whether this directory was formatted to join a running cluster, and has never had a vote
+ * @param history the latest membership history; null until the first membership change is requested
  */
 record Identity(
         ClusterId cluster,
@@ -50,7 +53,8 @@ record Identity(
         DurableWatermark forced,
         @Nullable Founding founding,
         boolean activated,
-        boolean voteless) {
+        boolean voteless,
+        @Nullable MembershipHistory history) {
 
     static final int FORMAT_VERSION = 1;
 
@@ -62,11 +66,15 @@ record Identity(
     private static final int FLAG_ADOPTED = 1;
     private static final int FLAG_ACTIVATED = 2;
     private static final int FLAG_VOTELESS = 4;
-    private static final int FLAGS = FLAG_ADOPTED | FLAG_ACTIVATED | FLAG_VOTELESS;
+    private static final int FLAG_HISTORY = 8;
+    private static final int FLAGS = FLAG_ADOPTED | FLAG_ACTIVATED | FLAG_VOTELESS | FLAG_HISTORY;
     private static final byte QUORUM_MAJORITY = 1;
     private static final byte QUORUM_FLEXIBLE = 2;
 
     Identity {
+        if (history != null && !activated) {
+            throw new IllegalArgumentException("identity: a membership history before the activation");
+        }
         if (self.isNone() || boot < 0 || lastSegment < 0 || keptFrom < 1 || (activated && founding == null)) {
             throw new IllegalArgumentException("identity: self " + self + ", boot " + boot + ", last segment "
                     + lastSegment + ", kept from " + keptFrom + " or activated " + activated + " is out of range");
@@ -75,43 +83,57 @@ record Identity(
 
     /** Returns the identity of a newly formatted directory. */
     static Identity fresh(ClusterId cluster, MemberId self) {
-        return new Identity(cluster, self, 0, 0, 1, DurableWatermark.NOTHING, null, false, false);
+        return new Identity(cluster, self, 0, 0, 1, DurableWatermark.NOTHING, null, false, false, null);
     }
 
-    /** Returns a copy that never votes. Allowed only before a founding is adopted. */
+    /** Returns a copy without a vote. Allowed only before a founding is adopted. */
     Identity withoutVote() {
         if (founding != null) {
             throw new IllegalStateException("identity: adopted founding " + founding.id() + " with a vote");
         }
-        return new Identity(cluster, self, boot, lastSegment, keptFrom, forced, null, false, true);
+        return new Identity(cluster, self, boot, lastSegment, keptFrom, forced, null, false, true, null);
     }
 
     Identity withBoot(long newBoot, DurableWatermark watermark) {
-        return new Identity(cluster, self, newBoot, lastSegment, keptFrom, watermark, founding, activated, voteless);
+        return new Identity(
+                cluster, self, newBoot, lastSegment, keptFrom, watermark, founding, activated, voteless, history);
     }
 
     Identity withSegment(long newest, DurableWatermark watermark) {
-        return new Identity(cluster, self, boot, newest, keptFrom, watermark, founding, activated, voteless);
+        return new Identity(cluster, self, boot, newest, keptFrom, watermark, founding, activated, voteless, history);
     }
 
     Identity withKeptFrom(long record) {
-        return new Identity(cluster, self, boot, lastSegment, record, forced, founding, activated, voteless);
+        return new Identity(cluster, self, boot, lastSegment, record, forced, founding, activated, voteless, history);
     }
 
     Identity withFounding(Founding adopted) {
-        return new Identity(cluster, self, boot, lastSegment, keptFrom, forced, adopted, activated, voteless);
+        return new Identity(cluster, self, boot, lastSegment, keptFrom, forced, adopted, activated, voteless, history);
     }
 
     Identity withActivation(long segment) {
-        return new Identity(cluster, self, boot, segment, keptFrom, forced, founding, true, voteless);
+        return new Identity(cluster, self, boot, segment, keptFrom, forced, founding, true, voteless, history);
     }
 
-    /** Returns whether this node is the only voter. */
+    /** Returns a copy with this history. The copy has a vote if the history names it as a voter. */
+    Identity withHistory(MembershipHistory updated) {
+        boolean staysVoteless = voteless && !updated.hasVoter(self);
+        return new Identity(
+                cluster, self, boot, lastSegment, keptFrom, forced, founding, activated, staysVoteless, updated);
+    }
+
+    /** Returns whether this directory joined after the founding, in a cluster that has changed its members. */
+    boolean hasJoinedLater() {
+        return history != null && founding != null && !founding.membership().isVoter(self);
+    }
+
+    /** Returns whether this node is the only voter. The previous voters count until a change is complete. */
     boolean isOnlyVoter() {
-        return founding != null
-                && !voteless
-                && founding.membership().voters().size() == 1
-                && founding.membership().isVoter(self);
+        if (founding == null || voteless) {
+            return false;
+        }
+        MembershipHistory latest = history == null ? MembershipHistory.founded(founding.membership()) : history;
+        return latest.hasVoter(self) && latest.voterNodes().size() == 1;
     }
 
     ByteBuffer encode() {
@@ -119,7 +141,8 @@ record Identity(
         byte[] name = cluster.name().getBytes(StandardCharsets.US_ASCII);
         int flags = (founding == null ? 0 : FLAG_ADOPTED)
                 | (activated ? FLAG_ACTIVATED : 0)
-                | (voteless ? FLAG_VOTELESS : 0);
+                | (voteless ? FLAG_VOTELESS : 0)
+                | (history == null ? 0 : FLAG_HISTORY);
         out.putLong(MAGIC)
                 .putShort((short) FORMAT_VERSION)
                 .putShort((short) flags)
@@ -130,6 +153,10 @@ record Identity(
         forced.encode(out);
         if (founding != null) {
             encode(founding, out);
+        }
+        if (history != null) {
+            // A history can shrink. With a fixed length, it always fits the file that was reserved for it.
+            out.put(history.encode()).position(BYTES_MAX - Integer.BYTES);
         }
         out.putInt(LENGTH_OFFSET, out.position() + Integer.BYTES);
         out.putInt(Crc32c.of(out, 0, out.position()));
@@ -198,6 +225,7 @@ record Identity(
             long keptFrom = in.getLong();
             DurableWatermark forced = DurableWatermark.decode(in);
             Founding founding = (flags & FLAG_ADOPTED) == 0 ? null : decodeFounding(in);
+            MembershipHistory history = (flags & FLAG_HISTORY) == 0 ? null : decodeHistory(in);
             if (in.remaining() != Integer.BYTES) {
                 throw new IllegalArgumentException(in.remaining() + " bytes left over");
             }
@@ -210,10 +238,17 @@ record Identity(
                     forced,
                     founding,
                     (flags & FLAG_ACTIVATED) != 0,
-                    (flags & FLAG_VOTELESS) != 0);
-        } catch (IllegalArgumentException | BufferUnderflowException malformed) {
+                    (flags & FLAG_VOTELESS) != 0,
+                    history);
+        } catch (CorruptValueException | IllegalArgumentException | BufferUnderflowException malformed) {
             throw JournalException.damaged(file, 0, "the identity holds a field out of range: " + malformed);
         }
+    }
+
+    private static MembershipHistory decodeHistory(ByteBuffer in) {
+        MembershipHistory history = MembershipHistory.decode(in);
+        in.position(BYTES_MAX - Integer.BYTES);
+        return history;
     }
 
     private static Founding decodeFounding(ByteBuffer in) {

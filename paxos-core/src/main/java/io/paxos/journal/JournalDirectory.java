@@ -66,23 +66,24 @@ final class JournalDirectory implements Closeable {
 
     static boolean isFormatted(Storage storage) throws IOException {
         List<String> files = storage.list();
-RestoreDirectory.requireNoMarker(storage, files);
-return files.contains(IDENTITY);
-}
+        RestoreDirectory.requireNoMarker(storage, files);
+        return files.contains(IDENTITY);
+    }
 
-/** Returns whether this is the name of an identity, a segment or a snapshot, complete or not. */
-static boolean isDataFile(String file) {
- String name = file.endsWith(TEMPORARY_SUFFIX) ? file.substring(0, file.length() - TEMPORARY_SUFFIX.length()) : file;
- return name.equals(IDENTITY) || SegmentHeader.sequenceOf(name) > 0 || name.startsWith(SNAPSHOT);
-}
+    /** Returns whether this is the name of an identity, a segment or a snapshot, complete or not. */
+    static boolean isDataFile(String file) {
+        String name =
+                file.endsWith(TEMPORARY_SUFFIX) ? file.substring(0, file.length() - TEMPORARY_SUFFIX.length()) : file;
+        return name.equals(IDENTITY) || SegmentHeader.sequenceOf(name) > 0 || name.startsWith(SNAPSHOT);
+    }
 
     /** Creates an empty journal. Refuses a directory that holds a journal or its remains. */
     static void format(Storage storage, Identity fresh) throws IOException {
         Closeable lock = lock(storage);
         try (lock) {
-List<String> files = storage.list();
-RestoreDirectory.requireNoMarker(storage, files);
-for (String file : files) {
+            List<String> files = storage.list();
+            RestoreDirectory.requireNoMarker(storage, files);
+            for (String file : files) {
                 if (file.equals(IDENTITY) || SegmentHeader.sequenceOf(file) > 0 || file.startsWith(SNAPSHOT)) {
                     throw new JournalException(
                             JournalException.Kind.ALREADY_FORMATTED,
@@ -126,14 +127,14 @@ for (String file : files) {
     }
 
     /**
-     * Records permanently that the node of this directory never votes. Idempotent.
+     * Records that this directory has no vote until a membership change grants one. Idempotent, also after that change.
      *
-     * @throws JournalException if {@link #open} fails, or the node has already joined its cluster as a voter
+     * @throws JournalException if {@link #open} fails, or the node is a founding voter
      */
     static void renounceVote(Storage storage, ClusterId cluster, NodeId node) throws IOException {
         try (JournalDirectory directory = open(storage, cluster, node)) {
             Identity identity = directory.identity();
-            if (identity.voteless()) {
+            if (identity.voteless() || identity.hasJoinedLater()) {
                 return;
             }
             if (identity.founding() != null) {
@@ -249,6 +250,22 @@ for (String file : files) {
             int bytes = identity.encode().remaining();
             StorageIo.writeFully(nextIdentity, StorageIo.zeros(bytes), 0);
             nextIdentityBytes = bytes;
+        }
+    }
+
+    /** Like {@link #reserveIdentity}, for the longest identity. The next identity must have a membership history. */
+    void reserveLongestIdentity() throws IOException {
+        reserveIdentity();
+        if (nextIdentity != null && nextIdentityBytes < Identity.BYTES_MAX) {
+            try {
+                StorageIo.writeFully(nextIdentity, StorageIo.zeros(Identity.BYTES_MAX), 0);
+                nextIdentityBytes = Identity.BYTES_MAX;
+            } catch (IOException failed) {
+                // The file may have grown in part. An identity without a history would then be followed by stray zeros.
+                takeNextIdentity().close();
+                storage.delete(temporaryName(IDENTITY));
+                throw failed;
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
+import io.paxos.model.MembershipHistory;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.Storage;
 import java.io.IOException;
@@ -76,6 +77,7 @@ public record JournalInspection(
      * @param lastSegment sequence of the newest segment, or 0
      * @param keptFrom sequence of the first record that is still needed
      * @param secondPlace the identity file's copy of the promise
+     * @param history the latest membership history; null until the first membership change is requested
      */
     public record Owner(
             ClusterId cluster,
@@ -86,7 +88,22 @@ public record JournalInspection(
             boolean isVoteless,
             long lastSegment,
             long keptFrom,
-            SecondPlace secondPlace) {
+            SecondPlace secondPlace,
+            @Nullable MembershipHistory history) {
+
+        /** Creates an owner without a membership history. */
+        public Owner(
+                ClusterId cluster,
+                MemberId member,
+                long boot,
+                @Nullable Founding founding,
+                boolean isActivated,
+                boolean isVoteless,
+                long lastSegment,
+                long keptFrom,
+                SecondPlace secondPlace) {
+            this(cluster, member, boot, founding, isActivated, isVoteless, lastSegment, keptFrom, secondPlace, null);
+        }
 
         static Owner of(Identity identity) {
             DurableWatermark forced = identity.forced();
@@ -99,7 +116,8 @@ public record JournalInspection(
                     identity.voteless(),
                     identity.lastSegment(),
                     identity.keptFrom(),
-                    new SecondPlace(forced.record(), forced.promised(), forced.highestSlot()));
+                    new SecondPlace(forced.record(), forced.promised(), forced.highestSlot()),
+                    identity.history());
         }
     }
 

@@ -47,11 +47,11 @@ final class Recovery {
     private long lastSegment;
 
     Recovery(JournalDirectory directory, RecoveryObserver observer) {
- this(directory, directory.identity(), observer);
-}
+        this(directory, directory.identity(), observer);
+    }
 
-/** Checks the log against this identity instead of the stored one. */
-Recovery(JournalDirectory directory, Identity identity, RecoveryObserver observer) {
+    /** Checks the log against this identity instead of the stored one. */
+    Recovery(JournalDirectory directory, Identity identity, RecoveryObserver observer) {
         this.directory = directory;
         this.identity = identity;
         this.findings = new RecoveryFindings(observer);
@@ -84,10 +84,12 @@ Recovery(JournalDirectory directory, Identity identity, RecoveryObserver observe
             List<Long> superseded,
             List<JournalDamage> damage) {
 
-/** Adds the tail to the index. Only for callers that read the log without writing the tail again. */
-void indexTail() {
- for (RecoveredLog.RecordLocation each : tail) { index.add(tailSegment, each.offset(), each.length(), each.valueSlot()); }
-}
+        /** Adds the tail to the index. Only for callers that read the log without writing the tail again. */
+        void indexTail() {
+            for (RecoveredLog.RecordLocation each : tail) {
+                index.add(tailSegment, each.offset(), each.length(), each.valueSlot());
+            }
+        }
 
         /** Returns the state before the first record of the tail. */
         Checkpoint beforeTail() {

@@ -199,12 +199,21 @@ final class SegmentAllocator implements Closeable {
 
     /** Reserves the next identity file. On failure, reports a shortage and returns false. */
     boolean tryReserveIdentity() {
+        return tryReserveIdentity(false);
+    }
+
+    /** Like {@link #tryReserveIdentity()}, optionally with space for a membership history. */
+    boolean tryReserveIdentity(boolean withHistory) {
         if (!reservesInAdvance) {
             return true;
         }
         try {
             requireFreeIfCopyOnWrite(metadataBytes());
-            directory.reserveIdentity();
+            if (withHistory) {
+                directory.reserveLongestIdentity();
+            } else {
+                directory.reserveIdentity();
+            }
             return true;
         } catch (IOException failed) {
             reportShortage(failed);

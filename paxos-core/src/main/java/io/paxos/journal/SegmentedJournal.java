@@ -9,6 +9,7 @@ import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
@@ -126,7 +127,7 @@ public final class SegmentedJournal implements Journal {
         JournalDirectory.format(storage, Identity.fresh(cluster, selfOf(node, incarnation)));
     }
 
-    /** Like {@link #format}, for a journal that replaces a lost one. Its node follows and never votes. */
+    /** Like {@link #format}, for a node that joins a running cluster. Only a membership change gives it a vote. */
     public static void formatVoteless(Storage storage, ClusterId cluster, NodeId node, Incarnation incarnation)
             throws IOException {
         JournalDirectory.format(
@@ -142,7 +143,7 @@ public final class SegmentedJournal implements Journal {
     }
 
     /**
-     * Marks a journal permanently as voteless. Idempotent.
+     * Marks a journal as voteless. Does nothing if it is, or if it joined later and has been given a vote.
      *
      * @throws JournalException if it cannot be opened, or the node has adopted a founding as a voter
      */
@@ -308,6 +309,10 @@ public final class SegmentedJournal implements Journal {
         if (writer == null) {
             throw new IllegalStateException("journal: " + record + " before a founding was activated");
         }
+        if (record instanceof DurableRecord.MembershipUpdated updated) {
+            commit();
+            return storeHistory(updated.history());
+        }
         EncodedRecord encoded = EncodedRecord.of(record);
         SegmentWriter segment = writerFor(encoded);
         if (segment == null) {
@@ -369,6 +374,18 @@ public final class SegmentedJournal implements Journal {
     @Override
     public JournalSpace space() {
         return allocator.space();
+    }
+
+    /** Makes the history durable before any later record is written. Ignores a history that is not newer. */
+    private boolean storeHistory(MembershipHistory history) throws IOException {
+        MembershipHistory stored = directory.identity().history();
+        if (history.lastChangeSlot() > (stored == null ? 0 : stored.lastChangeSlot())) {
+            if (!allocator.tryReserveIdentity(true)) {
+                return false;
+            }
+            directory.writeIdentity(directory.identity().withHistory(history));
+        }
+        return true;
     }
 
     private boolean adopt(Founding founding) throws IOException {

@@ -1,111 +1,132 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
+
+import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
 import io.paxos.storage.FileStatus;
-import org.jspecify.annotations.Nullable;
-import io.paxos.storage.Storage;
-import java.util.function.LongConsumer;
-import java.util.List;
 import io.paxos.storage.ReadOnlyStorage;
-import java.util.ArrayList;
-import java.util.TreeMap;
-import java.util.Map;
-import io.paxos.model.DurableState;
+import io.paxos.storage.Storage;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the log of a stopped node for a restore, without changing any file. It also accepts damage that would prevent a
  * start, and then offers the records before the damage. Internal: applications must not depend on this class.
  */
 public final class SurvivingLog {
-private static final int PAGE_BYTES_MAX = 4 << 20;
+    private static final int PAGE_BYTES_MAX = 4 << 20;
 
-private final Storage storage;
-private final Identity identity;
-private final DurableStateBuilder stateBuilder;
-private final ChosenValueReader reader;
-private final Map<Long, Proposal> chosenAboveMark = new TreeMap<>();
-private final Map<Long, Proposal> votes = new TreeMap<>();
-private final List<String> damage = new ArrayList<>();
+    private final Storage storage;
+    private final Identity identity;
+    private final DurableStateBuilder stateBuilder;
+    private final ChosenValueReader reader;
+    private final Map<Long, Proposal> chosenAboveMark = new TreeMap<>();
+    private final Map<Long, Proposal> votes = new TreeMap<>();
+    private final List<String> damage = new ArrayList<>();
 
     /**
      * Verifies and indexes the log.
      *
      * @param progress receives the number of bytes read so far, at most {@link #bytesIn}
      */
-public SurvivingLog(Storage source, LongConsumer progress) throws IOException {
- storage = source;
- JournalDirectory directory = JournalDirectory.readIdentityOnly(new ReadOnlyStorage(source, progress));
- identity = directory.identity();
- Recovery recovery = new Recovery(directory, withoutMissingSegments(directory.segments()), new RecoveryObserver() {});
- try { recovery.read(); } catch (JournalException refused) {
-  if (refused.kind() != JournalException.Kind.DAMAGED && refused.kind() != JournalException.Kind.PROMISE_LOST) { throw refused; }
-  damage.add(String.valueOf(refused.getMessage()));
- }
- Recovery.Log log = recovery.log();
- log.damage().forEach(each -> damage.add(each.toString()));
- log.indexTail();
- stateBuilder = log.stateBuilder();
- reader = new ChosenValueReader(source, identity.self().incarnation(), log.index());
- DurableState state = stateBuilder.toState(identity.withBoot(identity.boot() + 1, identity.forced()), 0);
- state.chosen().forEach(each -> chosenAboveMark.put(each.slot(), each));
- state.votes().forEach(each -> votes.put(each.slot(), each));
-}
+    public SurvivingLog(Storage source, LongConsumer progress) throws IOException {
+        storage = source;
+        JournalDirectory directory = JournalDirectory.readIdentityOnly(new ReadOnlyStorage(source, progress));
+        identity = directory.identity();
+        Recovery recovery =
+                new Recovery(directory, withoutMissingSegments(directory.segments()), new RecoveryObserver() {});
+        try {
+            recovery.read();
+        } catch (JournalException refused) {
+            if (refused.kind() != JournalException.Kind.DAMAGED
+                    && refused.kind() != JournalException.Kind.PROMISE_LOST) {
+                throw refused;
+            }
+            damage.add(String.valueOf(refused.getMessage()));
+        }
+        Recovery.Log log = recovery.log();
+        log.damage().forEach(each -> damage.add(each.toString()));
+        log.indexTail();
+        stateBuilder = log.stateBuilder();
+        reader = new ChosenValueReader(source, identity.self().incarnation(), log.index());
+        DurableState state = stateBuilder.toState(identity.withBoot(identity.boot() + 1, identity.forced()), 0);
+        state.chosen().forEach(each -> chosenAboveMark.put(each.slot(), each));
+        state.votes().forEach(each -> votes.put(each.slot(), each));
+    }
 
-/** Hides the loss of the newest segments from the recovery, which would otherwise read none of the others. */
-private Identity withoutMissingSegments(List<Long> segments) {
- long last = segments.isEmpty() ? 0 : segments.get(segments.size() - 1);
- if (last >= identity.lastSegment()) { return identity; }
- damage.add("journal file " + SegmentHeader.fileName(identity.lastSegment()) + " is missing");
- return identity.withSegment(last, DurableWatermark.NOTHING);
-}
+    /** Hides the loss of the newest segments from the recovery, which would otherwise read none of the others. */
+    private Identity withoutMissingSegments(List<Long> segments) {
+        long last = segments.isEmpty() ? 0 : segments.get(segments.size() - 1);
+        if (last >= identity.lastSegment()) {
+            return identity;
+        }
+        damage.add("journal file " + SegmentHeader.fileName(identity.lastSegment()) + " is missing");
+        return identity.withSegment(last, DurableWatermark.NOTHING);
+    }
 
-/** Returns the owner of a directory. Its node may be running. */
-public static JournalInspection.Owner ownerOf(Storage directory) throws IOException {
- return JournalInspection.Owner.of(JournalDirectory.readIdentityOnly(new ReadOnlyStorage(directory, bytes -> {})).identity());
-}
+    /** Returns the owner of a directory. Its node may be running. */
+    public static JournalInspection.Owner ownerOf(Storage directory) throws IOException {
+        return JournalInspection.Owner.of(JournalDirectory.readIdentityOnly(new ReadOnlyStorage(directory, bytes -> {}))
+                .identity());
+    }
 
-/** Returns whether a node has the directory open. */
-public static boolean isInUse(Storage directory) throws IOException { return JournalDirectory.isLocked(directory); }
+    /** Returns whether a node has the directory open. */
+    public static boolean isInUse(Storage directory) throws IOException {
+        return JournalDirectory.isLocked(directory);
+    }
 
-/** Returns the total length of the log's files. */
-public static long bytesIn(Storage directory) throws IOException {
- long bytes = 0;
- for (long segment : JournalDirectory.segments(directory)) {
-  FileStatus status = directory.status(SegmentHeader.fileName(segment));
-  bytes += status == null ? 0 : status.bytes();
- }
- return bytes;
-}
+    /** Returns the total length of the log's files. */
+    public static long bytesIn(Storage directory) throws IOException {
+        long bytes = 0;
+        for (long segment : JournalDirectory.segments(directory)) {
+            FileStatus status = directory.status(SegmentHeader.fileName(segment));
+            bytes += status == null ? 0 : status.bytes();
+        }
+        return bytes;
+    }
 
-/** Returns whether a node has started on the directory after this log was read. */
-public boolean isOutdated() throws IOException { return !JournalDirectory.readIdentity(storage).equals(identity); }
+    /** Returns whether a node has started on the directory after this log was read. */
+    public boolean isOutdated() throws IOException {
+        return !JournalDirectory.readIdentity(storage).equals(identity);
+    }
 
+    /** Returns the highest slot that the node is known to have stored. */
+    public long highestSlot() {
+        LogSummary summary = stateBuilder.summary();
+        return Math.max(
+                Math.max(summary.highestSlot(), summary.knownChosen()),
+                identity.forced().highestSlot());
+    }
 
-/** Returns the highest slot that the node is known to have stored. */
-public long highestSlot() {
- LogSummary summary = stateBuilder.summary();
- return Math.max(Math.max(summary.highestSlot(), summary.knownChosen()), identity.forced().highestSlot());
-}
+    /** Describes the damage that was found so far. */
+    public List<String> damage() {
+        return List.copyOf(damage);
+    }
 
-/** Describes the damage that was found so far. */
-public List<String> damage() { return List.copyOf(damage); }
+    /** Returns some consecutive chosen values from this slot on, or none if the log lacks the first one. */
+    public List<Proposal> chosenFrom(long slot) throws IOException {
+        long mark = stateBuilder.summary().knownChosen();
+        if (slot > mark) {
+            Proposal chosen = chosenAboveMark.get(slot);
+            return chosen == null ? List.of() : List.of(chosen);
+        }
+        try {
+            return slot <= stateBuilder.summary().floor()
+                    ? List.of()
+                    : reader.read(slot, mark, PAGE_BYTES_MAX, stateBuilder.unknownSlots());
+        } catch (UnknownSlotsException | ChosenValueReader.DamagedValueException lost) {
+            damage.add(String.valueOf(lost.getMessage()));
+            return List.of();
+        }
+    }
 
-/** Returns some consecutive chosen values from this slot on, or none if the log lacks the first one. */
-public List<Proposal> chosenFrom(long slot) throws IOException {
- long mark = stateBuilder.summary().knownChosen();
- if (slot > mark) {
-  Proposal chosen = chosenAboveMark.get(slot);
-  return chosen == null ? List.of() : List.of(chosen);
- }
- try {
-  return slot <= stateBuilder.summary().floor() ? List.of() : reader.read(slot, mark, PAGE_BYTES_MAX, stateBuilder.unknownSlots());
- } catch (UnknownSlotsException | ChosenValueReader.DamagedValueException lost) {
-  damage.add(String.valueOf(lost.getMessage()));
-  return List.of();
- }
-}
-
-/** Returns the node's last vote in a slot above the known-chosen mark, or null. */
-public @Nullable Proposal voteIn(long slot) { return votes.get(slot); }
+    /** Returns the node's last vote in a slot above the known-chosen mark, or null. */
+    public @Nullable Proposal voteIn(long slot) {
+        return votes.get(slot);
+    }
 }

@@ -30,7 +30,7 @@ final class ChunkReader {
         SnapshotMeta meta = SnapshotHeader.decode(header, file.path());
         checksum = SnapshotHeader.checksum(header);
         position = SnapshotLayout.HEADER_BYTES;
-isRestored = meta.isRestored();
+        isRestored = meta.isRestored();
         return meta;
     }
 

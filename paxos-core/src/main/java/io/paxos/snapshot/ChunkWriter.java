@@ -11,7 +11,9 @@ import java.nio.ByteBuffer;
 final class ChunkWriter {
 
     /** Receives the bytes of the file, in order. */
-    interface Destination { void write(ByteBuffer bytes, long position) throws SnapshotException; }
+    interface Destination {
+        void write(ByteBuffer bytes, long position) throws SnapshotException;
+    }
 
     private final Destination file;
     private final long slot;
@@ -35,12 +37,15 @@ final class ChunkWriter {
     }
 
     /** Appends bytes of any kind but the end. The caller passes the kinds in the order of the layout. */
-void append(byte payloadKind, byte[] bytes, int from, int length) throws SnapshotException {
- if (payloadKind != kind) { flush(); kind = payloadKind; }
- put(bytes, from, length);
- sessionsBytes += kind == SnapshotLayout.KIND_SESSIONS ? length : 0;
- stateBytes += kind == SnapshotLayout.KIND_STATE ? length : 0;
-}
+    void append(byte payloadKind, byte[] bytes, int from, int length) throws SnapshotException {
+        if (payloadKind != kind) {
+            flush();
+            kind = payloadKind;
+        }
+        put(bytes, from, length);
+        sessionsBytes += kind == SnapshotLayout.KIND_SESSIONS ? length : 0;
+        stateBytes += kind == SnapshotLayout.KIND_STATE ? length : 0;
+    }
 
     private void put(byte[] bytes, int from, int length) throws SnapshotException {
         int at = from;

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
+
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 
 /**
  * Writes the content of a {@link SnapshotSource} under a new header, and therefore with new checksums. It buffers one
  * chunk, and is not thread-safe. Internal: applications must not depend on this class.
  */
 public final class SnapshotCopy {
-private final ChunkWriter chunks;
+    private final ChunkWriter chunks;
 
     /**
      * Writes the header.
@@ -19,25 +20,34 @@ private final ChunkWriter chunks;
      * @param out receives the file; the caller flushes and closes it
      * @param name the name of the destination, for messages
      */
-public SnapshotCopy(SnapshotMeta meta, OutputStream out, String name) throws SnapshotException {
- chunks = new ChunkWriter((bytes, position) -> write(bytes, out, name), meta);
-}
+    public SnapshotCopy(SnapshotMeta meta, OutputStream out, String name) throws SnapshotException {
+        chunks = new ChunkWriter((bytes, position) -> write(bytes, out, name), meta);
+    }
 
-private static void write(ByteBuffer bytes, OutputStream out, String name) throws SnapshotException {
- try { out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining()); }
- catch (IOException failed) { throw SnapshotException.failed(name, "cannot be written", failed); }
-}
+    private static void write(ByteBuffer bytes, OutputStream out, String name) throws SnapshotException {
+        try {
+            out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+        } catch (IOException failed) {
+            throw SnapshotException.failed(name, "cannot be written", failed);
+        }
+    }
 
-void appendChunk(ChunkReader source) throws SnapshotException {
- chunks.append(source.kind(), source.array(), source.payloadOffset(), source.payloadLength());
-}
+    void appendChunk(ChunkReader source) throws SnapshotException {
+        chunks.append(source.kind(), source.array(), source.payloadOffset(), source.payloadLength());
+    }
 
-/** Appends a slot to the log of a {@linkplain SnapshotMeta#isRestored restored} snapshot, after any source. */
-public void appendSlot(long slot, Value value) throws SnapshotException {
- byte[] entry = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + value.length()).putLong(slot).putInt(value.length()).put(value.buffer()).array();
- chunks.append(SnapshotLayout.KIND_LOG, entry, 0, entry.length);
-}
+    /** Appends a slot to the log of a {@linkplain SnapshotMeta#isRestored restored} snapshot, after any source. */
+    public void appendSlot(long slot, Value value) throws SnapshotException {
+        byte[] entry = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + value.length())
+                .putLong(slot)
+                .putInt(value.length())
+                .put(value.buffer())
+                .array();
+        chunks.append(SnapshotLayout.KIND_LOG, entry, 0, entry.length);
+    }
 
-/** Writes the end of the file, and returns its id. */
-public SnapshotId finish() throws SnapshotException { return chunks.end(); }
+    /** Writes the end of the file, and returns its id. */
+    public SnapshotId finish() throws SnapshotException {
+        return chunks.end();
+    }
 }

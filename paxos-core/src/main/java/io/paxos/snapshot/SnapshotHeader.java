@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
-import io.paxos.model.ClusterId;
-import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
 
+import io.paxos.model.ClusterId;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Membership;
@@ -11,6 +9,8 @@ import io.paxos.model.MembershipCodec;
 import io.paxos.storage.Crc32c;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first page of a snapshot file. The layout is big-endian and fixed; see {@code docs/snapshot-format.md}.
@@ -39,11 +39,13 @@ final class SnapshotHeader {
         out.putLong(meta.founding().high()).putLong(meta.founding().low());
         out.putLong(meta.slot()).putLong(meta.agreedTimeMillis()).putLong(meta.chain());
         putMembership(meta.membership(), out);
-putMembership(meta.pending(), out);
-ClusterId cluster = meta.cluster();
-byte[] name = cluster == null ? new byte[0] : cluster.name().getBytes(StandardCharsets.US_ASCII);
-out.put((byte) name.length).put(name);
-if (meta.isRestored()) { out.putLong(meta.stateSlot()); }
+        putMembership(meta.pending(), out);
+        ClusterId cluster = meta.cluster();
+        byte[] name = cluster == null ? new byte[0] : cluster.name().getBytes(StandardCharsets.US_ASCII);
+        out.put((byte) name.length).put(name);
+        if (meta.isRestored()) {
+            out.putLong(meta.stateSlot());
+        }
         out.putInt(CRC_OFFSET, Crc32c.of(out, 0, CRC_OFFSET));
         return out.rewind();
     }
@@ -79,13 +81,13 @@ if (meta.isRestored()) { out.putLong(meta.stateSlot()); }
             long agreedTimeMillis = in.getLong();
             long chain = in.getLong();
             Membership membership = getMembership(in.getInt(), in, file);
-int pendingLength = in.getInt();
-Membership pending = pendingLength == 0 ? null : getMembership(pendingLength, in, file);
-byte[] name = new byte[Byte.toUnsignedInt(in.get())];
-in.get(name);
-ClusterId cluster = name.length == 0 ? null : new ClusterId(new String(name, StandardCharsets.US_ASCII));
-long stateSlot = flags == FLAG_RESTORED ? in.getLong() : slot;
-return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot);
+            int pendingLength = in.getInt();
+            Membership pending = pendingLength == 0 ? null : getMembership(pendingLength, in, file);
+            byte[] name = new byte[Byte.toUnsignedInt(in.get())];
+            in.get(name);
+            ClusterId cluster = name.length == 0 ? null : new ClusterId(new String(name, StandardCharsets.US_ASCII));
+            long stateSlot = flags == FLAG_RESTORED ? in.getLong() : slot;
+            return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, pending, cluster, stateSlot);
         } catch (CorruptValueException | IllegalArgumentException | BufferUnderflowException malformed) {
             throw SnapshotException.damaged(file, 0, "the header holds a field out of range: " + malformed);
         }
@@ -98,18 +100,21 @@ return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, pen
                 what + " is not supported; this release reads format version " + SnapshotLayout.FORMAT_VERSION);
     }
 
-private static void putMembership(@Nullable Membership membership, ByteBuffer out) {
-if (membership == null) { out.putInt(0); } else {
-out.putInt(MembershipCodec.encodedLength(membership));
-MembershipCodec.encode(membership, out); }
-}
+    private static void putMembership(@Nullable Membership membership, ByteBuffer out) {
+        if (membership == null) {
+            out.putInt(0);
+        } else {
+            out.putInt(MembershipCodec.encodedLength(membership));
+            MembershipCodec.encode(membership, out);
+        }
+    }
 
-private static Membership getMembership(int length, ByteBuffer in, String file) throws SnapshotException {
-int start = in.position();
-Membership membership = MembershipCodec.decode(in);
-if (in.position() - start != length) {
- throw SnapshotException.damaged(file, start, "the membership does not match its length field");
-}
-return membership;
-}
+    private static Membership getMembership(int length, ByteBuffer in, String file) throws SnapshotException {
+        int start = in.position();
+        Membership membership = MembershipCodec.decode(in);
+        if (in.position() - start != length) {
+            throw SnapshotException.damaged(file, start, "the membership does not match its length field");
+        }
+        return membership;
+    }
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
-import io.paxos.model.ClusterId;
-import org.jspecify.annotations.Nullable;
 
+import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Membership;
 import io.paxos.model.Slots;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The metadata of a snapshot. Internal: applications must not depend on this class.
@@ -20,8 +20,15 @@ import io.paxos.model.Slots;
  * @param stateSlot the slot of the stored state and session table. It equals {@code slot}, except in a
  *     {@linkplain #isRestored restored} snapshot. There, 0 stands for the state of a fresh state machine
  */
-public record SnapshotMeta(FoundingId founding, Membership membership, long slot, long agreedTimeMillis, long chain,
- @Nullable Membership pending, @Nullable ClusterId cluster, long stateSlot) {
+public record SnapshotMeta(
+        FoundingId founding,
+        Membership membership,
+        long slot,
+        long agreedTimeMillis,
+        long chain,
+        @Nullable Membership pending,
+        @Nullable ClusterId cluster,
+        long stateSlot) {
 
     public SnapshotMeta {
         if (founding.isNone()) {
@@ -32,28 +39,31 @@ public record SnapshotMeta(FoundingId founding, Membership membership, long slot
                     "snapshot slot: " + slot + " is outside the allowed range 1.." + Slots.MAX);
         }
         if (stateSlot < 0 || stateSlot > slot) {
-            throw new IllegalArgumentException("snapshot state slot: " + stateSlot + " is outside the allowed range 0.." + slot);
+            throw new IllegalArgumentException(
+                    "snapshot state slot: " + stateSlot + " is outside the allowed range 0.." + slot);
         }
     }
 
-/** Creates the metadata of a node's snapshot without a pending membership. */
-public SnapshotMeta(FoundingId founding, Membership membership, long slot, long agreedTimeMillis, long chain) {
- this(founding, membership, slot, agreedTimeMillis, chain, null, null, slot);
-}
+    /** Creates the metadata of a node's snapshot without a pending membership. */
+    public SnapshotMeta(FoundingId founding, Membership membership, long slot, long agreedTimeMillis, long chain) {
+        this(founding, membership, slot, agreedTimeMillis, chain, null, null, slot);
+    }
 
-/** Returns a copy with this pending membership. */
-public SnapshotMeta withPending(@Nullable Membership next) {
- return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, next, cluster, stateSlot);
-}
+    /** Returns a copy with this pending membership. */
+    public SnapshotMeta withPending(@Nullable Membership next) {
+        return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, next, cluster, stateSlot);
+    }
 
-/** Returns a copy that names its cluster. */
-public SnapshotMeta withCluster(ClusterId name) {
- return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, pending, name, stateSlot);
-}
+    /** Returns a copy that names its cluster. */
+    public SnapshotMeta withCluster(ClusterId name) {
+        return new SnapshotMeta(founding, membership, slot, agreedTimeMillis, chain, pending, name, stateSlot);
+    }
 
     /**
      * Returns whether this is the first snapshot of a restored cluster. Such a snapshot holds a state of the old
      * cluster, and the log that followed this state.
      */
-public boolean isRestored() { return stateSlot < slot; }
+    public boolean isRestored() {
+        return stateSlot < slot;
+    }
 }

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
-import io.paxos.model.Proposal;
-import java.util.function.Consumer;
-import io.paxos.model.Value;
-import io.paxos.model.Ballot;
 
+import io.paxos.model.Ballot;
+import io.paxos.model.Proposal;
 import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Reads one snapshot. It returns only verified bytes, and reports the end of the state only after it has verified the
@@ -135,23 +135,24 @@ public final class SnapshotReader implements Closeable {
      * Passes the log of a {@linkplain SnapshotMeta#isRestored restored} snapshot to the consumer, in slot order. The
      * ballots have no meaning. Call {@link #readToEnd} first.
      */
-public void readLog(Consumer<Proposal> consumer) throws IOException {
- Ballot ballot = new Ballot(1, meta.membership().voters().get(0));
- PayloadStream payloads = new PayloadStream(SnapshotLayout.KIND_LOG);
- DataInputStream log = new DataInputStream(payloads);
- long previous = meta.stateSlot();
- while (payloads.hasBytes()) {
-  long slot = log.readLong();
-  int length = log.readInt();
-  if (slot <= previous || slot >= meta.slot() || length < 0 || length > id.bytes()) {
-   throw SnapshotException.damaged(file.path(), chunks.position(), "slot " + slot + " or length " + length + " is out of range");
-  }
-  byte[] value = new byte[length];
-  log.readFully(value);
-  consumer.accept(new Proposal(slot, ballot, Value.of(value)));
-  previous = slot;
- }
-}
+    public void readLog(Consumer<Proposal> consumer) throws IOException {
+        Ballot ballot = new Ballot(1, meta.membership().voters().get(0));
+        PayloadStream payloads = new PayloadStream(SnapshotLayout.KIND_LOG);
+        DataInputStream log = new DataInputStream(payloads);
+        long previous = meta.stateSlot();
+        while (payloads.hasBytes()) {
+            long slot = log.readLong();
+            int length = log.readInt();
+            if (slot <= previous || slot >= meta.slot() || length < 0 || length > id.bytes()) {
+                throw SnapshotException.damaged(
+                        file.path(), chunks.position(), "slot " + slot + " or length " + length + " is out of range");
+            }
+            byte[] value = new byte[length];
+            log.readFully(value);
+            consumer.accept(new Proposal(slot, ballot, Value.of(value)));
+            previous = slot;
+        }
+    }
 
     @Override
     public void close() {
@@ -159,11 +160,12 @@ public void readLog(Consumer<Proposal> consumer) throws IOException {
     }
 
     /** The payloads of the consecutive chunks of one kind. */
-private final class PayloadStream extends InputStream {
-private final byte kind;
+    private final class PayloadStream extends InputStream {
+        private final byte kind;
 
-PayloadStream(byte kind) { this.kind = kind; }
-
+        PayloadStream(byte kind) {
+            this.kind = kind;
+        }
 
         @Override
         public int read() throws IOException {

@@ -45,7 +45,7 @@ public final class SnapshotWriter implements Closeable {
         this.throttle = throttle;
         chunks = new ChunkWriter(file::write, meta);
         chunks.append(SnapshotLayout.KIND_SESSIONS, sessions, 0, sessions.length);
-chunks.flush();
+        chunks.flush();
     }
 
     /**

@@ -1,47 +1,66 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.storage;
+
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.io.IOException;
 
 /**
  * Writes a large file from its start. {@link #flush} makes the bytes durable. The stream also forces the file at
  * intervals, so that the log of a node on the same disk never waits for all of it. Not thread-safe.
  */
 public final class StorageOutputStream extends OutputStream {
-private static final int BUFFER_BYTES = 1 << 20;
-private static final long FORCE_EVERY_BYTES = 64 << 20;
+    private static final int BUFFER_BYTES = 1 << 20;
+    private static final long FORCE_EVERY_BYTES = 64 << 20;
 
-private final StorageFile file;
-private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
-private long position;
-private long forcedPosition;
+    private final StorageFile file;
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private long position;
+    private long forcedPosition;
 
-/** Takes ownership of an empty file. */
-public StorageOutputStream(StorageFile file) { this.file = file; }
+    /** Takes ownership of an empty file. */
+    public StorageOutputStream(StorageFile file) {
+        this.file = file;
+    }
 
-@Override public void write(int b) throws IOException { write(new byte[] {(byte) b}, 0, 1); }
+    @Override
+    public void write(int b) throws IOException {
+        write(new byte[] {(byte) b}, 0, 1);
+    }
 
-@Override public void write(byte[] bytes, int from, int length) throws IOException {
- int done = 0;
- while (done < length) {
-  int count = Math.min(length - done, buffer.remaining());
-  buffer.put(bytes, from + done, count);
-  done += count;
-  if (!buffer.hasRemaining()) { writeBuffer(); }
-  if (position - forcedPosition >= FORCE_EVERY_BYTES) { flush(); }
- }
-}
+    @Override
+    public void write(byte[] bytes, int from, int length) throws IOException {
+        int done = 0;
+        while (done < length) {
+            int count = Math.min(length - done, buffer.remaining());
+            buffer.put(bytes, from + done, count);
+            done += count;
+            if (!buffer.hasRemaining()) {
+                writeBuffer();
+            }
+            if (position - forcedPosition >= FORCE_EVERY_BYTES) {
+                flush();
+            }
+        }
+    }
 
-private void writeBuffer() throws IOException {
- int length = buffer.flip().remaining();
- StorageIo.writeFully(file, buffer, position);
- position += length;
- buffer.clear();
-}
+    private void writeBuffer() throws IOException {
+        int length = buffer.flip().remaining();
+        StorageIo.writeFully(file, buffer, position);
+        position += length;
+        buffer.clear();
+    }
 
-@Override public void flush() throws IOException { writeBuffer(); file.force(); forcedPosition = position; }
+    @Override
+    public void flush() throws IOException {
+        writeBuffer();
+        file.force();
+        forcedPosition = position;
+    }
 
-/** Closes the file without a flush. */
-@Override public void close() throws IOException { file.close(); }
+    /** Closes the file without a flush. */
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
 }

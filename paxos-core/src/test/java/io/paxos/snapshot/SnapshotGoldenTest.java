@@ -1,12 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.journal.GoldenFile;
 import io.paxos.journal.MemoryStorage;
+import io.paxos.model.Ballot;
+import io.paxos.model.ClusterId;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.model.QuorumSystem;
 import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -62,5 +76,35 @@ final class SnapshotGoldenTest {
         assertEquals(id, SnapshotFileNames.partOf(SnapshotFileNames.part(id)));
         assertEquals(null, SnapshotFileNames.partOf("snapshot-0000000000000042-0000000000000001-89abcdef.part"));
         assertEquals(null, SnapshotFileNames.partOf("snapshot-.part"));
+    }
+
+    @Test
+    void restoredSnapshotMatchesItsGoldenFile() throws IOException {
+        List<MemberId> voters = List.of(new MemberId(new NodeId(1), new Incarnation(0xa1a1a1a1a1a1a1a1L)));
+        Membership current = new Membership(1, voters, List.of(), new QuorumSystem.Majority(), 64);
+        Membership pending = new Membership(2, voters, List.of(), new QuorumSystem.Majority(), 64);
+        SnapshotMeta meta =
+                new SnapshotMeta(new FoundingId(1, 2), current, 900, 5, 0, pending, new ClusterId("kv"), 0x42);
+        Value value = Value.of(new byte[] {7, 8});
+        MemoryStorage storage = new MemoryStorage();
+        storage.replace("old", GoldenFile.read("snapshot", "snapshot-v1.hex"));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        SnapshotCopy copy = new SnapshotCopy(meta, out, "new");
+        try (SnapshotSource source = SnapshotSource.open(storage, "old")) {
+            source.copyTo(copy, bytes -> {});
+        }
+        copy.appendSlot(0x43, value);
+        SnapshotId id = copy.finish();
+        assertArrayEquals(GoldenFile.read("snapshot", "snapshot-restored-v1.hex"), out.toByteArray());
+
+        storage.replace(SnapshotFileNames.snap(900), out.toByteArray());
+        try (SnapshotReader reader = SnapshotStore.open(storage).read(id)) {
+            assertEquals(meta, reader.meta());
+            assertArrayEquals(SESSIONS, reader.sessions());
+            assertArrayEquals(STATE, reader.state().readAllBytes());
+            List<Proposal> log = new ArrayList<>();
+            reader.readLog(log::add);
+            assertEquals(List.of(new Proposal(0x43, new Ballot(1, voters.get(0)), value)), log);
+        }
     }
 }

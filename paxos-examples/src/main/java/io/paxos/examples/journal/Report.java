@@ -10,6 +10,9 @@ import io.paxos.journal.JournalInspection.Segment;
 import io.paxos.journal.JournalInspection.Summary;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
 import io.paxos.model.SlotRange;
 import io.paxos.snapshot.SnapshotInspection;
 import java.util.List;
@@ -87,15 +90,37 @@ final class Report {
         } else {
             inspection.print(
                     "founding  %s, %s; voters %s",
-                    founding.id(),
-                    owner.isActivated() ? "activated" : "adopted",
-                    founding.membership().voters().stream()
-                            .map(voter -> voter.node().toString())
-                            .collect(Collectors.joining(" ")));
+                    founding.id(), owner.isActivated() ? "activated" : "adopted", votersOf(founding.membership()));
+        }
+        MembershipHistory history = owner.history();
+        if (history != null) {
+            printMembers(history);
         }
         inspection.print(
                 "identity  promise %s as of record %d; last segment %d; needed from record %d",
                 owner.secondPlace().promised(), owner.secondPlace().record(), owner.lastSegment(), owner.keptFrom());
+    }
+
+    private void printMembers(MembershipHistory history) {
+        Membership current = history.current();
+        inspection.print(
+                "members   version %d from slot %d; voters %s; learners %s",
+                current.version(),
+                history.effectiveFrom(),
+                votersOf(current),
+                current.learners().isEmpty()
+                        ? "none"
+                        : current.learners().stream().map(NodeId::toString).collect(Collectors.joining(" ")));
+        Membership previous = history.previous();
+        if (previous != null) {
+            inspection.print("          the change is in progress; previous voters %s", votersOf(previous));
+        }
+    }
+
+    private static String votersOf(Membership membership) {
+        return membership.voters().stream()
+                .map(voter -> voter.node().toString())
+                .collect(Collectors.joining(" "));
     }
 
     private void printSummary(Summary summary) {
