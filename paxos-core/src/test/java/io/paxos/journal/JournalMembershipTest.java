@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.message.GoldenFile;
 import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
 import io.paxos.model.DurableRecord;
