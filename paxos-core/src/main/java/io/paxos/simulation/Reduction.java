@@ -76,7 +76,7 @@ public final class Reduction {
         boolean isSmaller = true;
         while (isSmaller && runs < runsMax) {
             isSmaller = fewerFaults();
-            isSmaller |= fewerNodes();
+            isSmaller |= !simulation.hasFixedQuorums() && fewerNodes();
             isSmaller |= lessLoad();
         }
         // The plan may still leave the remaining fault classes to the seed. Turning them on explicitly describes the

@@ -8,6 +8,7 @@ import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.ProtocolLimits;
 import io.paxos.protocol.Timing;
 import io.paxos.simulation.trace.TraceEvent;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -50,35 +51,48 @@ final class RunConfig {
 
     /** @param snapshotRandom a separate stream for the snapshot faults */
     RunConfig(SimulationOptions options, SplittableRandom random, SplittableRandom snapshotRandom) {
+        this(options, random, snapshotRandom, RunOverrides.NONE);
+    }
+
+    RunConfig(
+            SimulationOptions options,
+            SplittableRandom random,
+            SplittableRandom snapshotRandom,
+            RunOverrides overrides) {
+        boolean defaults = overrides.nodeDefaults();
         this.options = options;
         this.faults = options.faults().draw(random, snapshotRandom);
         this.nodes = random.nextInt(options.nodesMin(), options.nodesMax() + 1);
-        this.quorums = quorums(random, nodes, options.flexibleQuorums());
-        this.alpha = pick(random, 1, 2, 8, 64, 1_024);
-        DriverOptions drawn = drawDriverOptions(random, options, alpha);
+        this.quorums =
+                Objects.requireNonNullElse(overrides.quorums(), quorums(random, nodes, options.flexibleQuorums()));
+        this.alpha = defaults ? 1_024 : pick(random, 1, 2, 8, 64, 1_024);
+        Timing timing = scaledTiming(options, overrides.exactTiming() ? 2 : pick(random, 1, 2, 4));
+        DriverOptions drawn = defaults
+                ? DriverOptions.of(timing, ProtocolLimits.DEFAULT, 16 << 20, 64 << 20, STALL_MILLIS)
+                : drawDriverOptions(random, timing, alpha);
         this.driverOptions = faults.contains(FaultClass.SNAPSHOTS) ? drawn.with(drawSnapshots(random)) : drawn;
-        this.segmentBytesMax = pick(random, 8 << 10, 16 << 10, 64 << 20);
+        this.segmentBytesMax = defaults ? 1 << 20 : pick(random, 8 << 10, 16 << 10, 64 << 20);
         this.encodesFrames = random.nextInt(100) < options.encodedFramesPercent();
         this.drifts = new long[nodes + LEARNERS_MAX];
         this.clockOrigins = new long[nodes + LEARNERS_MAX];
         for (int i = 0; i < nodes; i++) {
             drawClock(i, random);
         }
-        this.submittedCommandsMax = pick(random, 4, 64, 16_384);
+        this.submittedCommandsMax = defaults ? 16_384 : pick(random, 4, 64, 16_384);
         ProtocolLimits limits = driverOptions.limits();
         this.submittedBytesMax = Math.max(limits.batchBytesMax(), pick(random, 1 << 10, 1 << 20));
         this.inboxBytesMax = Math.max(limits.pageBytesMax(), pick(random, 16 << 10, 64 << 20));
-        this.iterationMicros = pick(random, 10, 50, 500);
+        this.iterationMicros = defaults ? 10 : pick(random, 10, 50, 500);
         this.clients = random.nextInt(1, 13);
         this.openLoop = random.nextInt(4) == 0;
         this.restartsAllNodes = random.nextInt(FULL_RESTART_ONE_IN) == 0;
         this.hasRemoteClients = random.nextBoolean();
         // Do not reorder the calls of the random generator. Tests rely on the runs that specific seeds produce.
-        this.learners = random.nextBoolean() ? random.nextInt(1, LEARNERS_MAX + 1) : 0;
+        this.learners = !defaults && random.nextBoolean() ? random.nextInt(1, LEARNERS_MAX + 1) : 0;
         for (int i = nodes; i < nodes + learners; i++) {
             drawClock(i, random);
         }
-        this.readers = random.nextInt(3) == 0 ? 0 : random.nextInt(1, 4);
+        this.readers = defaults || random.nextInt(3) == 0 ? 0 : random.nextInt(1, 4);
         boolean leased = random.nextBoolean() && readers > 0;
         boolean outOfBound = faults.contains(FaultClass.CLOCKS_OUT_OF_BOUND);
         // Leases are safe only if clock drift is bounded, so runs with clock jumps do not use them. CLOCKS_OUT_OF_BOUND
@@ -113,8 +127,7 @@ final class RunConfig {
                 : new QuorumSystem.Majority();
     }
 
-    private static DriverOptions drawDriverOptions(SplittableRandom random, SimulationOptions options, int alpha) {
-        Timing timing = drawTiming(random, options);
+    private static DriverOptions drawDriverOptions(SplittableRandom random, Timing timing, int alpha) {
         int inFlightSlotsMax = pick(random, 1, 4, 16, 64);
         int openVotesMax = Math.max(inFlightSlotsMax, 2 * alpha) * pick(random, 1, 8);
         int batchBytesMax = pick(random, 1_024, 16 << 10);
@@ -142,9 +155,8 @@ final class RunConfig {
         return new SnapshotOptions(everyBytes, everySlots, retainedBytesMax, pieceBytes, piecesMax, bytesPerSecond);
     }
 
-    /** Scales all timings by the same factor: 0.5, 1 or 2. */
-    private static Timing drawTiming(SplittableRandom random, SimulationOptions options) {
-        int halves = pick(random, 1, 2, 4);
+    /** Scales all timings by {@code halves / 2}. */
+    private static Timing scaledTiming(SimulationOptions options, int halves) {
         long min = options.electionTimeoutMinMillis() * halves / 2;
         return new Timing(
                 Math.max(1, options.heartbeatMillis() * halves / 2),

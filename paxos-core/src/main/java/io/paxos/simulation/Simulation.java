@@ -4,6 +4,7 @@ package io.paxos.simulation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
 import io.paxos.simulation.check.LinearizabilityChecker;
 import io.paxos.simulation.check.Verdict;
 import io.paxos.simulation.property.ClientsSeeOneOrder;
@@ -45,8 +46,14 @@ public final class Simulation<S, I, O> {
     private final Workload<S, I, O> workload;
     private final SimulationOptions options;
     private final Supplier<List<Property>> properties;
+    private final RunOverrides overrides;
 
-    private Simulation(Workload<S, I, O> workload, SimulationOptions options, Supplier<List<Property>> properties) {
+    private Simulation(
+            Workload<S, I, O> workload,
+            SimulationOptions options,
+            Supplier<List<Property>> properties,
+            RunOverrides overrides) {
+        this.overrides = overrides;
         this.workload = workload;
         this.options = options;
         this.properties = properties;
@@ -57,7 +64,7 @@ public final class Simulation<S, I, O> {
      * {@link Properties}.
      */
     public static <S, I, O> Simulation<S, I, O> of(Workload<S, I, O> workload) {
-        return new Simulation<>(workload, SimulationOptions.DEFAULT, () -> propertiesFor(workload));
+        return new Simulation<>(workload, SimulationOptions.DEFAULT, () -> propertiesFor(workload), RunOverrides.NONE);
     }
 
     private static List<Property> propertiesFor(Workload<?, ?, ?> workload) {
@@ -70,7 +77,22 @@ public final class Simulation<S, I, O> {
 
     /** Returns a copy with other options. */
     public Simulation<S, I, O> with(SimulationOptions other) {
-        return new Simulation<>(workload, other, properties);
+        return new Simulation<>(workload, other, properties, overrides);
+    }
+
+    /** Returns a copy whose clusters start with these quorums. They must fit every number of voters in the options. */
+    public Simulation<S, I, O> withQuorums(QuorumSystem quorums) {
+        return new Simulation<>(
+                workload, options, properties, new RunOverrides(quorums, overrides.exactTiming(), false));
+    }
+
+    /** Returns a copy in which no seed halves or doubles the timings of the options. */
+    public Simulation<S, I, O> withExactTiming() {
+        return new Simulation<>(workload, options, properties, new RunOverrides(overrides.quorums(), true, false));
+    }
+
+    boolean hasFixedQuorums() {
+        return overrides.quorums() != null;
     }
 
     /**
@@ -79,11 +101,15 @@ public final class Simulation<S, I, O> {
      * @param more creates new instances for each run
      */
     public Simulation<S, I, O> alsoJudging(Supplier<List<Property>> more) {
-        return new Simulation<>(workload, options, () -> {
-            List<Property> both = new ArrayList<>(properties.get());
-            both.addAll(more.get());
-            return both;
-        });
+        return new Simulation<>(
+                workload,
+                options,
+                () -> {
+                    List<Property> both = new ArrayList<>(properties.get());
+                    both.addAll(more.get());
+                    return both;
+                },
+                overrides);
     }
 
     /** Runs one seed to its end, or to its first violation. */
@@ -111,7 +137,8 @@ public final class Simulation<S, I, O> {
         Run(long seed) {
             this.seed = seed;
             this.scheduler = new VirtualTimeScheduler(seed);
-            this.config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"));
+            this.config =
+                    new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"), overrides);
             this.recorder =
                     new EventRecorder(scheduler, new Trace(options.traceEventsMax()), new Judges(properties.get()));
             this.cluster = new SimulatedCluster(scheduler, recorder, config, workload::newStateMachine);
