@@ -59,6 +59,7 @@ public final class LogApplier {
 
     private volatile @Nullable Membership founding;
     private long applied;
+    private long appliedCommands;
     private long agreedTimeMillis;
     private boolean broken;
     private boolean superseded;
@@ -270,6 +271,7 @@ public final class LogApplier {
         if (result == null) {
             throw new IllegalStateException("position " + position + ": the state machine returned null");
         }
+        appliedCommands++;
         return result;
     }
 
@@ -378,6 +380,11 @@ public final class LogApplier {
     /** Returns the last completely applied slot. */
     public long applied() {
         return applied;
+    }
+
+    /** Returns the number of commands that the state machine has applied in this process. */
+    public long appliedCommands() {
+        return appliedCommands;
     }
 
     /** Returns the number of sessions in the table. */

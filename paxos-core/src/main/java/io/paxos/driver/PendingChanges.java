@@ -211,7 +211,7 @@ final class PendingChanges {
      * corrected only if its node does not answer, because the node may have announced that address itself.
      */
     private @Nullable NodeId storeAddresses(Waiting change, ChangePlan plan, MemberTable table) {
-        if (!table.history().allowsChanges()) {
+        if (!table.history().allowsChanges() || table.history().current().version() > plan.finalVersion()) {
             return null;
         }
         boolean mayCorrect = clock.iterationMillis() - change.startMillis >= timing.electionTimeoutMinMillis();

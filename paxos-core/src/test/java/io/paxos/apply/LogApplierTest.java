@@ -11,12 +11,15 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Command.Kind;
+import io.paxos.model.CorruptValueException;
 import io.paxos.model.Entry;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.Proposal;
+import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
 import io.paxos.session.SessionResult;
@@ -69,6 +72,7 @@ class LogApplierTest {
         assertEquals(1, report.results().get(0).sequence());
         assertEquals(List.of("", "r2"), texts(report.results()));
         assertEquals(List.of("2"), applied());
+        assertEquals(1, sequence.appliedCommands());
     }
 
     @Test
@@ -145,16 +149,17 @@ class LogApplierTest {
     @ParameterizedTest
     @EnumSource(
             value = Kind.class,
-            names = {"MEMBERSHIP", "FEATURE_LEVEL"})
-    void aKindThatThisVersionCannotApplyIsNeverSkipped(Kind kind) {
+            names = {"MEMBERSHIP", "MEMBERSHIP_COMPLETE", "FEATURE_LEVEL"})
+    void malformedMembershipCommandIsNeverSkipped(Kind kind) {
+        sequence.founded(new Membership(1, List.of(SELF), List.of(), new QuorumSystem.Majority(), 4));
         Command command = new Command(kind, SessionId.NONE, 0, 0, 0, new byte[0]);
-        assertThrows(IllegalStateException.class, () -> sequence.apply(List.of(slot(1, 0, command))));
+        assertThrows(CorruptValueException.class, () -> sequence.apply(List.of(slot(1, 0, command))));
         assertEquals(0, sequence.applied());
     }
 
     @Test
     void aFeatureLevelThatThisVersionDoesNotKnowIsRefused() {
-        Batch batch = new Batch(0, 0, 1, List.of(Command.noOp()));
+        Batch batch = new Batch(0, 0, 2, List.of(Command.noOp()));
         Proposal proposal = new Proposal(1, new Ballot(1, SELF), batch.encode());
         assertThrows(IllegalStateException.class, () -> sequence.apply(List.of(proposal)));
     }
