@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.backup;
+
+import io.paxos.Backup;
+import io.paxos.BackupInfo;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The command {@code backup}, which copies a node's newest intact snapshot into one file. */
+@Command(
+        name = "backup",
+        sortOptions = false,
+        subcommands = BackupVerifyCommand.class,
+        description = "Copies the newest snapshot of a running or stopped node into one file.")
+public final class BackupCommand implements Callable<Integer> {
+    private static final int WAIT_SECONDS_MAX = 86_400;
+
+    // Not marked as required, because picocli would then require them for the subcommand too.
+    @Option(names = "--data", paramLabel = "DIR", description = "The node's directory. Required.")
+    private @Nullable Path data;
+
+    @Option(
+            names = "--to",
+            paramLabel = "FILE",
+            description = "The file to write or replace, or - for standard output. Required.")
+    private @Nullable Path target;
+
+    @Option(
+            names = "--server",
+            paramLabel = "HOST:PORT",
+            description = "The Redis port of this node. It is asked for a new snapshot first.")
+    private @Nullable String server;
+
+    @Option(
+            names = "--wait-seconds",
+            paramLabel = "SECONDS",
+            description = "Maximum wait for the new snapshot, 1..86400 (default: ${DEFAULT-VALUE}).")
+    private int waitSeconds = 3_600;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    @SuppressWarnings("UnusedVariable") // read by picocli
+    private boolean help;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /** Creates the command. */
+    public BackupCommand() {}
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (data == null || target == null) {
+            throw new ParameterException(spec.commandLine(), "--data and --to are required");
+        }
+        if (waitSeconds < 1 || waitSeconds > WAIT_SECONDS_MAX) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--wait-seconds: " + waitSeconds + " is outside the allowed range 1.." + WAIT_SECONDS_MAX);
+        }
+        BackupConsole console = new BackupConsole(spec, System::nanoTime);
+        try {
+            if (server != null) {
+                new FreshSnapshot(addressOf(server), Duration.ofSeconds(waitSeconds), console).takeIn(data);
+            }
+            if (target.toString().equals("-")) {
+                // System.out would hide a broken pipe or a full disk.
+                BackupInfo info = Backup.copy(data, new FileOutputStream(FileDescriptor.out), console);
+                console.note("wrote " + BackupConsole.describe(info));
+            } else {
+                console.result(target + " holds " + BackupConsole.describe(Backup.copy(data, target, console)) + ".");
+            }
+            return 0;
+        } catch (IOException failed) {
+            return console.fail(failed);
+        }
+    }
+
+    private InetSocketAddress addressOf(String text) {
+        Matcher parts = Pattern.compile("(.+):([1-9][0-9]{0,4})").matcher(text);
+        if (!parts.matches() || Integer.parseInt(parts.group(2)) > 0xFFFF) {
+            throw new ParameterException(spec.commandLine(), "--server: '" + text + "' is not HOST:PORT");
+        }
+        return new InetSocketAddress(parts.group(1), Integer.parseInt(parts.group(2)));
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.backup;
+
+import io.paxos.BackupInfo;
+import io.paxos.BackupListener;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Prints results to standard output, and progress, warnings and errors to standard error. */
+final class BackupConsole implements BackupListener {
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final CommandSpec spec;
+    private final LongSupplier nanoClock;
+    private long printedNanos;
+
+    BackupConsole(CommandSpec spec, LongSupplier nanoClock) {
+        this.spec = spec;
+        this.nanoClock = nanoClock;
+        this.printedNanos = nanoClock.getAsLong();
+    }
+
+    static String describe(BackupInfo info) {
+        return "the state after slot " + info.slot() + " in " + info.bytes() + " bytes";
+    }
+
+    @Override
+    public void progress(long bytesRead, long bytesTotal) {
+        if (tryBeginProgressLine()) {
+            note((bytesRead >> 20) + " of " + (bytesTotal >> 20) + " MiB read");
+        }
+    }
+
+    void waitingForSnapshot(long slot) {
+        if (tryBeginProgressLine()) {
+            note("waiting for a snapshot that contains slot " + slot);
+        }
+    }
+
+    private boolean tryBeginProgressLine() {
+        long now = nanoClock.getAsLong();
+        if (now - printedNanos < PROGRESS_NANOS) {
+            return false;
+        }
+        printedNanos = now;
+        return true;
+    }
+
+    @Override
+    public void warning(String text) {
+        note(text);
+    }
+
+    void note(String text) {
+        print(spec.commandLine().getErr(), spec.qualifiedName() + ": " + text);
+    }
+
+    void result(String text) {
+        print(spec.commandLine().getOut(), text);
+    }
+
+    /** Prints the failure, and returns the exit code. */
+    int fail(IOException failed) {
+        if (failed instanceof AccessDeniedException denied) {
+            note("permission denied for " + denied.getFile());
+        } else {
+            // The message of a file system exception may be only a path. Its type gives the reason.
+            note(failed instanceof FileSystemException ? failed.toString() : String.valueOf(failed.getMessage()));
+        }
+        return spec.exitCodeOnExecutionException();
+    }
+
+    private static void print(PrintWriter writer, String text) {
+        writer.println(text.replaceAll("\\p{Cc}", "?"));
+        writer.flush();
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.backup;
+
+import io.paxos.Backup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command {@code backup verify}. */
+@Command(name = "verify", description = "Verifies every checksum of a backup.")
+final class BackupVerifyCommand implements Callable<Integer> {
+    @Parameters(paramLabel = "FILE", description = "The backup.")
+    private Path file = Path.of("");
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    @SuppressWarnings("UnusedVariable") // read by picocli
+    private boolean help;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() {
+        BackupConsole console = new BackupConsole(spec, System::nanoTime);
+        try {
+            console.result(file + " is intact. It holds " + BackupConsole.describe(Backup.verify(file, console)) + ".");
+            return 0;
+        } catch (IOException failed) {
+            return console.fail(failed);
+        }
+    }
+}

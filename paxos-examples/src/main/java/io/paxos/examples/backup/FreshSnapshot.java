@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.backup;
+
+import io.paxos.examples.kv.resp.Decimal;
+import io.paxos.journal.JournalInspection;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Asks a running server for a snapshot, and waits until its directory has one with all earlier writes. */
+final class FreshSnapshot {
+    private static final int REPLY_MILLIS = 30_000;
+    private static final int REPLY_BYTES_MAX = 1 << 20;
+    private static final long POLL_MILLIS = 100;
+
+    /** {@code BGSAVE} reports no result. It is repeated after this many polls that show no snapshot in progress. */
+    private static final int IDLE_POLLS_PER_REQUEST = 20;
+
+    private static final int REQUESTS_MAX = 4;
+
+    private final InetSocketAddress server;
+    private final String name;
+    private final Duration timeout;
+    private final long deadlineNanos;
+    private final BackupConsole console;
+
+    FreshSnapshot(InetSocketAddress server, Duration timeout, BackupConsole console) {
+        this.server = server;
+        this.name = server.getHostString() + ":" + server.getPort();
+        this.timeout = timeout;
+        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+        this.console = console;
+    }
+
+    void takeIn(Path directory) throws IOException, InterruptedException {
+        requireOwner(ask("INFO"), directory);
+        // After this linearizable read, even a follower has applied every acknowledged write.
+        if (ask("DBSIZE").startsWith("-")) {
+            console.warning(name + " cannot confirm that it is up to date; the backup may lack recent writes");
+        }
+        long wanted = number(ask("INFO"), "applied_slot");
+        // INFO can lag behind the state. The snapshot must therefore be requested even if one seems to be fresh.
+        int idlePolls = 0;
+        while (true) {
+            String info = ask("INFO");
+            if (number(info, "snapshot_in_progress") == 0) {
+                if (idlePolls > 0 && number(info, "snapshot_slot") >= Math.max(1, wanted)) {
+                    return;
+                }
+                if (idlePolls % IDLE_POLLS_PER_REQUEST == 0) {
+                    request(idlePolls / IDLE_POLLS_PER_REQUEST);
+                }
+                idlePolls++;
+            } else if (number(info, "snapshot_slot") > wanted) {
+                return;
+            }
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new IOException(
+                        name + " took no snapshot within " + timeout.toSeconds() + " s; raise --wait-seconds");
+            }
+            console.waitingForSnapshot(wanted);
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    private void request(int earlierRequests) throws IOException {
+        if (earlierRequests == REQUESTS_MAX) {
+            throw new IOException(name + " fails to take a snapshot; see its log");
+        }
+        String reply = ask("BGSAVE");
+        if (reply.startsWith("-") && !reply.contains("in progress")) {
+            throw new IOException(
+                    name + " refuses to take a snapshot: " + reply.substring(1).strip());
+        }
+    }
+
+    private void requireOwner(String info, Path directory) throws IOException {
+        String node = field(info, "node") + " of cluster " + field(info, "cluster");
+        JournalInspection journal = JournalInspection.of(directory);
+        JournalInspection.Owner owner = journal.owner();
+        if (owner == null
+                || !journal.isRunning()
+                || !node.equals(owner.member().node() + " of cluster " + owner.cluster())) {
+            throw new IOException(name + " is " + node + ", which does not run on " + directory);
+        }
+    }
+
+    private long number(String info, String field) throws IOException {
+        return Decimal.parse(field(info, field)).orElseThrow(() -> notReady(field));
+    }
+
+    private String field(String info, String field) throws IOException {
+        return info.lines()
+                .filter(line -> line.startsWith(field + ":"))
+                .findFirst()
+                .orElseThrow(() -> notReady(field))
+                .substring(field.length() + 1);
+    }
+
+    private IOException notReady(String field) {
+        return new IOException(
+                name + " reports no " + field + "; it is still starting, or is no Redis port of paxos-kv");
+    }
+
+    private String ask(String command) throws IOException {
+        int millis = (int) Math.min(REPLY_MILLIS, timeout.toMillis());
+        try (Socket socket = new Socket()) {
+            socket.connect(server, millis);
+            socket.setSoTimeout(millis);
+            socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.UTF_8));
+            socket.shutdownOutput(); // the server answers, then closes
+            return new String(socket.getInputStream().readNBytes(REPLY_BYTES_MAX), StandardCharsets.UTF_8);
+        } catch (IOException failed) {
+            throw new IOException(name + " does not answer: " + failed, failed);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.backup;
+
+import io.paxos.Backup;
+import io.paxos.RestoreReport;
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The command {@code restore}, which creates the directory of a new cluster with one voter. */
+@Command(
+        name = "restore",
+        sortOptions = false,
+        description = {
+            "Makes a new cluster from a backup, or from the directory of a survivor.",
+            "Stop all old members first. The new cluster has one voter; add the others with 'member add'."
+        })
+public final class RestoreCommand implements Callable<Integer> {
+    @Option(
+            names = "--from",
+            required = true,
+            paramLabel = "FILE|DIR",
+            description = "A backup, or the directory of a stopped node. It is only read.")
+    private Path source = Path.of("");
+
+    @Option(names = "--to", required = true, paramLabel = "NEWDIR", description = "A missing or empty directory.")
+    private Path target = Path.of("");
+
+    @Option(names = "--id", required = true, paramLabel = "ID", description = "The new voter, such as n1.")
+    private String id = "";
+
+    @Option(
+            names = "--cluster-name",
+            required = true,
+            paramLabel = "NEW",
+            description = "The name of the new cluster. Choose one that was never used.")
+    private String clusterName = "";
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    @SuppressWarnings("UnusedVariable") // read by picocli
+    private boolean help;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /** Creates the command. */
+    public RestoreCommand() {}
+
+    @Override
+    public Integer call() {
+        BackupConsole console = new BackupConsole(spec, System::nanoTime);
+        RestoreReport report;
+        try {
+            report = Backup.restore(source, target, new ClusterId(clusterName), NodeId.parse(id), console);
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
+        } catch (IOException failed) {
+            return console.fail(failed);
+        }
+        console.result(id + " of cluster " + clusterName + " is ready to start in " + target + ".");
+        console.result("All commands up to slot " + report.certainSlot() + " are certain. "
+                + describeVotes(report.uncertainSlots()));
+        console.result("Commands after slot " + report.lastSlot() + " are lost. New positions begin at slot "
+                + report.firstNewSlot() + ".");
+        return 0;
+    }
+
+    private static String describeVotes(long slots) {
+        return slots + (slots == 1 ? " further slot comes" : " further slots come") + " from votes"
+                + (slots == 0 ? "." : ", and may hold commands that were never acknowledged.");
+    }
+}
