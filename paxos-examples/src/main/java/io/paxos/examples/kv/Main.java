@@ -8,6 +8,8 @@ import io.paxos.examples.lock.LockCli;
 import io.paxos.examples.simulate.SimulateCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,18 +26,17 @@ import picocli.CommandLine.Spec;
         name = "paxos-kv",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
-        subcommands = {
+        description = "A replicated key-value store that speaks a subset of the Redis protocol. It is not Redis.",
+        footer = {"", "Start with: java -jar paxos-kv.jar demo"})
+public final class Main implements Runnable {
+
+    private static final List<Class<?>> COMMANDS = List.of(
             DemoCommand.class,
             ServerCommand.class,
             SimulateCommand.class,
             JournalCommand.class,
             LockCli.class,
-            BenchCommand.class,
-            CommandLine.HelpCommand.class
-        },
-        description = "A replicated key-value store that speaks a subset of the Redis protocol. It is not Redis.",
-        footer = {"", "Start with: java -jar paxos-kv.jar demo"})
-public final class Main implements Runnable {
+            BenchCommand.class);
 
     /** A failure that an operator can fix. Its one-line message states the cause and the remedy. */
     static final class OperatorException extends Exception {
@@ -68,16 +69,26 @@ public final class Main implements Runnable {
     public static void main(String[] arguments) {
         int code = CommandLine.ExitCode.SOFTWARE;
         try {
-            code = commandLine().execute(arguments);
+            code = commandLine(arguments).execute(arguments);
         } catch (Throwable error) { // picocli handles exceptions; the process must also exit after an error
             LoggerFactory.getLogger(Main.class).error("paxos-kv exits after an unexpected error", error);
         }
         System.exit(code);
     }
 
-    static CommandLine commandLine() {
-        return new CommandLine(new Main())
-                .setUsageHelpWidth(100)
+    /** Builds the parser. If the arguments name a command, it omits the others, because each one delays the start. */
+    static CommandLine commandLine(String... arguments) {
+        List<Class<?>> named = COMMANDS.stream()
+                .filter(type -> arguments.length > 0 && nameOf(type).equals(arguments[0]))
+                .toList();
+        CommandLine root = new CommandLine(new Main());
+        for (Class<?> type : named.isEmpty() ? COMMANDS : named) {
+            root.addSubcommand(type);
+        }
+        if (named.isEmpty()) {
+            root.addSubcommand(CommandLine.HelpCommand.class);
+        }
+        return root.setUsageHelpWidth(100)
                 .setParameterExceptionHandler(Main::explainArguments)
                 .setExecutionExceptionHandler(Main::explainFailure);
     }
@@ -85,7 +96,12 @@ public final class Main implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "a command is missing: demo, server, simulate, journal, lock or bench");
+                spec.commandLine(),
+                "a command is missing: " + COMMANDS.stream().map(Main::nameOf).collect(Collectors.joining(", ")));
+    }
+
+    private static String nameOf(Class<?> command) {
+        return command.getAnnotation(Command.class).name();
     }
 
     private static int explainArguments(ParameterException e, String[] arguments) {

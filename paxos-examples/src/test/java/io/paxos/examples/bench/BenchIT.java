@@ -4,7 +4,8 @@ package io.paxos.examples.bench;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.examples.kv.Main;
+import io.paxos.build.Effort;
+import io.paxos.examples.kv.CurrentServer;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +65,7 @@ class BenchIT {
     void loadInsideTheLeaderIsMeasuredWithReads() throws Exception {
         String out = run(
                 "inside",
+                "--nodes=" + Effort.of(1, 3),
                 "--in-process",
                 "--reads",
                 "--seconds",
@@ -92,7 +95,9 @@ class BenchIT {
 
     @Test
     void killedLeaderIsReplacedAndItIsSaidHowLongThatTook() throws Exception {
-        String out = run("kills", "--kills", "1", "--warm-up", "1");
+        String out =
+                run("kills", "--kills=1", "--warm-up=0", "--seconds=1", "--quorums=2,2", "--election-timeout=400ms");
+        assertTrue(out.contains("protocol options: --quorums 2,2 --election-timeout 400ms"), out);
         assertTrue(out.contains("fail-over, 1 kill: from kill -9 of the leader to the first answer, median "), out);
         List<String> rows = tsv("kills");
         assertEquals(2, rows.size());
@@ -103,7 +108,7 @@ class BenchIT {
 
     @Test
     void terminatedBenchTakesItsNodesAndItsDataAlong() throws Exception {
-        Process bench = start("ended", "--warm-up", "600");
+        Process bench = start("ended", "--seconds=1", "--warm-up=600");
         List<ProcessHandle> nodes = awaitNodes(bench);
         bench.destroy();
         assertTrue(bench.waitFor(END_SECONDS, TimeUnit.SECONDS));
@@ -139,11 +144,13 @@ class BenchIT {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(SMALL.split(" ", -1)));
-        // Other modules' tests bring a log configuration along; this is the program's own.
-        command.add("-Dlogback.configurationFile=logback.xml");
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName(), "bench"));
+        List<String> program = CurrentServer.program();
+        command.addAll(program);
+        command.add("bench");
         command.addAll(List.of(flags));
-        command.addAll(List.of("--jvm-options", SMALL + " -Xlog:gc -Dlogback.configurationFile=logback.xml"));
+        String inherited =
+                program.stream().filter(option -> option.matches("-[XD]\\S+")).collect(Collectors.joining(" "));
+        command.addAll(List.of("--jvm-options", SMALL + " -Xlog:gc " + inherited));
         command.addAll(List.of("--data", home.resolve("data").toString()));
         command.addAll(List.of("--out", home.resolve(name).toString()));
         Process bench = new ProcessBuilder(command)

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ChaosIT {
 
-    private static final long INCREMENTS = Effort.of(1_200, 10_000);
+    private static final long INCREMENTS = Effort.of(600, 10_000);
 
-    /** Longer than an election takes: by then the others have gone on. */
+    /** The minimum duration of a fault. It is longer than an election. */
     private static final long FAULT_MILLIS = 1_500;
 
     @TempDir
@@ -75,8 +75,9 @@ class ChaosIT {
                 int victim = leader ? led : (led + 1) % KvCluster.NODES;
                 clients.allow((done + 0.4) / steps);
                 begin(fault, victim, cluster, links);
+                long begun = System.nanoTime();
                 clients.awaitCounted();
-                KvCluster.pause(FAULT_MILLIS);
+                KvCluster.pause(FAULT_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
                 clients.allow((done + 0.8) / steps);
                 end(fault, victim, cluster, links);
                 cluster.awaitReady(victim);

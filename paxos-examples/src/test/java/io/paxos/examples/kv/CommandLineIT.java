@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -17,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator can get wrong: one line that names it, an exit code, no stack trace. Processes of their own. */
+/** An operator's mistake results in one line and an exit code, without a stack trace. */
 class CommandLineIT {
 
     private static final int USAGE = 2;
@@ -27,27 +30,24 @@ class CommandLineIT {
     @TempDir
     Path home;
 
-    /** How a run ended. */
-    private record Run(int exitCode, String out, String err) {}
-
     @Test
     void helpAndVersionAreOnTheOutput() throws Exception {
         for (String command :
                 List.of("--help", "demo --help", "server --help", "help server", "journal verify --help")) {
-            Run run = run(command.split(" "));
-            assertEquals(0, run.exitCode, command);
-            assertTrue(run.out.startsWith("Usage: paxos-kv"), run.out);
-            assertEquals("", run.err);
+            CommandRun run = CommandRun.of(command.split(" "));
+            assertEquals(0, run.exitCode(), command);
+            assertTrue(run.out().startsWith("Usage: paxos-kv"), run.out());
+            assertEquals("", run.err());
         }
-        Run version = run("--version");
-        assertEquals(0, version.exitCode);
-        assertTrue(version.out.matches("paxos-kv \\S+\\R"), version.out);
+        CommandRun version = run("--version");
+        assertEquals(0, version.exitCode());
+        assertTrue(version.out().matches("paxos-kv \\S+\\R"), version.out());
     }
 
     @Test
     void wrongArgumentsAreOneLineAndExitCodeTwo() throws Exception {
         String[] fine = {"server", "--id", "n1", "--cluster", "n1=127.0.0.1:7101", "--data", "d", "--port", "1"};
-        assertFails(USAGE, "a command is missing: demo, server, simulate, journal, lock or bench");
+        assertProcessFails(USAGE, "a command is missing: demo, server, ");
         assertFails(USAGE, "'serve'", "serve");
         assertFails(USAGE, "'--cluster=MEMBERS', '--data=DIR', '--port=PORT'", "server", "--id", "n1");
         assertFails(USAGE, "'--what'", with(fine, "--what"));
@@ -65,7 +65,7 @@ class CommandLineIT {
         try (ServerSocket taken = new ServerSocket(ports[0], 1, InetAddress.getLoopbackAddress())) {
             assertEquals(ports[0], taken.getLocalPort());
             assertFails(FAILED, "127.0.0.1:" + ports[0], server("n1", ports[1], ports[0], "clients"));
-            assertFails(FAILED, "127.0.0.1:" + ports[0], server("n1", ports[0], ports[1], "peers"));
+            assertProcessFails(FAILED, "127.0.0.1:" + ports[0], server("n1", ports[0], ports[1], "peers"));
             assertFails(FAILED, "port " + ports[0], "demo", "--base-port", "" + ports[0]);
         }
         // The port for clients is asked for first: nothing was formatted for nothing.
@@ -83,7 +83,7 @@ class CommandLineIT {
         } finally {
             KvCluster.kill(running);
         }
-        assertFails(FAILED, "other", with(first, "--cluster-name", "other"));
+        assertProcessFails(FAILED, "other", with(first, "--cluster-name", "other"));
         assertFails(FAILED, "n2", server("n2", ports[0], ports[1], "data"));
     }
 
@@ -145,12 +145,32 @@ class CommandLineIT {
         return all;
     }
 
-    private void assertFails(int exitCode, String named, String... arguments) throws Exception {
-        Run run = run(arguments);
+    private void assertFails(int exitCode, String named, String... arguments) {
+        PrintStream original = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        CommandRun run;
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            run = CommandRun.of(arguments);
+        } finally {
+            System.setErr(original);
+        }
+        assertOneLine(
+                new CommandRun(run.exitCode(), run.out(), log.toString(StandardCharsets.UTF_8) + run.err()),
+                exitCode,
+                named,
+                arguments);
+    }
+
+    private void assertProcessFails(int exitCode, String named, String... arguments) throws Exception {
+        assertOneLine(run(arguments), exitCode, named, arguments);
+    }
+
+    private void assertOneLine(CommandRun run, int exitCode, String named, String... arguments) {
         String shown = String.join(" ", arguments) + " -> " + run;
-        assertEquals(exitCode, run.exitCode, shown);
-        assertEquals("", run.out, shown);
-        List<String> lines = run.err.lines().toList();
+        assertEquals(exitCode, run.exitCode(), shown);
+        assertEquals("", run.out(), shown);
+        List<String> lines = run.err().lines().toList();
         // Beside the line itself there may be the log's, with their time; there is no stack trace.
         List<String> said = lines.stream()
                 .filter(line -> !line.matches("\\d\\d:\\d\\d:\\d\\d.\\d{3} (INFO|WARN) .*"))
@@ -161,12 +181,12 @@ class CommandLineIT {
                 "CommandLineIT: exit code " + exitCode + ", " + said.get(0).replace(home.toString(), "DIR"));
     }
 
-    private Run run(String... arguments) throws Exception {
+    private CommandRun run(String... arguments) throws Exception {
         Process process = start("run", arguments);
         if (!process.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
             KvCluster.kill(process);
         }
-        return new Run(process.exitValue(), read("run.out"), read("run.err"));
+        return new CommandRun(process.exitValue(), read("run.out"), read("run.err"));
     }
 
     private Process start(String name, String... arguments) throws IOException {

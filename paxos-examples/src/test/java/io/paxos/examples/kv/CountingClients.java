@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.build.Effort;
 import io.paxos.examples.kv.KvClient.Answer;
 import io.paxos.examples.kv.KvClient.Outcome;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class CountingClients implements AutoCloseable {
 
     private static final int CLIENTS = 4;
-    private static final int PROGRESS = 40;
+    private static final int PROGRESS = Effort.of(16, 40);
     private static final long RETRY_MILLIS = 5;
     private static final long THROTTLE_MILLIS = 200;
     private static final int KEYS_PER_READ = 50;

@@ -12,16 +12,16 @@ import java.util.List;
 /**
  * Starts the program of this build: {@code paxos-kv.jar} in Maven's integration tests, and the class path elsewhere.
  *
- * <p>The tests start about a hundred JVMs. A class data archive spares each of them the loading of the same classes.
+ * <p>The tests start dozens of JVMs. A class data archive spares each of them the loading of the same classes.
  */
-final class CurrentServer {
+public final class CurrentServer {
 
     private static final String JAR = System.getProperty("kv.jar", "");
 
     private CurrentServer() {}
 
     /** Returns the JVM arguments that precede the program's own. */
-    static synchronized List<String> program() {
+    public static synchronized List<String> program() {
         if (JAR.isEmpty()) {
             // The test class path can hold a logback-test.xml, which would take precedence.
             return List.of(
@@ -57,8 +57,8 @@ final class CurrentServer {
         try (KvCluster cluster = new KvCluster(home);
                 KvClient client = new KvClient()) {
             cluster.start(0, List.of("-XX:ArchiveClassesAtExit=" + archive, "-jar", JAR), List.of());
-            cluster.start(1, List.of("-jar", JAR), List.of());
-            cluster.start(2, List.of("-jar", JAR), List.of());
+            cluster.embed(1, List.of());
+            cluster.embed(2, List.of());
             cluster.awaitReady(0);
             client.callUntilAnswered(cluster.port(0), "SET a 1");
             cluster.stop(0);

@@ -30,6 +30,9 @@ class DiskFaultIT {
 
     private static final int FAILED = 1;
 
+    /** The node whose disk fails. Only this node needs a process of its own. */
+    private static final int LEADER = 2;
+
     /** Longer than the bound at which a node hands over, shorter than the one at which it stops. */
     private static final String FORCE_TAKES = "delay_enter=1500000"; // microseconds
 
@@ -49,7 +52,6 @@ class DiskFaultIT {
     boolean direct;
 
     private CountingClients clients;
-    private int leader;
 
     /** Where the log is written past the page cache, a force is part of each write. */
     @BeforeParameterizedClassInvocation
@@ -61,7 +63,7 @@ class DiskFaultIT {
                 "skipped: DiskFaultIT with direct writes, which " + fileSystem + " at " + home + " has not");
         options = direct ? List.of() : List.of("--buffered-writes");
         force = direct ? "pwrite64" : "fdatasync";
-        cluster = KvCluster.start(Files.createDirectory(home.resolve(name(direct))), options);
+        cluster = KvCluster.start(Files.createDirectory(home.resolve(name(direct))), options, 2);
     }
 
     @AfterParameterizedClassInvocation
@@ -78,20 +80,13 @@ class DiskFaultIT {
         clients = CountingClients.start(
                 cluster, test.getTestMethod().orElseThrow().getName());
         clients.awaitProgress();
-        leader = cluster.awaitLeader();
+        cluster.makeLeader(LEADER);
     }
 
     /** However this test ends, the next one finds three nodes. */
     private void end() {
         clients.close();
-        for (int node = 0; node < KvCluster.NODES; node++) {
-            if (!cluster.isAlive(node)) {
-                cluster.start(node, options);
-            }
-        }
-        for (int node = 0; node < KvCluster.NODES; node++) {
-            cluster.awaitReady(node);
-        }
+        cluster.restartStopped(options);
     }
 
     private static String name(boolean direct) {
@@ -99,7 +94,7 @@ class DiskFaultIT {
     }
 
     private Strace inject(String call, String injected) {
-        return Strace.attach(cluster.handle(leader), id(leader), call, injected, home);
+        return Strace.attach(cluster.handle(LEADER), id(LEADER), call, injected, home);
     }
 
     private static String id(int node) {
@@ -165,15 +160,15 @@ class DiskFaultIT {
             // On a busy machine, an election can depose the leader before its disk counts as slow.
             for (int retry = 0; retry < 2 && !log.contains("transfers leadership"); retry++) {
                 clients.awaitProgress();
-                leader = cluster.awaitLeader();
+                cluster.makeLeader(LEADER);
                 log = logOfLeaderWithHangingForces();
             }
-            assertTrue(log.contains(id(leader) + ": disk slow: oldest write "), log);
+            assertTrue(log.contains(id(LEADER) + ": disk slow: oldest write "), log);
             assertTrue(log.contains("This node does not lead until the disk is healthy"), log);
-            assertTrue(log.contains(id(leader) + ": transfers leadership and takes no commands"), log);
-            KvCluster.await("a disk that is well", () -> cluster.logText(leader)
-                    .contains(id(leader) + ": the disk is healthy again; this node may lead"));
-            cluster.awaitReady(leader);
+            assertTrue(log.contains(id(LEADER) + ": transfers leadership and takes no commands"), log);
+            KvCluster.await("a disk that is well", () -> cluster.logText(LEADER)
+                    .contains(id(LEADER) + ": the disk is healthy again; this node may lead"));
+            cluster.awaitReady(LEADER);
             clients.awaitProgress();
             clients.stopAndCheck();
         } finally {
@@ -183,15 +178,15 @@ class DiskFaultIT {
 
     private String logOfLeaderWithHangingForces() {
         // The slow period may have begun already, in which case the node does not warn again.
-        int start = Math.max(0, cluster.logText(leader).lastIndexOf("the disk is healthy again"));
+        int start = Math.max(0, cluster.logText(LEADER).lastIndexOf("the disk is healthy again"));
         try (Strace strace = inject(force, FORCE_TAKES)) {
-            KvCluster.await("warning", () -> cluster.logText(leader).indexOf("disk slow", start) >= 0);
-            KvCluster.await("another leader", () -> leadsAnother(leader));
+            KvCluster.await("warning", () -> cluster.logText(LEADER).indexOf("disk slow", start) >= 0);
+            KvCluster.await("another leader", () -> leadsAnother(LEADER));
             clients.awaitProgress();
             clients.awaitProgress();
-            assertTrue(cluster.isAlive(leader));
+            assertTrue(cluster.isAlive(LEADER));
             KvCluster.await("delayed call", () -> !strace.calls().isEmpty());
-            return cluster.logText(leader).substring(start);
+            return cluster.logText(LEADER).substring(start);
         }
     }
 
@@ -205,21 +200,21 @@ class DiskFaultIT {
     }
 
     private void assertStops(String reason) {
-        KvCluster.await("end of " + id(leader), () -> !cluster.isAlive(leader));
-        assertEquals(FAILED, cluster.exitCode(leader));
-        String log = cluster.logText(leader);
-        String directory = home.resolve(name(direct)).resolve(id(leader)).toString();
+        KvCluster.await("end of " + id(LEADER), () -> !cluster.isAlive(LEADER));
+        assertEquals(FAILED, cluster.exitCode(LEADER));
+        String log = cluster.logText(LEADER);
+        String directory = home.resolve(name(direct)).resolve(id(LEADER)).toString();
         // Its log goes on from test to test.
         String said = log.lines()
-                .filter(line -> line.contains(id(leader) + " stopped: "))
+                .filter(line -> line.contains(id(LEADER) + " stopped: "))
                 .reduce("nothing", (earlier, later) -> later);
         assertTrue(said.contains(reason) && said.contains(directory), said);
     }
 
     private void assertTheOthersGoOnAndItComesBack() {
         clients.awaitProgress();
-        cluster.start(leader, options);
-        cluster.awaitReady(leader);
+        cluster.start(LEADER, options);
+        cluster.awaitReady(LEADER);
         clients.awaitProgress();
         clients.stopAndCheck();
     }

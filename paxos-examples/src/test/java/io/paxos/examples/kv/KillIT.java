@@ -28,13 +28,12 @@ class KillIT {
 
     private static void killInRotation(KvCluster cluster, CountingClients clients) {
         clients.awaitProgress();
-        for (int round = 0; round < Effort.of(1, 2); round++) {
+        // Each round kills every node once: a follower, the leader, and the remaining node.
+        for (int round = 0; round < Effort.of(1, 3); round++) {
             int leader = cluster.awaitLeader();
-            killAndRestart(cluster, clients, leader);
-            killAndRestart(cluster, clients, (leader + 1) % KvCluster.NODES);
-        }
-        for (int node = 0; node < KvCluster.NODES; node++) {
-            killAndRestart(cluster, clients, node);
+            for (int offset : new int[] {1, 0, 2}) {
+                killAndRestart(cluster, clients, (leader + offset) % KvCluster.NODES);
+            }
         }
     }
 

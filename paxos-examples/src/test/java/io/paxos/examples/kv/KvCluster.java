@@ -8,14 +8,17 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 
 /**
- * Three server processes on this machine, and a learner if asked for, as an operator would run them; killed at the end.
+ * Three founding voters on this machine, and further nodes on request. Closing the cluster ends all of them.
  */
 final class KvCluster implements AutoCloseable {
 
@@ -24,6 +27,7 @@ final class KvCluster implements AutoCloseable {
     /** The node that learns without a vote, n4. */
     static final int LEARNER = NODES;
 
+    private static final int NODES_MAX = 6;
     private static final long READY_SECONDS = 120;
     private static final long POLL_MILLIS = 40;
 
@@ -32,11 +36,12 @@ final class KvCluster implements AutoCloseable {
 
     private final Path home;
     private final List<String> virtualMachine;
-    private final int[] clientPorts = freePorts(NODES + 1);
-    private final int[] peerPorts = freePorts(NODES + 1);
-    private final Process[] processes = new Process[NODES + 1];
+    private final int[] clientPorts = freePorts(NODES_MAX);
+    private final int[] peerPorts = freePorts(NODES_MAX);
+    private final Process[] processes = new Process[NODES_MAX];
+    private final KvServer[] embedded = new KvServer[NODES_MAX];
     private boolean hasLearner;
-    private final int[] remotePorts = freePorts(NODES + 1);
+    private final int[] remotePorts = freePorts(NODES_MAX);
     private @Nullable CutLinks links;
 
     /**
@@ -58,7 +63,7 @@ final class KvCluster implements AutoCloseable {
      * The nodes reach each other through links that can be cut; to be called before they are started, closed with this.
      */
     CutLinks throughLinks() {
-        CutLinks through = new CutLinks(peerPorts);
+        CutLinks through = new CutLinks(Arrays.copyOf(peerPorts, NODES + 1));
         links = through;
         return through;
     }
@@ -84,10 +89,18 @@ final class KvCluster implements AutoCloseable {
 
     /** The same with options for each of them; a node that is started again later needs them again. */
     static KvCluster start(Path home, List<String> more) {
+        return start(home, more, 0);
+    }
+
+    /** Starts the first {@code embeddedNodes} voters in this JVM and the others as processes, and waits for all. */
+    static KvCluster start(Path home, List<String> more, int embeddedNodes) {
         KvCluster cluster = new KvCluster(home);
         try {
-            for (int i = 0; i < NODES; i++) {
+            for (int i = embeddedNodes; i < NODES; i++) {
                 cluster.start(i, more);
+            }
+            for (int i = 0; i < embeddedNodes; i++) {
+                cluster.embed(i, more);
             }
             for (int i = 0; i < NODES; i++) {
                 cluster.awaitReady(i);
@@ -125,6 +138,33 @@ final class KvCluster implements AutoCloseable {
                     .start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Starts a node in this JVM, which is much faster. Such a node cannot be killed, and has no log file. */
+    void embed(int node, List<String> more) {
+        String[] arguments = Stream.concat(serverArguments(node).stream().skip(1), more.stream())
+                .toArray(String[]::new);
+        try {
+            embedded[node] =
+                    CommandLine.populateCommand(new ServerCommand(), arguments).start();
+        } catch (IOException | Main.OperatorException e) {
+            throw new AssertionError("n" + (node + 1) + " did not start", e);
+        }
+    }
+
+    /** Starts the founding voters that do not run, and waits until all are ready. */
+    void restartStopped(List<String> more) {
+        IntStream.range(0, NODES).filter(node -> !isAlive(node)).forEach(node -> start(node, more));
+        IntStream.range(0, NODES).forEach(this::awaitReady);
+    }
+
+    /** Deletes the files of a stopped node. */
+    void wipe(int node) throws IOException {
+        try (Stream<Path> files = Files.list(home.resolve("n" + (node + 1)))) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
         }
     }
 
@@ -168,8 +208,13 @@ final class KvCluster implements AutoCloseable {
         return clientPorts[node];
     }
 
-    /** Sends SIGTERM and waits until the process has ended. */
+    /** Stops the node in order, and waits until it has ended. */
     void stop(int node) {
+        if (embedded[node] != null) {
+            embedded[node].close();
+            embedded[node] = null;
+            return;
+        }
         processes[node].destroy();
         await("end of n" + (node + 1), () -> !isAlive(node));
     }
@@ -192,7 +237,7 @@ final class KvCluster implements AutoCloseable {
     }
 
     boolean isAlive(int node) {
-        return processes[node] != null && processes[node].isAlive();
+        return embedded[node] != null || (processes[node] != null && processes[node].isAlive());
     }
 
     ProcessHandle handle(int node) {
@@ -217,7 +262,7 @@ final class KvCluster implements AutoCloseable {
     /** Waits until it says that it is ready. */
     void awaitReady(int node) {
         await("n" + (node + 1) + " ready", () -> {
-            if (!processes[node].isAlive()) {
+            if (!isAlive(node)) {
                 throw new IllegalStateException("n" + (node + 1) + " ended:\n" + logText(node));
             }
             return info(node, "ready").equals("yes");
@@ -228,7 +273,7 @@ final class KvCluster implements AutoCloseable {
     int awaitLeader() {
         int[] leader = {-1};
         await("a leader", () -> {
-            for (int i = 0; i < NODES; i++) {
+            for (int i = 0; i < NODES_MAX; i++) {
                 if (isAlive(i) && info(i, "role").equals("leading")) {
                     leader[0] = i;
                     return true;
@@ -237,6 +282,17 @@ final class KvCluster implements AutoCloseable {
             return false;
         });
         return leader[0];
+    }
+
+    /** Transfers leadership to the node. */
+    void makeLeader(int node) {
+        await("leadership of n" + (node + 1), () -> {
+            int leader = awaitLeader();
+            if (leader != node) {
+                RespProbe.ask(port(leader), "FAILOVER TO n" + (node + 1));
+            }
+            return leader == node;
+        });
     }
 
     /** Returns a field of {@code INFO}, or an empty string if the node does not answer. */
@@ -285,6 +341,7 @@ final class KvCluster implements AutoCloseable {
                 kill(process);
             }
         }
+        IntStream.range(0, NODES_MAX).filter(node -> embedded[node] != null).forEach(this::stop);
         if (links != null) {
             links.close();
         }

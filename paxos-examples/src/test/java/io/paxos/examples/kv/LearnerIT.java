@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three voters and a learner while clients count: real processes over real sockets. */
+/** A learner process follows three voters while clients count. */
 class LearnerIT {
 
     private static final int LEARNER = KvCluster.LEARNER;
@@ -22,7 +22,7 @@ class LearnerIT {
     @Test
     void aLearnerComesLateIsKilledLosesItsDirectoryAndIsWaitedForByNobody() throws IOException {
         try (KvCluster cluster = new KvCluster(home).withLearner()) {
-            Stream.of(0, 1, 2).forEach(cluster::start);
+            Stream.of(0, 1, 2).forEach(node -> cluster.embed(node, List.of()));
             Stream.of(0, 1, 2).forEach(cluster::awaitReady);
             try (CountingClients clients = CountingClients.start(cluster, "LearnerIT")) {
                 clients.awaitProgress();
@@ -36,11 +36,7 @@ class LearnerIT {
 
                 cluster.kill(LEARNER);
                 clients.awaitProgress();
-                try (Stream<Path> files = Files.list(home.resolve("n4"))) {
-                    for (Path file : files.toList()) {
-                        Files.delete(file);
-                    }
-                }
+                cluster.wipe(LEARNER);
                 cluster.start(LEARNER);
                 cluster.awaitReady(LEARNER);
                 assertTrue(cluster.isAlive(LEARNER));

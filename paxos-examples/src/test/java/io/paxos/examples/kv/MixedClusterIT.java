@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,15 +23,16 @@ class MixedClusterIT {
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void aRollingUpgradeAndItsRollbackLoseNothing() throws IOException {
         List<String> released = ReleasedServer.program();
-        List<String> current = CurrentServer.program();
         try (KvCluster cluster = new KvCluster(home)) {
-            IntStream.range(0, KvCluster.NODES).forEach(node -> cluster.start(node, released, List.of()));
+            IntConsumer startCurrent = node -> cluster.embed(node, List.of());
+            IntConsumer startReleased = node -> cluster.start(node, released, List.of());
+            IntStream.range(0, KvCluster.NODES).forEach(startReleased);
             IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
             try (CountingClients clients = CountingClients.start(cluster, "MixedClusterIT")) {
                 clients.awaitProgress();
-                for (List<String> program : List.of(current, released)) {
+                for (IntConsumer start : List.of(startCurrent, startReleased)) {
                     for (int node = 0; node < KvCluster.NODES; node++) {
-                        replace(cluster, clients, node, program);
+                        replace(cluster, clients, node, start);
                     }
                 }
                 clients.stopAndCheck();
@@ -39,12 +41,12 @@ class MixedClusterIT {
     }
 
     /** While the second node is down, the only quorum consists of one node of each version. */
-    private static void replace(KvCluster cluster, CountingClients clients, int node, List<String> program) {
+    private static void replace(KvCluster cluster, CountingClients clients, int node, IntConsumer start) {
         String snapshotSlot = takeSnapshot(cluster, node);
         clients.awaitProgress();
         cluster.stop(node);
         clients.awaitProgress();
-        cluster.start(node, program, List.of());
+        start.accept(node);
         cluster.awaitReady(node);
         clients.awaitProgress();
         assertEquals(snapshotSlot, cluster.info(node, "snapshot_slot"), () -> cluster.logText(node));

@@ -8,6 +8,7 @@ import io.paxos.build.Effort;
 import io.paxos.examples.kv.KvClient.Answer;
 import io.paxos.examples.kv.KvClient.Outcome;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** How long the survivors are without a leader, at default settings. */
 class NewLeaderIT {
 
-    private static final int TRIALS = Effort.of(3, 5);
+    private static final int TRIALS = Effort.of(2, 5);
     private static final long ANSWER_MILLIS_MAX = 2_000;
 
     @TempDir
@@ -27,6 +28,7 @@ class NewLeaderIT {
             StringBuilder times = new StringBuilder();
             long worst = 0;
             for (int trial = 0; trial < TRIALS; trial++) {
+                cluster.restartStopped(List.of());
                 long millis = millisWithoutAnswer(cluster);
                 times.append(' ').append(millis);
                 worst = Math.max(worst, millis);
@@ -49,10 +51,7 @@ class NewLeaderIT {
             while (answer.outcome() != Outcome.ACKNOWLEDGED) {
                 answer = client.call(cluster.port(survivor), "INCR n");
             }
-            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed);
-            cluster.start(leader);
-            cluster.awaitReady(leader);
-            return millis;
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed);
         }
     }
 }

@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,11 +20,11 @@ class RejoinIT {
 
     @Test
     void aNodeWhoseDirectoryWasLostIsRefusedAndFollowsWhenToldToAndNothingIsLost() throws IOException {
-        try (KvCluster cluster = KvCluster.start(home);
+        try (KvCluster cluster = KvCluster.start(home, List.of(), 2);
                 CountingClients clients = CountingClients.start(cluster, "RejoinIT")) {
             clients.awaitProgress();
             cluster.kill(LOST);
-            loseDirectory();
+            cluster.wipe(LOST);
             clients.awaitProgress();
 
             cluster.start(LOST);
@@ -47,14 +45,6 @@ class RejoinIT {
             assertTrue(cluster.isAlive(LOST));
             clients.awaitProgress();
             clients.stopAndCheck();
-        }
-    }
-
-    private void loseDirectory() throws IOException {
-        try (Stream<Path> files = Files.list(home.resolve("n" + (LOST + 1)))) {
-            for (Path file : files.toList()) {
-                Files.delete(file);
-            }
         }
     }
 }

@@ -25,7 +25,7 @@ class ReleasedDataIT {
     @Test
     void everyNodeOpensFormatOneCompletely() throws IOException {
         Archives.extract(ARCHIVES.resolve("format-1.zip"), home);
-        try (KvCluster cluster = KvCluster.start(home);
+        try (KvCluster cluster = KvCluster.start(home, List.of(), 2);
                 KvClient client = new KvClient()) {
             for (int node = 0; node < KvCluster.NODES; node++) {
                 // The values alone prove too little: a node can replace an unreadable file from its log or its peers.
@@ -43,7 +43,7 @@ class ReleasedDataIT {
     @Test
     void everyNodeOpensFormatTwoCompletely() throws IOException {
         Archives.extract(ARCHIVES.resolve("format-2.zip"), home);
-        try (KvCluster cluster = KvCluster.start(home);
+        try (KvCluster cluster = KvCluster.start(home, List.of(), 2);
                 KvClient client = new KvClient()) {
             for (int node = 0; node < KvCluster.NODES; node++) {
                 int port = cluster.port(node);

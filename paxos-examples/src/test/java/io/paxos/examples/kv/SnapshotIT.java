@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.build.Effort;
 import io.paxos.examples.kv.KvClient.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,9 +24,11 @@ class SnapshotIT {
     private static final int AWAY = 2;
 
     /** Much less than what is written. */
-    private static final List<String> OPTIONS = List.of("--snapshot-every", "1000000");
+    private static final List<String> OPTIONS =
+            List.of("--snapshot-every", Integer.toString(Effort.of(400_000, 1_000_000)));
 
     private static final int VALUE_BYTES = 20_000;
+    private static final int KEYS_PER_READ = 50;
 
     @TempDir
     Path home;
@@ -37,13 +39,7 @@ class SnapshotIT {
     @Test
     void theStateOutlivesTheLog() throws IOException {
         try (client;
-                KvCluster cluster = new KvCluster(home)) {
-            for (int node = 0; node < KvCluster.NODES; node++) {
-                cluster.start(node, OPTIONS);
-            }
-            for (int node = 0; node < KvCluster.NODES; node++) {
-                cluster.awaitReady(node);
-            }
+                KvCluster cluster = KvCluster.start(home, OPTIONS, 1)) {
             assertEquals(":0", client.call(cluster.port(0), "LASTSAVE").reply());
             writeUntilTrimmed(cluster, 0, 0);
             writeUntilTrimmed(cluster, 1, 0);
@@ -80,11 +76,7 @@ class SnapshotIT {
 
     private void nodeWhoseDirectoryWasLostIsSentTheState(KvCluster cluster) throws IOException {
         cluster.kill(AWAY);
-        try (Stream<Path> files = Files.list(home.resolve("n" + (AWAY + 1)))) {
-            for (Path file : files.toList()) {
-                Files.delete(file);
-            }
-        }
+        cluster.wipe(AWAY);
         Files.delete(cluster.log(AWAY).toPath());
         cluster.start(AWAY, List.of("--rejoin", OPTIONS.get(0), OPTIONS.get(1)));
         cluster.awaitReady(AWAY);
@@ -138,11 +130,13 @@ class SnapshotIT {
     private void assertEverythingIsThere(KvCluster cluster, int node) {
         client.close(); // the node was started anew since the client spoke to it
         assertEquals(":" + written.size(), client.callUntilAnswered(cluster.port(node), "DBSIZE"));
-        // One without a vote hears of what was chosen a heartbeat later: that is a tenth of a second for each answer.
-        int step = node == AWAY ? 16 : 1;
-        for (int i = 0; i < written.size(); i += step) {
-            String key = written.get(i);
-            assertEquals(value(key), client.callUntilAnswered(cluster.port(node), "GET " + key), key);
+        for (int first = 0; first < written.size(); first += KEYS_PER_READ) {
+            List<String> keys = written.subList(first, Math.min(written.size(), first + KEYS_PER_READ));
+            String[] values = client.callUntilAnswered(cluster.port(node), "MGET " + String.join(" ", keys))
+                    .split(" ", -1);
+            for (int i = 0; i < keys.size(); i++) {
+                assertEquals(value(keys.get(i)), values[i], keys.get(i));
+            }
         }
     }
 

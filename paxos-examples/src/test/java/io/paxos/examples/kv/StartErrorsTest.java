@@ -55,7 +55,10 @@ class StartErrorsTest {
 
     private void assertFails(int exitCode, String part, String... arguments) throws IOException {
         StringWriter err = new StringWriter();
-        assertEquals(exitCode, Main.commandLine().setErr(new PrintWriter(err)).execute(arguments), err::toString);
+        assertEquals(
+                exitCode,
+                Main.commandLine(arguments).setErr(new PrintWriter(err)).execute(arguments),
+                err::toString);
         assertEquals(1, err.toString().lines().count(), err::toString);
         assertTrue(err.toString().contains(part), err::toString);
         try (Stream<Path> files = Files.list(home)) {

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.paxos.build.Effort;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -153,7 +155,7 @@ class RespDecoderTest {
      */
     @Test
     void damagedStreamsReadTheSameInAnyPiecesAndNeverThrow() {
-        for (long seed = 1; seed <= 1_500; seed++) {
+        for (long seed = 1; seed <= Effort.of(300, 5_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             byte[] input = damaged(random, stream(random));
             int[] pieces = random.ints(16, 1, 24).toArray();
@@ -166,7 +168,7 @@ class RespDecoderTest {
 
     @Test
     void randomBytesNeverThrow() {
-        for (long seed = 1; seed <= 1_500; seed++) {
+        for (long seed = 1; seed <= Effort.of(300, 5_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             byte[] alphabet = bytes("*$+-0123456789\r\n\"'\\x ab");
             byte[] input = new byte[random.nextInt(200)];
@@ -230,6 +232,10 @@ class RespDecoderTest {
 
     private static List<String> decodeInPieces(RespLimits limits, byte[] input, int[] pieces) {
         EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(limits));
+        if (input.length / pieces[0] > 1_000) {
+            // The leak detector would record a stack trace for each access to the buffer. The short inputs keep it.
+            channel.config().setAllocator(new UnpooledByteBufAllocator(false, true));
+        }
         int at = 0;
         for (int i = 0; at < input.length; i++) {
             int length = Math.min(pieces[i % pieces.length], input.length - at);
