@@ -9,6 +9,7 @@ import io.paxos.session.SessionReceiver;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The interface between a node and a server for remote clients. An application in the same process as its node calls
@@ -91,12 +92,12 @@ public interface ClientGateway {
      */
     void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver);
 
-    /** Returns the current leader, or empty if this node knows none. */
+    /** Returns the current leader, or empty if none is known. A removed node returns the last one that it knew. */
     Optional<NodeId> leader();
 
     /**
-     * Registers a watcher for changes of the {@link #leader}. The watcher runs on a thread of the node and must not
-     * block.
+     * Registers a watcher for changes of the {@link #leader}. It also runs when {@link #isRemoved} or a
+     * {@link #clientAddress} changes. The watcher runs on a thread of the node and must not block.
      *
      * @return an action that removes the watcher
      */
@@ -111,5 +112,32 @@ public interface ClientGateway {
     /** Returns the number of sessions of nodes and clients, as of the last slot that this node has applied. */
     default int sessionCount() {
         return 0;
+    }
+
+    /**
+     * Registers a watcher that receives the last applied slot after each batch and each installed snapshot. A read that
+     * starts afterwards sees that slot. The watcher runs on a thread of the node and must not block.
+     *
+     * @return an action that removes the watcher, or empty if this gateway does not support watchers
+     */
+    default Optional<Runnable> watchApplied(LongConsumer watcher) {
+        return Optional.empty();
+    }
+
+    /** Returns the address at which a member serves clients, if the log contains one. */
+    default Optional<String> clientAddress(NodeId node) {
+        return Optional.empty();
+    }
+
+    /**
+     * Declares the address at which this node serves clients. {@link NodeBuilder#clientAddress} takes precedence.
+     *
+     * @throws IllegalArgumentException if the address has more than 300 characters, a space or a control character
+     */
+    default void advertiseClientAddress(String address) {}
+
+    /** Returns whether this node is no longer a member. Its clients should move to the {@link #leader}. */
+    default boolean isRemoved() {
+        return false;
     }
 }

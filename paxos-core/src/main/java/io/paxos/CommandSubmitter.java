@@ -25,11 +25,13 @@ final class CommandSubmitter {
         long timeoutMillis =
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
         if (command.length > configuration.commandBytesMax()) {
+            runtime.instruments().commands().onRefused();
             return CompletableFuture.failedFuture(new CommandTooLargeException(tooLarge(command)));
         }
         byte[] copy = command.clone();
         InvalidCommandException invalid = validator.check(copy);
         if (invalid != null) {
+            runtime.instruments().commands().onRefused();
             return CompletableFuture.failedFuture(invalid);
         }
         CompletableFuture<byte[]> future = new CompletableFuture<>();
@@ -41,11 +43,13 @@ final class CommandSubmitter {
         long timeoutMillis =
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
         if (command.length > configuration.commandBytesMax()) {
+            runtime.instruments().commands().onRefused();
             return CompletableFuture.completedFuture(new Outcome.Refused(Outcome.Reason.TOO_LARGE, tooLarge(command)));
         }
         byte[] copy = command.clone();
         InvalidCommandException invalid = validator.check(copy);
         if (invalid != null) {
+            runtime.instruments().commands().onRefused();
             return CompletableFuture.completedFuture(
                     new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(invalid.getMessage())));
         }

@@ -2,6 +2,7 @@
 package io.paxos;
 
 import io.paxos.driver.ClusterView;
+import io.paxos.driver.MembersView;
 import io.paxos.model.NodeId;
 import io.paxos.protocol.PlanMismatch;
 import java.util.ArrayList;
@@ -13,13 +14,20 @@ final class HealthReasons {
     private HealthReasons() {}
 
     /** @param unreachable the voters that the transport cannot reach */
-    static List<String> of(NodeStatus status, List<NodeId> unreachable) {
+    static List<String> of(NodeStatus status, List<NodeId> unreachable, boolean joining) {
         List<String> reasons = new ArrayList<>(status.diskReasons());
-        if (!status.isReady() && status.mayVote()) {
-            reasons.add(0, notReadyBecause(status, unreachable));
+        if (!status.driverStatus().ready() && status.mayVote()) {
+            reasons.add(0, notReadyBecause(status, unreachable, joining));
         }
+        reasons.addAll(0, status.stallReasons());
         if (!status.unknownSlots().isEmpty()) {
             reasons.add(describeDamage(status));
+        }
+        MembersView members = status.driverStatus().cluster().members();
+        if (members != null && !members.history().isComplete()) {
+            reasons.add("the change to membership version "
+                    + members.history().current().version() + " is not complete: keep "
+                    + members.history().voterNodes() + " running");
         }
         status.divergence().ifPresent(reasons::add);
         return reasons;
@@ -45,15 +53,23 @@ final class HealthReasons {
         return reason;
     }
 
-    private static String notReadyBecause(NodeStatus status, List<NodeId> unreachable) {
+    private static String notReadyBecause(NodeStatus status, List<NodeId> unreachable, boolean joining) {
         ClusterView cluster = status.driverStatus().cluster();
+        if (status.role() == NodeStatus.Role.REMOVED) {
+            return "this node was removed from the cluster: stop it and delete its directory";
+        }
+        if (joining && cluster.membership() == null) {
+            return "waits to be added: run `member add " + status.node() + "` on a member; asking "
+                    + status.waitingFor();
+        }
         if (status.role() == NodeStatus.Role.FOUNDING && status.refusedBy().isPresent()) {
             if (cluster.refusingMembership() != null) {
                 return PlanMismatch.ofNewNode(status.node(), status.refusedBy().get(), cluster.refusingMembership());
             }
             return "this directory was wiped or replaced: " + status.refusedBy().get()
                     + " reports that this node is not part of"
-                    + " its founding, so its votes do not count; start it with rejoin to follow without a vote";
+                    + " its founding, so its votes do not count; start it with rejoin to follow without a vote, then run"
+                    + " `member replace " + status.node() + "`";
         }
         if (status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE
                 && !status.waitingFor().isEmpty()) {

@@ -3,14 +3,16 @@ package io.paxos;
 
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
+import io.paxos.driver.DriverStatus;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.runtime.RuntimeListener;
+import io.paxos.transport.Transport;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts the application's {@link NodeListener} to the runtime. */
-record ListenerAdapter(NodeListener listener) implements RuntimeListener {
+record ListenerAdapter(NodeListener listener, Transport transport) implements RuntimeListener {
 
     @Override
     public void leaderChanged(Ballot leader, boolean leadsHere) {
@@ -37,5 +39,15 @@ record ListenerAdapter(NodeListener listener) implements RuntimeListener {
     @Override
     public void failed(String reason, @Nullable Throwable cause) {
         listener.failed(reason, cause);
+    }
+
+    @Override
+    public void membershipChanged(DriverStatus status) {
+        listener.membershipChanged(MembershipViews.of(status, MembershipViews.reachable(status, transport)));
+    }
+
+    @Override
+    public void removed() {
+        listener.removed();
     }
 }

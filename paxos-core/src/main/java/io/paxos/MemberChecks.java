@@ -27,6 +27,9 @@ record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
      * @param stored the membership in the directory, or null if the cluster's first start has not stored one yet
      */
     List<String> mistakes(@Nullable Membership stored) {
+        if (stored != null && stored.version() > 1) {
+            return List.of(); // After a change, the log provides the members and their addresses.
+        }
         List<String> mistakes = new ArrayList<>();
         if (stored != null && !plan.matches(stored)) {
             mistakes.add(PlanMismatch.ofMember(plan, stored));
@@ -59,5 +62,23 @@ record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) {
                 .map(MemberId::node)
                 .filter(node -> !node.equals(self) && !transport.isReachable(node))
                 .toList();
+    }
+
+    /** Returns why the node cannot start on a directory that belongs to no cluster yet, or null if it can. */
+    @Nullable
+    String firstStartObstacle(boolean join, boolean rejoin) {
+        if (self.isNone() || !(join || plan.voters().contains(self) || plan.isLearner(self))) {
+            return "node: " + self + " is not one of the founding voters " + plan.voters()
+                    + (plan.learners().isEmpty() ? "" : ", nor of the founding learners " + plan.learners());
+        }
+        if (rejoin && !join && plan.isLearner(self)) {
+            return "rejoin: true, but " + self + " is one of the founding learners " + plan.learners()
+                    + ", which have no vote to lose: call formatIfEmpty(true) if its directory was lost";
+        }
+        if ((join || rejoin) && plan.voters().equals(List.of(self))) {
+            return (join ? "join" : "rejoin") + ": true, but " + self
+                    + " is the only voter, so no other member can provide the log";
+        }
+        return null;
     }
 }

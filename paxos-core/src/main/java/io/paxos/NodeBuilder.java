@@ -52,6 +52,8 @@ public final class NodeBuilder {
     boolean directWrites = true;
     boolean formatIfEmpty;
     boolean rejoin;
+    boolean join;
+    String clientAddress = "";
     NodeListener listener = new NodeListener() {};
     Duration submitTimeout = Duration.ofSeconds(10);
     Duration heartbeat = Duration.ofMillis(Timing.DEFAULT.heartbeatMillis());
@@ -103,7 +105,7 @@ public final class NodeBuilder {
         return cluster(new ClusterId(name));
     }
 
-    /** Sets this node's id, which must be among the {@link #voters(List)} or {@link #learners(List)}. */
+    /** Sets this node's id. A founding member must be among the {@link #voters(List)} or {@link #learners(List)}. */
     public NodeBuilder node(NodeId node) {
         this.node = node;
         return this;
@@ -114,7 +116,7 @@ public final class NodeBuilder {
         return node(NodeId.parse(node));
     }
 
-    /** Sets the voters. The list must be the same on every member, and is fixed at the first start. */
+    /** Sets the voters for the cluster's first start (the founding). The list must be the same on every founding member. Afterwards the log defines the members: see {@link PaxosNode#changeMembership}. */
     public NodeBuilder voters(List<NodeId> voters) {
         this.voters = List.copyOf(voters);
         return this;
@@ -139,7 +141,7 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets the learners. The list must be the same on every member, and is fixed at the first start. Default: none.
+     * Sets the learners for the founding. The list must be the same on every founding member. Default: none.
      *
      * <p>A learner applies the log, takes snapshots and accepts commands, but never votes. The founding, elections and
      * commands never wait for it. Start it at any time, with the same configuration and its own id. If its directory is
@@ -161,7 +163,7 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets which voters form a quorum. The value must be the same on every member, and is fixed at the first start.
+     * Sets which voters form a quorum at the founding. The value must be the same on every founding member.
      * Default: a majority.
      */
     public NodeBuilder quorums(QuorumSystem quorums) {
@@ -210,15 +212,38 @@ public final class NodeBuilder {
      * Lets a voter whose directory was lost return <em>without a vote</em>. Default: false.
      *
      * <p>The node applies the log and accepts commands. It must not vote, because it has forgotten its promises. The
-     * directory records this permanently, so later starts do not need the setting.
+     * directory records this, so later starts do not need the setting. {@link MembershipChange#replace(NodeId)} gives
+     * the vote to the new directory.
      * <ul>
      *   <li>If the directory is missing or has no journal, the node formats it.
      *   <li>If the directory was formatted by mistake and has never voted, it loses its vote.
-     *   <li>If the directory holds a voter's log, the start fails.
+     *   <li>If the directory has received its vote through a membership change, the setting has no effect.
+     *   <li>If the directory holds a founding voter's log, the start fails.
      * </ul>
      */
     public NodeBuilder rejoin(boolean rejoin) {
         this.rejoin = rejoin;
+        return this;
+    }
+
+    /**
+     * Lets a new node wait until {@link PaxosNode#changeMembership} adds it to a running cluster. Default: false.
+     *
+     * <p>The node formats an empty directory, and never founds a cluster. {@link #voters(List)} only names the members to
+     * ask. The setting has no effect once the node is a member, so it may stay.
+     */
+    public NodeBuilder join(boolean join) {
+        this.join = join;
+        return this;
+    }
+
+    /**
+     * Sets the address at which this node serves remote clients, such as {@code 10.0.0.4:7001}. From the first membership
+     * change on, the log carries it to the other members for their redirects. Default: the address that the server passes to
+     * {@link ClientGateway#advertiseClientAddress}.
+     */
+    public NodeBuilder clientAddress(String address) {
+        this.clientAddress = address;
         return this;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.apply.NodeAddress;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
@@ -10,6 +11,7 @@ import io.paxos.session.SessionReceiver;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** Implements {@link PaxosNode#clients()}. Checks the requests of remote clients and passes them to the runtime. */
 final class NodeClientGateway implements ClientGateway {
@@ -134,5 +136,28 @@ final class NodeClientGateway implements ClientGateway {
     @Override
     public long agreedTimeMillis() {
         return sessions.agreedTimeMillis();
+    }
+
+    @Override
+    public Optional<Runnable> watchApplied(LongConsumer watcher) {
+        return Optional.of(sessions.watchApplied(watcher));
+    }
+
+    @Override
+    public Optional<String> clientAddress(NodeId node) {
+        return MembershipViews.ifKnown(sessions.addressOf(node).client());
+    }
+
+    @Override
+    public void advertiseClientAddress(String address) {
+        NodeAddress update = new NodeAddress("", address);
+        if (configuration.clientAddress().isEmpty()) {
+            sessions.advertise(update);
+        }
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return sessions.isRemoved();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.apply.NodeAddress;
 import io.paxos.driver.DiskTimeouts;
 import io.paxos.driver.SnapshotOptions;
 import io.paxos.model.Batch;
@@ -41,6 +42,8 @@ public final class NodeConfiguration {
     private final boolean directWrites;
     private final boolean formatIfEmpty;
     private final boolean rejoin;
+    private final boolean join;
+    private final String clientAddress;
     private final Transport transport;
     private final StateMachine stateMachine;
     private final @Nullable Executor completionExecutor;
@@ -62,26 +65,21 @@ public final class NodeConfiguration {
     NodeConfiguration(NodeBuilder builder) {
         cluster = requirePresent("cluster", builder.cluster);
         node = requirePresent("node", builder.node);
-        plan = new FoundingPlan(
-                requirePresent("voters", builder.voters), builder.learners, builder.quorums, builder.alpha);
-        if (node.isNone() || !(plan.voters().contains(node) || plan.isLearner(node))) {
-            throw new IllegalArgumentException("node: " + node + " is not one of the founding voters " + plan.voters()
-                    + (plan.learners().isEmpty() ? "" : ", nor of the founding learners " + plan.learners()));
-        }
+        join = builder.join;
+        // A joining node may list only some of the voters, so the cluster's quorums need not fit its list.
+        QuorumSystem quorums = join ? new QuorumSystem.Majority() : builder.quorums;
+        plan = new FoundingPlan(requirePresent("voters", builder.voters), builder.learners, quorums, builder.alpha);
         directory = requirePresent("directory", builder.directory);
         directWrites = builder.directWrites;
         formatIfEmpty = builder.formatIfEmpty;
         rejoin = builder.rejoin;
-        if (rejoin && plan.isLearner(node)) {
-            throw new IllegalArgumentException(
-                    "rejoin: true, but " + node + " is one of the founding learners " + plan.learners()
-                            + ", which have no vote to lose: call formatIfEmpty(true) if its directory was lost");
-        }
-        if (rejoin && plan.voters().size() == 1) {
-            throw new IllegalArgumentException(
-                    "rejoin: true, but " + node + " is the only voter, so no other member can provide the log");
-        }
         transport = requirePresent("transport", builder.transport);
+        String obstacle = new MemberChecks(node, plan, transport).firstStartObstacle(join, rejoin);
+        if (obstacle != null && !DirectoryProbes.isFormatted(directory)) { // Otherwise the start decides.
+            throw new IllegalArgumentException(obstacle);
+        }
+        clientAddress = builder.clientAddress;
+        NodeAddress.requireValid(clientAddress);
         stateMachine = requirePresent("stateMachine", builder.stateMachine);
         completionExecutor = builder.completionExecutor;
         listener = builder.listener;
@@ -283,6 +281,14 @@ public final class NodeConfiguration {
         return plan;
     }
 
+    boolean join() {
+        return join;
+    }
+
+    String clientAddress() {
+        return clientAddress;
+    }
+
     boolean rejoin() {
         return rejoin;
     }
@@ -366,7 +372,8 @@ public final class NodeConfiguration {
                 + plan.learners() + ", quorums=" + plan.quorums()
                 + ", alpha=" + plan.alpha() + ", directory=" + directory + ", directWrites=" + directWrites
                 + ", formatIfEmpty=" + formatIfEmpty
-                + ", rejoin=" + rejoin
+                + ", rejoin=" + rejoin + (join ? ", join=true" : "")
+                + (clientAddress.isEmpty() ? "" : ", clientAddress=" + clientAddress)
                 + ", transport=" + transport.getClass().getName() + ", stateMachine="
                 + stateMachine.getClass().getName() + ", completionExecutor="
                 + (completionExecutor == null

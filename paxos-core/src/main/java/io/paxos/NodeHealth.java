@@ -21,7 +21,7 @@ public final class NodeHealth {
 
     /** The health of a running node, as far as its status shows it. */
     static NodeHealth of(NodeStatus status) {
-        return new NodeHealth(true, status.isReady(), HealthReasons.of(status, List.of()));
+        return new NodeHealth(true, status.isReady(), HealthReasons.of(status, List.of(), false));
     }
 
     /** The health of a running node, including its configuration and its connections. */
@@ -30,8 +30,10 @@ public final class NodeHealth {
         Membership membership = status.driverStatus().cluster().membership();
         List<NodeId> unreachable =
                 membership == null || status.leader().isPresent() ? List.of() : checks.unreachableVoters(membership);
-        List<String> reasons = new ArrayList<>(HealthReasons.of(status, unreachable));
-        reasons.addAll(checks.mistakes(membership));
+        List<String> reasons = new ArrayList<>(HealthReasons.of(status, unreachable, configuration.join()));
+        if (!configuration.join() || membership == null) {
+            reasons.addAll(checks.mistakes(membership));
+        }
         return new NodeHealth(true, status.isReady(), reasons);
     }
 

@@ -52,4 +52,13 @@ public interface NodeListener {
      * @param cause the exception that stopped the node, or null
      */
     default void failed(String reason, @Nullable Throwable cause) {}
+
+    /**
+     * Reports that a membership change was chosen or has become complete. If several follow each other quickly, the node
+     * may report only the last. A node that catches up may report memberships of the past.
+     */
+    default void membershipChanged(MembershipStatus membership) {}
+
+    /** Reports that this node is no longer a member. It refuses commands and runs until the application closes it. */
+    default void removed() {}
 }

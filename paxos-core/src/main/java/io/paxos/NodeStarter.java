@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.apply.NodeAddress;
 import io.paxos.driver.DriverOptions;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalDamage;
@@ -8,6 +9,7 @@ import io.paxos.journal.JournalException;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.model.ClusterId;
+import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
@@ -19,7 +21,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -35,8 +36,11 @@ final class NodeStarter {
         Journal journal = openJournal(configuration);
         NodeRuntime runtime = null;
         try {
-            warnAboutMembers(configuration, journal.recovered().founding());
+            checkMembers(configuration, journal.recovered());
             runtime = assembleOrFail(configuration, journal);
+            DirectoryProbes.newestSnapshotMillis(configuration.directory())
+                    .ifPresent(runtime.instruments()::onSnapshotFound);
+            runtime.clients().advertise(new NodeAddress("", configuration.clientAddress()));
             runtime.start();
             return runtime;
         } catch (IOException failed) {
@@ -50,8 +54,17 @@ final class NodeStarter {
         }
     }
 
-    private static void warnAboutMembers(NodeConfiguration configuration, @Nullable Founding stored) {
-        for (String mistake : MemberChecks.of(configuration).mistakes(stored == null ? null : stored.membership())) {
+    private static void checkMembers(NodeConfiguration configuration, DurableState recovered) {
+        MemberChecks checks = MemberChecks.of(configuration);
+        Founding founding = recovered.founding();
+        String obstacle = checks.firstStartObstacle(configuration.join(), configuration.rejoin());
+        if (founding == null && obstacle != null) {
+            throw new IllegalArgumentException(obstacle);
+        }
+        if (recovered.history() != null || (founding != null && configuration.join())) {
+            return;
+        }
+        for (String mistake : checks.mistakes(founding == null ? null : founding.membership())) {
             LoggerFactory.getLogger(PaxosNode.class).warn("{}: {}", configuration.node(), mistake);
         }
     }
@@ -89,7 +102,9 @@ final class NodeStarter {
                 configuration.snapshotWritePercentMax(),
                 configuration.inboxBytesMax(),
                 configuration.completionExecutor(),
-                new ListenerAdapter(configuration.listener())));
+                new ListenerAdapter(configuration.listener(), configuration.transport()),
+                configuration.join(),
+                DirectoryProbes.freeBytes(configuration.directory())));
     }
 
     /** Only logs a failure to close, so that it does not hide why the start failed. */
@@ -106,9 +121,10 @@ final class NodeStarter {
         FileStorage storage = new FileStorage(directory, configuration.directWrites());
         try {
             boolean formatted = SegmentedJournal.isFormatted(storage);
-            if (configuration.rejoin() && formatted) {
-                SegmentedJournal.renounceVote(storage, configuration.cluster(), configuration.node());
-            } else if (configuration.rejoin()) {
+            boolean withoutVote = configuration.join() || configuration.rejoin();
+            if (withoutVote && formatted) {
+                renounceVote(storage, configuration);
+            } else if (withoutVote) {
                 SegmentedJournal.formatVoteless(
                         storage, configuration.cluster(), configuration.node(), freshIncarnation());
             } else if (!formatted) {
@@ -128,6 +144,17 @@ final class NodeStarter {
             return journal;
         } catch (IOException failed) {
             throw new NodeStartException("directory " + directory + " cannot be opened: " + messageOf(failed), failed);
+        }
+    }
+
+    /** Marks the directory as having no vote. With {@code join}, a founding voter keeps its vote. */
+    private static void renounceVote(FileStorage storage, NodeConfiguration configuration) throws IOException {
+        try {
+            SegmentedJournal.renounceVote(storage, configuration.cluster(), configuration.node());
+        } catch (JournalException refused) {
+            if (configuration.rejoin() || refused.kind() != JournalException.Kind.ALREADY_FORMATTED) {
+                throw refused;
+            }
         }
     }
 

@@ -11,12 +11,14 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SlotRange;
 import io.paxos.protocol.ReplicaStatus;
+import io.paxos.runtime.StallReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** An immutable view of a node's state. The node refreshes it five times per heartbeat interval. */
@@ -38,19 +40,39 @@ public final class NodeStatus {
         LEADING,
         /** Transfers leadership. Accepts no commands while it waits for its successor. */
         HANDING_OVER,
-        /** Applies the log without voting, because its directory replaces a lost one. */
+        /** Applies the log without voting, because its directory replaces a lost one or waits to be added. */
         FOLLOWER_WITHOUT_VOTE,
-        /** Applies the log without voting, because it is configured as a learner. */
-        LEARNER
+        /** Applies the log without voting, because the membership lists it as a learner. */
+        LEARNER,
+        /** Is no longer a member. Refuses commands, and may be closed. */
+        REMOVED
     }
 
     private final DriverStatus status;
     private final boolean live;
     private final List<JournalDamage> damage;
     private final List<SlotRange> unknownSlots;
+    private final StallReport stalls;
+    private final long snapshotAgeMillis;
+    private final Set<NodeId> reachable;
 
     /** Combines the status of the core with the findings of the journal. */
     NodeStatus(DriverStatus status, boolean live, List<JournalDamage> damage, List<SlotRange> unknownSlots) {
+        this(status, live, damage, unknownSlots, StallReport.NONE, 0, Set.of());
+    }
+
+    /** Adds the measurements of the runtime, and the members that the transport reaches. */
+    NodeStatus(
+            DriverStatus status,
+            boolean live,
+            List<JournalDamage> damage,
+            List<SlotRange> unknownSlots,
+            StallReport stalls,
+            long snapshotAgeMillis,
+            Set<NodeId> reachable) {
+        this.stalls = stalls;
+        this.snapshotAgeMillis = snapshotAgeMillis;
+        this.reachable = reachable;
         this.status = status;
         this.live = live;
         this.damage = List.copyOf(damage);
@@ -59,6 +81,10 @@ public final class NodeStatus {
 
     DriverStatus driverStatus() {
         return status;
+    }
+
+    List<String> stallReasons() {
+        return stalls.reasons();
     }
 
     public NodeId node() {
@@ -134,6 +160,16 @@ public final class NodeStatus {
         return learners;
     }
 
+    /** Returns the members with their roles, addresses and progress. */
+    public MembershipStatus membership() {
+        return MembershipViews.of(status, reachable);
+    }
+
+    /** Returns how long the state machine has worked on its current slots, query or snapshot, or 0 if it is idle. */
+    public long applyStalledMillis() {
+        return stalls.applyMillis();
+    }
+
     /** Returns the last slot that this node has applied, or 0. */
     public long applied() {
         return status.applied();
@@ -152,6 +188,11 @@ public final class NodeStatus {
     /** Returns the size of the newest snapshot. */
     public long snapshotBytes() {
         return status.snapshots().bytes();
+    }
+
+    /** Returns the time since this node stored its newest snapshot, or empty if it has none. */
+    public OptionalLong snapshotAgeMillis() {
+        return snapshotSlot() == 0 ? OptionalLong.empty() : OptionalLong.of(snapshotAgeMillis);
     }
 
     /** Returns whether the node is taking a snapshot. */
@@ -264,7 +305,7 @@ public final class NodeStatus {
 
     /** Returns whether the node is ready. See {@link PaxosNode#awaitReady}. */
     public boolean isReady() {
-        return live && status.ready();
+        return live && status.ready() && stalls.reasons().isEmpty();
     }
 
     /**

@@ -2,15 +2,25 @@
 package io.paxos;
 
 import io.paxos.callback.CallbackDispatcher;
+import io.paxos.driver.DriverStatus;
 import io.paxos.model.ClusterId;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
+import io.paxos.runtime.CommandMeter;
+import io.paxos.runtime.NodeInstruments;
 import io.paxos.runtime.NodeRuntime;
+import io.paxos.runtime.ProtocolMeter;
+import io.paxos.runtime.StallReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -57,6 +67,7 @@ public final class PaxosNode implements AutoCloseable {
                 (level, queries, timeoutMillis, receiver) -> runtime.read(
                         LocalRead.kindOf(level),
                         level.slot(),
+                        level.ageMillisMax(),
                         timeoutMillis,
                         false,
                         new QueryBatch(machine, queries, receiver, outcomeMapper)));
@@ -241,7 +252,7 @@ public final class PaxosNode implements AutoCloseable {
         long timeoutMillis =
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
         LocalRead<R> read = new LocalRead<>(reader, outcomeMapper);
-        runtime.read(LocalRead.kindOf(level), level.slot(), timeoutMillis, true, read);
+        runtime.read(LocalRead.kindOf(level), level.slot(), level.ageMillisMax(), timeoutMillis, true, read);
         return read.future();
     }
 
@@ -346,25 +357,87 @@ public final class PaxosNode implements AutoCloseable {
      * @throws IllegalArgumentException if the target is this node or not a voter
      */
     public CompletableFuture<NodeId> transferLeadership(NodeId target) {
-        if (target.equals(configuration.node())
-                || !configuration.plan().voters().contains(target)) {
-            throw new IllegalArgumentException("target: " + target + " is not one of the other voters of "
-                    + configuration.plan().voters());
+        MembershipStatus membership = status().membership();
+        List<NodeId> voters = membership.version() == 0 ? configuration.voters() : membership.voters();
+        if (target.equals(configuration.node()) || !voters.contains(target)) {
+            throw new IllegalArgumentException("target: " + target + " is not one of the other voters of " + voters);
         }
         return runtime.transferLeadership(target);
     }
 
+    /**
+     * Changes the members or quorums while the cluster serves commands. Any member accepts the request. Start new nodes
+     * with {@link NodeBuilder#join} first. Keep old nodes running until the outcome is {@link MembershipOutcome.Done}.
+     *
+     * @param timeout 1 ms to 1 day. It includes the time in which new voters catch up
+     * @return a future that never fails. It completes on the {@link NodeBuilder#completionExecutor}
+     */
+    public CompletableFuture<MembershipOutcome> changeMembership(MembershipChange change, Duration timeout) {
+        return new ChangeSubmitter(runtime, configuration.transport()).submit(change, timeout);
+    }
+
     /** Returns the current leader, or empty if this node knows none or has stopped. Never blocks. */
     public Optional<NodeId> leader() {
-        return runtime.end() == null ? status().leader() : Optional.empty();
+        NodeId leader = runtime.status().replica().leader().owner().node();
+        return runtime.end() != null || leader.isNone() ? Optional.empty() : Optional.of(leader);
     }
 
     /** Returns the latest status. Never blocks, and also works after the node has stopped. */
     public NodeStatus status() {
-        return new NodeStatus(runtime.status(), runtime.end() == null, runtime.damage(), runtime.unknownSlots());
+        DriverStatus status = runtime.status();
+        boolean live = runtime.end() == null;
+        NodeInstruments instruments = runtime.instruments();
+        return new NodeStatus(
+                status,
+                live,
+                runtime.damage(),
+                runtime.unknownSlots(),
+                live ? instruments.stallReport() : StallReport.NONE,
+                instruments.snapshotAgeMillis(),
+                live ? MembershipViews.reachable(status, configuration.transport()) : Set.of());
     }
 
-    /** Returns the node's health. Never blocks and contacts no other node. */
+    /** Returns the cluster's name. */
+    public ClusterId cluster() {
+        return configuration.cluster();
+    }
+
+    /** Returns the totals since this node started. Never blocks. */
+    public NodeCounts counts() {
+        CommandMeter commands = runtime.instruments().commands();
+        ProtocolMeter protocol = runtime.instruments().protocol();
+        return new NodeCounts(
+                runtime.instruments().uptimeNanos(),
+                protocol.elections(),
+                commands.done(),
+                commands.refused(),
+                commands.unknown(),
+                runtime.waitingCommands(),
+                protocol.proposals(),
+                protocol.rejections(),
+                runtime.instruments().appliedCommands());
+    }
+
+    /** Registers an observer of this node's timings, and returns an action that removes it. */
+    public Runnable observe(NodeTimings timings) {
+        Objects.requireNonNull(timings, "timings");
+        return runtime.instruments().observers().add(new TimingsAdapter(timings, this::counts));
+    }
+
+    /** Returns the counters of the transport by name. */
+    public Map<String, Long> transportCounters() {
+        return configuration.transport().counterValues();
+    }
+
+    /** Returns the usable space of the data directory at the last periodic check, or empty if that failed. */
+    public OptionalLong diskFreeBytes() {
+        return runtime.diskFreeBytes();
+    }
+
+    /**
+     * Returns the node's health. Never blocks and contacts no other node. The node is live but not ready if its state
+     * machine has not returned for 10 seconds, or its protocol logic has not run for 2 seconds.
+     */
     public NodeHealth health() {
         var end = runtime.end();
         return end == null ? NodeHealth.of(status(), configuration) : NodeHealth.ended(OutcomeMapper.stoppedBy(end));
@@ -379,6 +452,14 @@ public final class PaxosNode implements AutoCloseable {
     @Override
     public void close() {
         runtime.close();
+    }
+
+    NodeConfiguration configuration() {
+        return configuration;
+    }
+
+    NodeRuntime runtime() {
+        return runtime;
     }
 
     /** Implements {@link NodeBuilder#start()}. */

@@ -3,6 +3,8 @@ package io.paxos;
 
 import io.paxos.model.Position;
 import io.paxos.model.Slots;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The consistency that a read guarantees. No level writes to the log.
@@ -14,14 +16,17 @@ import io.paxos.model.Slots;
  * <td>a round trip to the leader and one to a quorum, shared by all waiting reads</td></tr>
  * <tr><td>{@link #LEASED}</td><td>the same, if all clocks stay within the declared drift</td>
  * <td>no messages on a leader with a lease, otherwise as above</td></tr>
+ * <tr><td>{@link #notOlderThan}</td><td>every write that was acknowledged longer ago than a bound</td>
+ * <td>no wait while a recent confirmation exists, otherwise as above</td></tr>
  * <tr><td>{@link #atLeast}</td><td>all writes up to a position</td><td>no messages, but it may wait</td></tr>
  * <tr><td>{@link #LOCAL}</td><td>this node's state, which may be stale</td><td>no messages</td></tr>
  * </table>
  *
  * @param kind the kind of level
  * @param slot for {@link Kind#AT_LEAST}, the slot that must be applied; otherwise 0
+ * @param ageMillisMax the bound of {@link #notOlderThan}, which relaxes {@link Kind#LINEARIZABLE}; otherwise 0
  */
-public record ReadLevel(Kind kind, long slot) {
+public record ReadLevel(Kind kind, long slot, long ageMillisMax) {
 
     /** The kinds of levels. */
     public enum Kind {
@@ -48,11 +53,35 @@ public record ReadLevel(Kind kind, long slot) {
     public static final ReadLevel LOCAL = new ReadLevel(Kind.LOCAL, 0);
 
     public ReadLevel {
+        long limit = kind == Kind.LINEARIZABLE ? TimeUnit.DAYS.toMillis(1) : 0;
+        if (ageMillisMax < 0 || ageMillisMax > limit) {
+            throw new IllegalArgumentException("read level " + kind + ": the age of " + ageMillisMax
+                    + " ms is outside the allowed range 0.." + limit);
+        }
         if (kind == Kind.AT_LEAST) {
             Slots.requirePrefix(slot);
         } else if (slot != 0) {
             throw new IllegalArgumentException("read level " + kind + ": the slot must be 0, but is " + slot);
         }
+    }
+
+    /** Creates a level without a bound on the age. */
+    public ReadLevel(Kind kind, long slot) {
+        this(kind, slot, 0);
+    }
+
+    /**
+     * Returns a level that sees every write that was acknowledged at least {@code age} before the read began. It works on
+     * any member, and the clocks of the nodes need not agree. One confirmation by the leader serves all reads until it is
+     * too old. A node without a recent confirmation reads linearizably.
+     *
+     * @param age 0 to 1 day, rounded down to milliseconds. An age of 0 gives {@link #LINEARIZABLE}
+     */
+    public static ReadLevel notOlderThan(Duration age) {
+        if (age.isNegative() || age.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException("age: " + age + " is outside the allowed range PT0S..PT24H");
+        }
+        return new ReadLevel(Kind.LINEARIZABLE, 0, age.toMillis());
     }
 
     /** Returns a level that sees this write and all earlier ones. Use it to read your own writes on any node. */
@@ -72,6 +101,9 @@ public record ReadLevel(Kind kind, long slot) {
 
     @Override
     public String toString() {
+        if (ageMillisMax > 0) {
+            return "NOT_OLDER_THAN(" + ageMillisMax + " ms)";
+        }
         return kind == Kind.AT_LEAST ? "AT_LEAST(" + slot + ")" : kind.toString();
     }
 }

@@ -6,12 +6,14 @@ import io.paxos.apply.ApplyTask;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogApplier;
 import io.paxos.apply.ReadBatchResult;
+import io.paxos.model.Membership;
 import io.paxos.model.Proposal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,11 +58,14 @@ final class ApplyWorker {
     private final BatchQueue<ApplyTask> tasks = new BatchQueue<>();
     private final ReentrantLock applyLock = new ReentrantLock();
     private final String node;
+    private final Watchers<Long> watchers;
     private final LogApplier logApplier;
     private final SnapshotWorker snapshotWorker;
     private final CoreInbox inbox;
     private final StopSignal stop;
     private final NodeClock clock;
+    private final NodeInstruments instruments;
+    private final StallDetector stalls;
 
     /** Whether the state machine declares that it is fast. */
     private final boolean appliesQuickly;
@@ -86,14 +91,17 @@ final class ApplyWorker {
             SnapshotWorker snapshotWorker,
             CoreInbox inbox,
             StopSignal stop,
-            NodeClock clock) {
+            NodeInstruments instruments) {
         this.node = node;
+        this.watchers = new Watchers<>(node);
         this.logApplier = logApplier;
         this.appliesQuickly = appliesQuickly;
         this.snapshotWorker = snapshotWorker;
         this.inbox = inbox;
         this.stop = stop;
-        this.clock = clock;
+        this.instruments = instruments;
+        this.clock = instruments.clock();
+        this.stalls = instruments.stalls();
         publishProgress();
     }
 
@@ -102,6 +110,14 @@ final class ApplyWorker {
     /** Queues a task after all waiting work. */
     void put(ApplyTask next) {
         tasks.put(next);
+    }
+
+    void founded(Membership membership) {
+        logApplier.founded(membership);
+    }
+
+    Runnable watchApplied(LongConsumer watcher) {
+        return watchers.add(watcher::accept);
     }
 
     long agreedTimeMillis() {
@@ -227,9 +243,13 @@ final class ApplyWorker {
 
     private void runTask(ApplyTask next) throws IOException {
         if (next instanceof ApplyTask.Take capture) {
+            stalls.beginTask("snapshot()", logApplier.applied());
             capture(capture);
+            stalls.endWork();
         } else if (next instanceof ApplyTask.Install install) {
+            stalls.beginTask("restore()", logApplier.applied());
             ShortageRetry.run(stop, () -> restore(install));
+            stalls.endWork();
         } else if (next instanceof ApplyTask.Attach attach) {
             logApplier.attach(attach.session(), attach.boot(), attach.receiver());
         } else if (next instanceof ApplyTask.Detach detach) {
@@ -237,7 +257,9 @@ final class ApplyWorker {
         } else if (next instanceof ApplyTask.StatusLookup lookup) {
             lookup.answer().accept(logApplier.statusOf(lookup.session(), lookup.boot(), lookup.sequence()));
         } else if (next instanceof ApplyTask.Reads reads && !stop.isRequested()) {
+            stalls.beginTask("a query", logApplier.applied());
             ReadBatchResult report = reads.readAll(logApplier.applied(), clock::nowMillis);
+            stalls.endWork();
             inbox.putAndRun(driver -> driver.readsDone(report));
         }
     }
@@ -245,12 +267,15 @@ final class ApplyWorker {
     private void apply(List<Proposal> slots, boolean measured, boolean borrowed) {
         for (int from = 0; from < slots.size() && !stop.isRequested(); from += SLOTS_PER_REPORT) {
             int to = Math.min(slots.size(), from + SLOTS_PER_REPORT);
-            long startNanos = measured ? System.nanoTime() : 0;
-            AppliedReport report = logApplier.apply(slots.subList(from, to));
+            List<Proposal> run = slots.subList(from, to);
+            long startNanos = stalls.beginSlots(run);
+            AppliedReport report = logApplier.apply(run);
+            stalls.endWork();
             NodeThreads.clearInterrupt();
             if (measured) {
-                recordDuration(System.nanoTime() - startNanos);
+                recordDuration(clock.nowNanos() - startNanos);
             }
+            instruments.onApplied(startNanos, logApplier.appliedCommands());
             publishProgress();
             // The core completes the futures, so run it at once if a caller waits for these results. A borrowed thread
             // need not do that here: it returns to the core's loop, which finds the report in the inbox.
@@ -265,6 +290,9 @@ final class ApplyWorker {
     private void publishProgress() {
         agreedTimeMillis = logApplier.agreedTimeMillis();
         sessionCount = logApplier.sessionCount();
+        if (!watchers.isEmpty()) {
+            watchers.report(logApplier.applied());
+        }
     }
 
     private void recordDuration(long nanos) {

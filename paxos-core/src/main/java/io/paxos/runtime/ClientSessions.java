@@ -2,20 +2,24 @@
 package io.paxos.runtime;
 
 import io.paxos.apply.ApplyTask;
+import io.paxos.apply.NodeAddress;
+import io.paxos.driver.DriverStatus;
+import io.paxos.driver.MembersView;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.protocol.Notice;
+import io.paxos.protocol.ReplicaStatus;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,10 +35,11 @@ public final class ClientSessions {
     private final ApplyWorker applyWorker;
     private final CoreInbox inbox;
     private final StopSignal stop;
+    private final CommandMeter meter;
     private final long waitingBytesMax;
 
     private final Map<SessionId, AttachedReceiver> attached = new ConcurrentHashMap<>();
-    private final List<Consumer<NodeId>> watchers = new CopyOnWriteArrayList<>();
+    private final Watchers<NodeId> watchers;
 
     /** Ensures that the apply thread sees attachments in the same order as the map. */
     private final ReentrantLock attachLock = new ReentrantLock();
@@ -43,10 +48,24 @@ public final class ClientSessions {
     private final AtomicLong waitingBytes = new AtomicLong();
 
     private volatile NodeId leader = NodeId.NONE;
+    private volatile NodeId lastOtherLeader = NodeId.NONE;
+    private volatile Map<NodeId, NodeAddress> addresses = Map.of();
+    private volatile boolean removed;
     private volatile boolean ended;
 
-    ClientSessions(String node, ApplyWorker applyWorker, CoreInbox inbox, StopSignal stop, long waitingBytesMax) {
+    /** Guarded by the core lock. */
+    private NodeAddress advertised = NodeAddress.UNKNOWN;
+
+    ClientSessions(
+            String node,
+            ApplyWorker applyWorker,
+            CoreInbox inbox,
+            StopSignal stop,
+            long waitingBytesMax,
+            CommandMeter meter) {
+        this.meter = meter;
         this.node = node;
+        this.watchers = new Watchers<>(node);
         this.applyWorker = applyWorker;
         this.inbox = inbox;
         this.stop = stop;
@@ -78,6 +97,7 @@ public final class ClientSessions {
             AttachedReceiver current = attached.get(session);
             if (current != null && current.receiver == receiver) {
                 current.detached = true;
+                current.sessionMeter.onDetached();
                 attached.remove(session);
                 applyWorker.put(new ApplyTask.Detach(session, current));
             }
@@ -100,6 +120,7 @@ public final class ClientSessions {
             waitingBytes.addAndGet(-size);
             return false;
         }
+        recordSubmission(commands);
         inbox.putAndRun(driver -> {
             waitingBytes.addAndGet(-size);
             driver.submitForClients(commands);
@@ -107,15 +128,54 @@ public final class ClientSessions {
         return true;
     }
 
-    /** Returns the leader, or {@link NodeId#NONE}. */
+    private void recordSubmission(List<Command> commands) {
+        long nowNanos = meter.timestamp();
+        int from = 0;
+        while (from < commands.size()) {
+            SessionId session = commands.get(from).session();
+            int to = from + 1;
+            while (to < commands.size() && commands.get(to).session().equals(session)) {
+                to++;
+            }
+            AttachedReceiver target = attached.get(session);
+            if (target != null) {
+                target.sessionMeter.onSubmitted(commands, from, to, nowNanos);
+            }
+            from = to;
+        }
+    }
+
+    /** Returns the leader, or {@link NodeId#NONE}. A removed node returns the last leader that it knew. */
     public NodeId leader() {
-        return leader;
+        NodeId current = leader;
+        return removed && current.isNone() ? lastOtherLeader : current;
     }
 
     /** Registers a watcher, which runs with the core lock held. Returns an action that removes it. */
     public Runnable watchLeader(Consumer<NodeId> watcher) {
-        watchers.add(watcher);
-        return () -> watchers.remove(watcher);
+        return watchers.add(watcher);
+    }
+
+    /** Registers a watcher, which runs with the apply lock held. Returns an action that removes it. */
+    public Runnable watchApplied(LongConsumer watcher) {
+        return applyWorker.watchApplied(watcher);
+    }
+
+    public boolean isRemoved() {
+        return removed;
+    }
+
+    /** Returns the addresses that the log holds for a node. */
+    public NodeAddress addressOf(NodeId member) {
+        return addresses.getOrDefault(member, NodeAddress.UNKNOWN);
+    }
+
+    /** Updates the addresses that this node publishes through the log. */
+    public void advertise(NodeAddress update) {
+        inbox.put(driver -> {
+            advertised = advertised.updatedBy(update);
+            driver.advertise(advertised);
+        });
     }
 
     /** Returns the agreed time of the last applied slot. */
@@ -146,16 +206,21 @@ public final class ClientSessions {
             return;
         }
         leader = newLeader;
-        watchers.removeIf(watcher -> !notifyWatcher(watcher, newLeader));
+        if (!newLeader.isNone() && !newLeader.toString().equals(node)) {
+            lastOtherLeader = newLeader;
+        }
+        watchers.report(leader());
     }
 
-    private boolean notifyWatcher(Consumer<NodeId> watcher, NodeId newLeader) {
-        try {
-            watcher.accept(newLeader);
-            return true;
-        } catch (RuntimeException thrown) {
-            LOG.warn("{}: removed a leader watcher, because it threw an exception", node, thrown);
-            return false;
+    /** Notifies the leader watchers when this node's removal or an address changes, because both affect redirects. */
+    void onStatus(DriverStatus status) {
+        MembersView members = status.cluster().members();
+        Map<NodeId, NodeAddress> newAddresses = members == null ? Map.of() : members.addresses();
+        boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED;
+        if (nowRemoved != removed || !newAddresses.equals(addresses)) {
+            addresses = newAddresses;
+            removed = nowRemoved;
+            watchers.report(leader());
         }
     }
 
@@ -173,6 +238,7 @@ public final class ClientSessions {
     private final class AttachedReceiver implements SessionReceiver {
         private final SessionId session;
         private final SessionReceiver receiver;
+        private final SessionMeter sessionMeter = new SessionMeter(meter);
         private volatile boolean detached;
 
         AttachedReceiver(SessionId session, SessionReceiver receiver) {
@@ -194,11 +260,13 @@ public final class ClientSessions {
 
         @Override
         public void attached(long nextSequence, List<SessionResult> cached) {
+            sessionMeter.onAppliedUpTo(nextSequence - 1);
             deliver(target -> target.attached(nextSequence, cached));
         }
 
         @Override
         public void results(List<SessionResult> results) {
+            sessionMeter.onResults(results);
             deliver(target -> target.results(results));
         }
 
@@ -214,6 +282,7 @@ public final class ClientSessions {
 
         @Override
         public void ended(String reason) {
+            sessionMeter.onDetached();
             deliver(target -> target.ended(reason));
             detached = true;
         }

@@ -4,10 +4,12 @@ package io.paxos.runtime;
 import io.paxos.driver.Driver;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.message.Message;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Transport;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ final class CoreInbox implements Transport.Receiver {
     private final AtomicLong dropped = new AtomicLong();
     private final long bytesMax;
     private final StopSignal stop;
+    private final Consumer<Message> received;
     private final boolean transportMayWait;
 
     /** Null until the core thread has started. Until then, producers only queue their inputs. */
@@ -36,6 +39,12 @@ final class CoreInbox implements Transport.Receiver {
 
     /** @param transportMayWait whether the transport's threads may wait for an fsync */
     CoreInbox(long bytesMax, boolean transportMayWait, StopSignal stop) {
+        this(bytesMax, transportMayWait, stop, message -> {});
+    }
+
+    /** @param received sees each received message, with the core lock held */
+    CoreInbox(long bytesMax, boolean transportMayWait, StopSignal stop, Consumer<Message> received) {
+        this.received = received;
         this.bytesMax = bytesMax;
         this.transportMayWait = transportMayWait;
         this.stop = stop;
@@ -84,6 +93,7 @@ final class CoreInbox implements Transport.Receiver {
             }
             return driver -> {
                 queuedFrameBytes.addAndGet(-length);
+                received.accept(frame.message());
                 driver.receive(frame);
             };
         } catch (Throwable thrown) {

@@ -14,11 +14,13 @@ import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.protocol.Notice;
+import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,6 +50,7 @@ final class CoreLoop implements DriverPorts {
     private final CallbackExecutor callbacks;
     private final long tickNanos;
     private final NodeClock clock;
+    private final NodeInstruments instruments;
 
     private List<JournalWriter.Write> writes = new ArrayList<>();
     private List<ApplyTask> applyTasks = new ArrayList<>();
@@ -68,7 +71,7 @@ final class CoreLoop implements DriverPorts {
             StopSignal stop,
             EventReporter reporter,
             CallbackExecutor callbacks,
-            NodeClock clock,
+            NodeInstruments instruments,
             long tickMillis) {
         this.inbox = inbox;
         this.journal = journal;
@@ -80,7 +83,8 @@ final class CoreLoop implements DriverPorts {
         this.stop = stop;
         this.reporter = reporter;
         this.callbacks = callbacks;
-        this.clock = clock;
+        this.instruments = instruments;
+        this.clock = instruments.clock();
         this.tickNanos = TimeUnit.MILLISECONDS.toNanos(tickMillis);
     }
 
@@ -116,7 +120,10 @@ final class CoreLoop implements DriverPorts {
 
     private void runIteration(Driver driver, StatusPublisher publisher, boolean mayWait) {
         List<CoreInbox.Input> inputs = inbox.poll();
-        long nowMillis = clock.nowMillis(); // Read the clock last, so that no input is newer than this time.
+        long nowNanos = clock.nowNanos(); // Read the clock last, so that no input is newer than this time.
+        long nowMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
+        instruments.commands().beginGroup();
+        instruments.protocol().onIteration(nowNanos);
         driver.beginIteration(nowMillis);
         for (CoreInbox.Input input : inputs) {
             if (stop.isRequested()) {
@@ -127,6 +134,7 @@ final class CoreLoop implements DriverPorts {
         driver.endIteration();
         // Do not block a thread on the leader's own fsync, because the followers can form a quorum.
         dispatchOutput(mayWait && !driver.isLeading());
+        instruments.commands().flushAnswers();
         long dropped = inbox.takeDropped();
         if (dropped > 0) {
             driver.dropped(DropReason.INBOX_FULL, dropped);
@@ -134,7 +142,10 @@ final class CoreLoop implements DriverPorts {
         iterations.incrementAndGet();
         if (publisher.isDue(nowMillis, driver.isReady()) || callbacks.isAwaitingStatus()) {
             DriverStatus status = driver.status();
+            instruments.stalls().onStatus(nowNanos);
             publisher.publish(status, nowMillis);
+            instruments.observers().report(TimingObservers.Measurement.STATUS, 0, 0);
+            clients.onStatus(status);
             reporter.onStatus(status, nowMillis);
             callbacks.runDeferred();
         }
@@ -178,6 +189,7 @@ final class CoreLoop implements DriverPorts {
 
     @Override
     public void append(long writeSequence, List<DurableRecord> records) {
+        instruments.protocol().onWrite(records);
         writes.add(new JournalWriter.Write(writeSequence, records));
     }
 
@@ -185,6 +197,7 @@ final class CoreLoop implements DriverPorts {
     public void send(NodeId to, Frame frame) {
         // A stopping node sends nothing, not even frames that it has already prepared.
         if (!stop.isRequested()) {
+            instruments.protocol().onMessage(frame.message());
             transport.send(to, frame);
             hasUnflushedFrames = true;
         }
@@ -200,6 +213,26 @@ final class CoreLoop implements DriverPorts {
             reporter.peerReadsOldFrames(node);
         }
         return version;
+    }
+
+    @Override
+    public boolean isReachable(NodeId node) {
+        return transport.isReachable(node);
+    }
+
+    @Override
+    public void founded(Membership membership) {
+        applyWorker.founded(membership);
+    }
+
+    @Override
+    public void members(List<Peer> peers) {
+        transport.members(peers);
+    }
+
+    @Override
+    public void chosen(List<Proposal> values) {
+        instruments.protocol().onChosen(values);
     }
 
     @Override
@@ -228,6 +261,7 @@ final class CoreLoop implements DriverPorts {
         if (notice instanceof Notice.CommandsRefused refused) {
             clients.refused(refused);
         } else if (notice instanceof Notice.LeaderChanged changed) {
+            instruments.protocol().onLeaderChanged(changed);
             clients.leaderChanged(changed.leader().owner().node());
         }
         reporter.notice(notice);

@@ -67,4 +67,9 @@ final class DiskReader {
             inbox.put(driver -> driver.chosenUnknown(read, unknown.slots()));
         }
     }
+
+    /** Runs another short file operation on this thread. */
+    void enqueue(SnapshotWorker.Task task) {
+        reads.put(task);
+    }
 }

@@ -26,6 +26,7 @@ final class EventReporter {
     private final String node;
     private final CallbackExecutor callbacks;
     private final TransferRequests transfers;
+    private final MembershipReporter membership;
     private final Set<NodeId> uncomparedPeers = new TreeSet<>();
     private long nowMillis;
     private long foundingLoggedMillis;
@@ -37,7 +38,8 @@ final class EventReporter {
     private long stallLoggedMillis;
     private long fetchLoggedMillis;
 
-    EventReporter(String node, CallbackExecutor callbacks, TransferRequests transfers) {
+    EventReporter(String node, CallbackExecutor callbacks, TransferRequests transfers, MembershipReporter membership) {
+        this.membership = membership;
         this.node = node;
         this.callbacks = callbacks;
         this.transfers = transfers;
@@ -62,6 +64,7 @@ final class EventReporter {
             LOG.info("{}: ready, with {} slots applied", node, status.applied());
             callbacks.notifyListener("ready", callbacks.listener()::ready);
         }
+        membership.onStatus(status, nowMillis);
         checkDisk(status.disk());
         checkStalledSlot(replica, status.applied());
         checkSnapshotFetch(status.snapshots());
@@ -155,7 +158,7 @@ final class EventReporter {
         } else if (notice instanceof Notice.FoundingActivated activated) {
             LOG.info("{}: founding {} is activated; this node votes from now on", node, activated.id());
         } else if (notice instanceof Notice.FollowsWithoutVote follows) {
-            LOG.warn("{}: follows founding {} without a vote: this directory replaces a lost one", node, follows.id());
+            membership.onFollowsWithoutVote(follows.id());
         } else if (notice instanceof Notice.FollowsAsLearner learns) {
             LOG.info("{}: is a learner of founding {}: applies chosen values and has no vote", node, learns.id());
         } else if (notice instanceof Notice.ValueRepaired repaired) {
@@ -213,7 +216,7 @@ final class EventReporter {
             LOG.warn(
                     "{}: this directory was wiped or replaced: {} reports that this node is not part of founding {}."
                             + " It has lost its promises, so its votes do not count and the others continue without it."
-                            + " Start it with rejoin to follow without a vote",
+                            + " Start it with rejoin to follow without a vote, then run `member replace`",
                     node,
                     refused.by().node(),
                     refused.founding());

@@ -49,6 +49,7 @@ final class JournalWriter {
     private final Journal journal;
     private final CoreInbox inbox;
     private final StopSignal stop;
+    private final NodeInstruments instruments;
     private final BatchQueue<Write> queue = new BatchQueue<>();
     private final ReentrantLock appendLock = new ReentrantLock();
 
@@ -68,7 +69,8 @@ final class JournalWriter {
     /** Whether the last report to the driver was a shortage. Journal thread only. */
     private boolean reportedShortage;
 
-    JournalWriter(Journal journal, CoreInbox inbox, StopSignal stop) {
+    JournalWriter(Journal journal, CoreInbox inbox, StopSignal stop, NodeInstruments instruments) {
+        this.instruments = instruments;
         this.journal = journal;
         this.inbox = inbox;
         this.stop = stop;
@@ -158,9 +160,18 @@ final class JournalWriter {
         }
         long startNanos = System.nanoTime();
         checkOwnershipIfDue(startNanos);
+        FlightEvents.ForceEvent event = instruments.events().beginForce();
         int count = journal.tryAppend(records);
         appendedNanos = System.nanoTime();
         latency.record(appendedNanos - startNanos);
+        if (count > 0 && instruments.observers().isActive()) {
+            instruments
+                    .observers()
+                    .report(TimingObservers.Measurement.FORCED, appendedNanos - startNanos, bytesOf(writes));
+        }
+        if (count > 0 && event != null) {
+            event.finish(bytesOf(writes));
+        }
         idleMarkWritten &= count == 0;
         if (count < records.size()) {
             defer(writes, records.subList(count, records.size()));

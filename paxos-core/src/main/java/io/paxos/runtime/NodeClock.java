@@ -2,13 +2,28 @@
 package io.paxos.runtime;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
-/** A monotonic clock that counts milliseconds from the start of the node. Thread-safe. */
+/** A monotonic clock that counts from the start of the node. Thread-safe. */
 final class NodeClock {
 
-    private final long originNanos = System.nanoTime();
+    private final LongSupplier nanos;
+    private final long originNanos;
+
+    NodeClock() {
+        this(System::nanoTime);
+    }
+
+    NodeClock(LongSupplier nanos) {
+        this.nanos = nanos;
+        this.originNanos = nanos.getAsLong();
+    }
+
+    long nowNanos() {
+        return nanos.getAsLong() - originNanos;
+    }
 
     long nowMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - originNanos);
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos());
     }
 }

@@ -8,7 +8,9 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingPlan;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.transport.Transport;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param inboxBytesMax maximum size of the frames that wait for the core; further frames are dropped
  * @param completionExecutor completes the futures of commands; null selects a thread of the library
  * @param listener receives the node's events
+ * @param joining whether the node joins a running cluster, so that the plan only names the nodes to ask
+ * @param diskFreeBytes measures the usable space of the data directory
  */
 public record NodeComponents(
         ClusterId cluster,
@@ -43,4 +47,42 @@ public record NodeComponents(
         int snapshotWritePercentMax,
         long inboxBytesMax,
         @Nullable Executor completionExecutor,
-        RuntimeListener listener) {}
+        RuntimeListener listener,
+        boolean joining,
+        Supplier<OptionalLong> diskFreeBytes) {
+
+    /** Creates the components of a founding member whose free disk space is unknown. */
+    public NodeComponents(
+            ClusterId cluster,
+            FoundingPlan plan,
+            Journal journal,
+            SnapshotStore snapshots,
+            Transport transport,
+            Application application,
+            DriverOptions options,
+            int submittedCommandsMax,
+            long submittedBytesMax,
+            int readsMax,
+            int snapshotWritePercentMax,
+            long inboxBytesMax,
+            @Nullable Executor completionExecutor,
+            RuntimeListener listener) {
+        this(
+                cluster,
+                plan,
+                journal,
+                snapshots,
+                transport,
+                application,
+                options,
+                submittedCommandsMax,
+                submittedBytesMax,
+                readsMax,
+                snapshotWritePercentMax,
+                inboxBytesMax,
+                completionExecutor,
+                listener,
+                false,
+                OptionalLong::empty);
+    }
+}

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.runtime;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CommandStatus;
 import io.paxos.apply.LogApplier;
+import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.apply.RestorePoint;
@@ -23,7 +21,6 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
 import io.paxos.protocol.Replica;
-import io.paxos.protocol.ReplicaStatus;
 import io.paxos.runtime.NodeThreads.ThreadRole;
 import io.paxos.session.SessionResult;
 import io.paxos.session.client.CommandOutcome;
@@ -32,9 +29,8 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +68,9 @@ public final class NodeRuntime {
     private final StatusPublisher publisher;
     private final NodeThreads threads;
     private final NodeShutdown shutdown;
+    private final OpenChanges changes;
+    private final FreeSpaceGauge freeSpace;
+    private final NodeInstruments instruments;
 
     /**
      * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
@@ -82,14 +81,19 @@ public final class NodeRuntime {
         this.components = components;
         this.recovered = components.journal().recovered();
         this.node = recovered.self().node().toString();
+        long tickMillis = Math.max(1, components.options().timing().heartbeatMillis() / 5);
+        this.instruments = new NodeInstruments(node, new NodeClock(), tickMillis);
         this.limiter = new SubmissionLimiter(components.submittedCommandsMax(), components.submittedBytesMax());
         int resultsMax = components.submittedCommandsMax() + components.readsMax();
         this.callbacks =
                 new CallbackExecutor(node, components.completionExecutor(), resultsMax, components.listener(), stop);
-        this.submissions = new OpenSubmissions(callbacks);
+        this.submissions = new OpenSubmissions(callbacks, instruments.commands());
         this.reads = new OpenReads(components.readsMax(), callbacks);
-        this.inbox =
-                new CoreInbox(components.inboxBytesMax(), components.transport().lendsThreads(), stop);
+        this.inbox = new CoreInbox(
+                components.inboxBytesMax(),
+                components.transport().lendsThreads(),
+                stop,
+                instruments.protocol()::onMessage);
         SessionId session = SessionId.ofNode(recovered.self());
         LogApplier logApplier = new LogApplier(components.application(), session, recovered.boot());
         this.snapshotWorker = new SnapshotWorker(
@@ -98,14 +102,14 @@ public final class NodeRuntime {
                 callbacks,
                 inbox,
                 stop,
-                new DutyCycleThrottle(components.snapshotWritePercentMax(), stop));
+                new DutyCycleThrottle(components.snapshotWritePercentMax(), stop),
+                instruments);
         StartupState startupState = StartupState.find(components.snapshots(), recovered);
         RestorePoint restored =
                 StartupRestore.restore(logApplier, node, startupState, snapshotWorker.files(), recovered);
-        NodeClock clock = new NodeClock();
-        JournalWriter writer = new JournalWriter(components.journal(), inbox, stop);
+        JournalWriter writer = new JournalWriter(components.journal(), inbox, stop, instruments);
         this.applyWorker = new ApplyWorker(
-                node, logApplier, components.application().appliesQuickly(), snapshotWorker, inbox, stop, clock);
+                node, logApplier, components.application().appliesQuickly(), snapshotWorker, inbox, stop, instruments);
         DiskReader diskReader = new DiskReader(components.journal(), snapshotWorker, inbox, stop);
 
         SecureRandom random = new SecureRandom();
@@ -117,11 +121,12 @@ public final class NodeRuntime {
                 components.options().limits(),
                 components.options().leases(),
                 random.nextLong());
-        long tickMillis = Math.max(1, components.options().timing().heartbeatMillis() / 5);
         this.transfers =
                 new TransferRequests(callbacks, components.options().timing().electionTimeoutMaxMillis());
-        reporter = new EventReporter(node, callbacks, transfers);
-        this.clients = new ClientSessions(node, applyWorker, inbox, stop, components.submittedBytesMax());
+        reporter = new EventReporter(
+                node, callbacks, transfers, new MembershipReporter(recovered, components.joining(), callbacks));
+        this.clients = new ClientSessions(
+                node, applyWorker, inbox, stop, components.submittedBytesMax(), instruments.commands());
         CoreLoop loop = new CoreLoop(
                 inbox,
                 writer,
@@ -133,7 +138,7 @@ public final class NodeRuntime {
                 stop,
                 reporter,
                 callbacks,
-                clock,
+                instruments,
                 tickMillis);
         Driver driver =
                 new Driver(replica, recovered, restored, components.options(), limiter, loop, random.nextLong());
@@ -141,7 +146,9 @@ public final class NodeRuntime {
         this.publisher = new StatusPublisher(driver.status(), tickMillis);
         this.coreLock = loop.coreLock(driver, publisher);
         this.threads = new NodeThreads(node, stop);
-        var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, clients, publisher);
+        this.changes = new OpenChanges(inbox, callbacks, stop);
+        this.freeSpace = new FreeSpaceGauge(components.diskFreeBytes());
+        var requests = new NodeShutdown.OpenRequests(submissions, reads, transfers, changes, clients, publisher);
         List<NodeThreads.Body> queueClosers =
                 List.of(writer::close, applyWorker::close, diskReader::close, snapshotWorker::close);
         this.shutdown = new NodeShutdown(node, components, stop, callbacks, requests, threads, queueClosers);
@@ -150,7 +157,12 @@ public final class NodeRuntime {
         threads.add(ThreadRole.APPLY, applyWorker::run);
         threads.add(ThreadRole.READ, diskReader::run);
         threads.add(ThreadRole.SNAPSHOT, snapshotWorker::run);
-        threads.add(ThreadRole.STOP, () -> shutdown.run(loop::iterations));
+        threads.add(
+                ThreadRole.STOP,
+                () -> shutdown.run(loop::iterations, () -> {
+                    instruments.stalls().check();
+                    freeSpace.refresh(diskReader);
+                }));
     }
 
     /**
@@ -165,12 +177,20 @@ public final class NodeRuntime {
                 recovered.boot(),
                 recovered.self(),
                 recovered.knownChosen());
+        instruments.stalls().onStatus(instruments.uptimeNanos()); // The time of the restore is not a stall.
         boolean started = false;
         try {
             threads.get(ThreadRole.STOP).start();
+            if (components.joining()) {
+                components.transport().joining();
+            }
             components
                     .transport()
                     .start(new Introduction(components.cluster(), recovered.self(), recovered.boot()), inbox);
+            components
+                    .transport()
+                    .advertisedAddress()
+                    .ifPresent(address -> clients.advertise(new NodeAddress(address, "")));
             threads.get(ThreadRole.JOURNAL).start();
             threads.get(ThreadRole.APPLY).start();
             threads.get(ThreadRole.READ).start();
@@ -205,9 +225,11 @@ public final class NodeRuntime {
     public @Nullable CommandOutcome submit(byte[] payload, long timeoutMillis, SubmittedCommand.Completion completion) {
         StopSignal.Stop earlierStop = stop.reason();
         if (earlierStop != null) {
+            instruments.commands().onRefused();
             return earlierStop.outcome();
         }
         if (callbacks.isOverloaded() || !limiter.tryReserve(payload.length)) {
+            instruments.commands().onRefused();
             return NodeOutcomes.OVERLOADED;
         }
         OpenSubmissions.Ticket ticket = submissions.open(completion);
@@ -220,10 +242,17 @@ public final class NodeRuntime {
      * Reads the state machine.
      *
      * @param slot the slot that the read must see, or 0
+     * @param ageMillisMax the age that a linearizable read may have, or 0
      * @param onExecutor whether the reader completes a future, and therefore needs the completion executor
      * @param reader receives exactly one answer or failure
      */
-    public void read(ReadTask.Kind kind, long slot, long timeoutMillis, boolean onExecutor, ReadTask.Reader reader) {
+    public void read(
+            ReadTask.Kind kind,
+            long slot,
+            long ageMillisMax,
+            long timeoutMillis,
+            boolean onExecutor,
+            ReadTask.Reader reader) {
         StopSignal.Stop earlierStop = stop.reason();
         if (earlierStop != null) {
             reader.failed(earlierStop.readFailure());
@@ -236,7 +265,7 @@ public final class NodeRuntime {
             reader.failed(new ReadFailure(ReadFailure.Kind.OVERLOADED, full, null));
             return;
         }
-        inbox.put(driver -> driver.read(new ReadTask(kind, slot, timeoutMillis, ticket)));
+        inbox.put(driver -> driver.read(new ReadTask(kind, slot, ageMillisMax, timeoutMillis, ticket)));
         StopSignal.Stop concurrentStop = stop.reason();
         if (concurrentStop != null) { // The shutdown may have missed this ticket. One that starts later will fail it.
             ticket.failed(concurrentStop.readFailure());
@@ -273,7 +302,7 @@ public final class NodeRuntime {
      */
     public void ask(
             SessionId session, long boot, long sequence, long timeoutMillis, SubmittedCommand.Completion completion) {
-        OpenSubmissions.Ticket ticket = submissions.open(completion);
+        OpenSubmissions.Ticket ticket = submissions.openLookup(completion);
         CommandOutcome unknown = NodeOutcomes.timedOut(session, boot, sequence);
         boolean submittedHere = session.equals(SessionId.ofNode(recovered.self())) && boot == recovered.boot();
         inbox.put(driver -> {
@@ -304,6 +333,28 @@ public final class NodeRuntime {
         return clients;
     }
 
+    public OpenChanges changes() {
+        return changes;
+    }
+
+    public OptionalLong diskFreeBytes() {
+        return freeSpace.bytes();
+    }
+
+    public NodeInstruments instruments() {
+        return instruments;
+    }
+
+    /** Returns the number of local and remote commands that wait for their outcome. */
+    public long waitingCommands() {
+        return submissions.size() + instruments.commands().remoteWaiting();
+    }
+
+    /** Runs a quick action when the node ends. */
+    public void atEnd(Runnable action) {
+        shutdown.atEnd(action);
+    }
+
     /** Returns the latest published status. */
     public DriverStatus status() {
         return publisher.status();
@@ -327,7 +378,11 @@ public final class NodeRuntime {
 
     /** Waits for readiness, a stop or the timeout. Returns whether the node is ready. */
     public boolean awaitReady(long millis) throws InterruptedException {
-        return publisher.awaitReady(millis) && !stop.isRequested();
+        return publisher.await(
+                        status -> status.ready()
+                                && instruments.stallReport().reasons().isEmpty(),
+                        millis)
+                && !stop.isRequested();
     }
 
     /** Waits until the shutdown is complete, and returns {@link #end()}. */
@@ -360,41 +415,10 @@ public final class NodeRuntime {
             stop.close();
             return;
         }
-        transferBeforeClose();
+        if (!stop.isRequested()) {
+            new ClosingTransfer(components, inbox, publisher, reporter).run();
+        }
         stop.close();
         shutdown.awaitCompletion();
-    }
-
-    /** Transfers leadership if this node leads and can reach another voter. Waits at most one election timeout. */
-    private void transferBeforeClose() {
-        long deadline = System.nanoTime()
-                + MILLISECONDS.toNanos(components.options().timing().electionTimeoutMaxMillis());
-        boolean canReachOtherVoter = components.plan().voters().stream()
-                .anyMatch(voter -> !voter.equals(recovered.self().node())
-                        && components.transport().isReachable(voter));
-        if (stop.isRequested() || !isSelfLeader(publisher.status()) || !canReachOtherVoter) {
-            return;
-        }
-        CompletableFuture<Boolean> transferStarted = new CompletableFuture<>();
-        inbox.put(driver -> {
-            reporter.onClosing();
-            driver.transferLeadership(null);
-            transferStarted.complete(driver.status().replica().role() == ReplicaStatus.Role.HANDING_OVER);
-        });
-        try {
-            if (transferStarted.get(deadline - System.nanoTime(), NANOSECONDS)) {
-                publisher.await(
-                        status -> !status.replica().leader().isNone() && !isSelfLeader(status),
-                        NANOSECONDS.toMillis(deadline - System.nanoTime()));
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException notBegun) {
-            LOG.debug("{}: closes without transferring leadership", node, notBegun);
-        }
-    }
-
-    private static boolean isSelfLeader(DriverStatus status) {
-        return status.replica().leader().owner().equals(status.self());
     }
 }

@@ -5,6 +5,7 @@ import io.paxos.driver.NodeOutcomes;
 import io.paxos.runtime.NodeThreads.ThreadRole;
 import io.paxos.session.client.CommandOutcome;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ final class NodeShutdown {
             OpenSubmissions submissions,
             OpenReads reads,
             TransferRequests transfers,
+            OpenChanges changes,
             ClientSessions clients,
             StatusPublisher publisher) {}
 
@@ -40,6 +42,7 @@ final class NodeShutdown {
     private final OpenRequests requests;
     private final NodeThreads threads;
     private final List<NodeThreads.Body> queueClosers;
+    private final CompletableFuture<Boolean> ending = new CompletableFuture<>();
     private volatile boolean coreEnded;
 
     /** @param queueClosers close the queues that the node's threads wait on */
@@ -61,8 +64,8 @@ final class NodeShutdown {
     }
 
     /** The body of the stop thread. The supplier returns the number of iterations that the core has completed. */
-    void run(LongSupplier iterations) {
-        watchCore(iterations);
+    void run(LongSupplier iterations, NodeThreads.Body periodicWork) {
+        watchCore(iterations, periodicWork);
         shutDown();
     }
 
@@ -70,11 +73,12 @@ final class NodeShutdown {
      * Returns when a stop is requested. Requests it if the core hangs, for example in a transport that blocks. Counts
      * checks instead of time, so that a pause of the whole process does not stop the node.
      */
-    private void watchCore(LongSupplier iterations) {
+    private void watchCore(LongSupplier iterations, NodeThreads.Body periodicWork) {
         long checksMax = Math.max(2, components.options().disk().stopAfterMillis() / CHECK_MILLIS);
         long previous = -1;
         long idleChecks = 0;
         while (!awaitStopRequest()) {
+            attempt(periodicWork);
             long current = iterations.getAsLong();
             idleChecks = current == previous ? idleChecks + 1 : 0;
             previous = current;
@@ -115,6 +119,7 @@ final class NodeShutdown {
                         "the core thread did not end within " + JOIN_TIMEOUT_NANOS / 1_000_000 + " ms", null);
         attempt(() -> requests.submissions().completeAll(remaining));
         attempt(requests.transfers()::end);
+        attempt(requests.changes()::end);
         attempt(() -> requests.reads().failAll(StopSignal.CLOSED.readFailure()));
         boolean applyEnded = threads.awaitEnd(ThreadRole.APPLY, deadline);
         attempt(requests.clients()::end);
@@ -126,8 +131,14 @@ final class NodeShutdown {
             attempt(() -> LOG.warn("{}: a disk operation did not end; the directory stays locked", node));
         }
         attempt(() -> LOG.info("{}: {}", node, applyEnded ? "ended" : "ended, but the state machine is still running"));
+        attempt(() -> ending.complete(true));
         stop.ended().countDown();
         attempt(callbacks::runRemaining); // This step is last, because a callback may block this thread.
+    }
+
+    /** Runs a quick action as the last step of the shutdown, or at once if the node has ended. */
+    void atEnd(Runnable action) {
+        var unused = ending.thenRun(() -> attempt(action::run));
     }
 
     /** Runs one step of the shutdown. If it fails, the following steps still run. */

@@ -3,6 +3,7 @@ package io.paxos.runtime;
 
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
+import io.paxos.driver.DriverStatus;
 import io.paxos.model.Ballot;
 import org.jspecify.annotations.Nullable;
 
@@ -23,4 +24,10 @@ public interface RuntimeListener {
 
     /** The node has stopped permanently. Called once, on a separate thread. */
     void failed(String reason, @Nullable Throwable cause);
+
+    /** The membership in this status is new or has become complete. */
+    default void membershipChanged(DriverStatus status) {}
+
+    /** The node is no longer a member. */
+    default void removed() {}
 }

@@ -36,6 +36,7 @@ final class SnapshotWorker {
     private final WaitingCallers<Long> callers;
     private final CoreInbox inbox;
     private final StopSignal stop;
+    private final NodeInstruments instruments;
     private final DutyCycleThrottle throttle;
     private final BatchQueue<Task> tasks = new BatchQueue<>();
 
@@ -49,7 +50,9 @@ final class SnapshotWorker {
             CallbackExecutor callbacks,
             CoreInbox inbox,
             StopSignal stop,
-            DutyCycleThrottle throttle) {
+            DutyCycleThrottle throttle,
+            NodeInstruments instruments) {
+        this.instruments = instruments;
         this.node = node;
         this.files = new SnapshotFiles(store);
         this.callers = new WaitingCallers<>(callbacks);
@@ -171,11 +174,17 @@ final class SnapshotWorker {
 
     private void writeNow(Founding founding, SnapshotContent capture) throws IOException {
         long startNanos = System.nanoTime();
+        FlightEvents.SnapshotEvent event = instruments.events().beginSnapshot();
         throttle.begin();
         SnapshotId id = files.write(founding, capture, throttle);
         long floor = files.store().floor();
-        long millis = (System.nanoTime() - startNanos) / 1_000_000;
-        LOG.info("{}: snapshot of slot {}, {} bytes, in {} ms", node, id.slot(), id.bytes(), millis);
+        long nanos = System.nanoTime() - startNanos;
+        if (event != null) {
+            event.finish(id);
+        }
+        instruments.onSnapshotStored();
+        instruments.observers().report(TimingObservers.Measurement.SNAPSHOT_WRITTEN, nanos, id.bytes());
+        LOG.info("{}: snapshot of slot {}, {} bytes, in {} ms", node, id.slot(), id.bytes(), nanos / 1_000_000);
         inbox.put(driver -> {
             driver.snapshots().taken(id, floor);
             callers.complete(id.slot());
@@ -228,6 +237,7 @@ final class SnapshotWorker {
     void finish(SnapshotId id, Consumer<ApplyTask> apply) {
         enqueueReceiveStep(id, () -> {
             if (files.finish(id)) {
+                instruments.onSnapshotStored();
                 apply.accept(new ApplyTask.Install(id));
             }
         });

@@ -65,11 +65,6 @@ final class StatusPublisher {
         return status;
     }
 
-    /** Waits for readiness, a stop or the timeout. Returns whether the node is ready. */
-    boolean awaitReady(long millis) throws InterruptedException {
-        return await(DriverStatus::ready, millis);
-    }
-
     /** Waits for a matching status. Returns false after a stop or the timeout. */
     boolean await(Predicate<DriverStatus> condition, long millis) throws InterruptedException {
         long remainingNanos = TimeUnit.MILLISECONDS.toNanos(millis);

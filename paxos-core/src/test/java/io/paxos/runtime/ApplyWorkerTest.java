@@ -86,11 +86,23 @@ class ApplyWorkerTest {
         CallbackExecutor callbacks =
                 new CallbackExecutor("n1", null, 100, new SnapshotWorkerTest.NodeListenerOfNothing(), stop);
         SnapshotStore store = SnapshotStore.open(new MemoryStorage());
-        SnapshotWorker snapshotWorker =
-                new SnapshotWorker("n1", store, callbacks, inbox, stop, new DutyCycleThrottle(100, stop));
+        SnapshotWorker snapshotWorker = new SnapshotWorker(
+                "n1",
+                store,
+                callbacks,
+                inbox,
+                stop,
+                new DutyCycleThrottle(100, stop),
+                new NodeInstruments("n1", new NodeClock(), 20));
         LogApplier logApplier = new LogApplier(machine, OWN, BOOT);
         applyWorker = new ApplyWorker(
-                "n1", logApplier, machine.appliesQuickly(), snapshotWorker, inbox, stop, new NodeClock());
+                "n1",
+                logApplier,
+                machine.appliesQuickly(),
+                snapshotWorker,
+                inbox,
+                stop,
+                new NodeInstruments("n1", new NodeClock(), 20));
         applyThread = new Thread(() -> {
             try {
                 applyWorker.run();

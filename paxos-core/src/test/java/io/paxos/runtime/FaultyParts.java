@@ -2,6 +2,7 @@
 package io.paxos.runtime;
 
 import io.paxos.apply.Application;
+import io.paxos.apply.CapturedState;
 import io.paxos.driver.DiskStatus;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.DriverOptions;
@@ -57,6 +58,8 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
     final AtomicInteger sentWhenFailed = new AtomicInteger();
     final CountDownLatch failed = new CountDownLatch(1);
     final CountDownLatch thrown = new CountDownLatch(1);
+    volatile Runnable onAppend = () -> {};
+    volatile Runnable onApply = () -> {};
     volatile Runnable onSend = () -> {};
     volatile Executor completionExecutor;
     volatile String reason = "";
@@ -123,6 +126,7 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
 
     @Override
     public void append(List<DurableRecord> records) {
+        onAppend.run();
         maybeThrow(Place.APPEND);
         synchronized (log) {
             log.append(records);
@@ -191,8 +195,14 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
 
     @Override
     public byte[] apply(Entry entry) {
+        onApply.run();
         maybeThrow(Place.APPLY);
         return entry.command();
+    }
+
+    @Override
+    public CapturedState capture() {
+        return out -> out.write(1);
     }
 
     @Override

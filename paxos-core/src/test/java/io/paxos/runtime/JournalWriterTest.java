@@ -43,7 +43,8 @@ class JournalWriterTest {
     private final StopSignal stop = new StopSignal();
     private final CoreInbox inbox = new CoreInbox(1_000, true, stop);
     private final RecordingJournal journal = new RecordingJournal();
-    private final JournalWriter writer = new JournalWriter(journal, inbox, stop);
+    private final JournalWriter writer =
+            new JournalWriter(journal, inbox, stop, new NodeInstruments("n1", new NodeClock(), 20));
     private final AtomicReference<Throwable> endedBy = new AtomicReference<>();
     private final Thread thread = new Thread(() -> {
         try {

@@ -32,8 +32,14 @@ class SnapshotWorkerTest {
         CoreInbox inbox = new CoreInbox(1_000, false, stop);
         CallbackExecutor callbacks = new CallbackExecutor("n1", null, 100, new NodeListenerOfNothing(), stop);
         SnapshotStore store = SnapshotStore.open(new FileStorage(directory));
-        SnapshotWorker snapshotWorker =
-                new SnapshotWorker("n1", store, callbacks, inbox, stop, new DutyCycleThrottle(100, stop));
+        SnapshotWorker snapshotWorker = new SnapshotWorker(
+                "n1",
+                store,
+                callbacks,
+                inbox,
+                stop,
+                new DutyCycleThrottle(100, stop),
+                new NodeInstruments("n1", new NodeClock(), 20));
         SnapshotId first = new SnapshotId(10, 5_000, 1);
         SnapshotId second = new SnapshotId(20, 6_000, 2);
         snapshotWorker.receive(first);

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.MembershipOutcome.Reason;
+import io.paxos.driver.ChangeOutcome;
+import io.paxos.driver.ChangeRequest;
+import io.paxos.runtime.NodeRuntime;
+import io.paxos.transport.Transport;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Checks a membership change, passes it to the runtime and converts its outcome. */
+record ChangeSubmitter(NodeRuntime runtime, Transport transport) {
+
+    CompletableFuture<MembershipOutcome> submit(MembershipChange change, Duration timeout) {
+        long timeoutMillis =
+                NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
+        ChangeRequest request;
+        try {
+            request = change.toRequest(transport);
+        } catch (IllegalArgumentException invalid) {
+            return CompletableFuture.completedFuture(
+                    new MembershipOutcome.Refused(Reason.INVALID, String.valueOf(invalid.getMessage())));
+        }
+        return runtime.changes()
+                .request(request, timeoutMillis)
+                .thenApply(outcome -> convert(change, outcome.orElse(null)));
+    }
+
+    private static MembershipOutcome convert(MembershipChange change, @Nullable ChangeOutcome outcome) {
+        if (outcome instanceof ChangeOutcome.Done done) {
+            return new MembershipOutcome.Done(done.membership().version(), done.slot());
+        }
+        if (outcome instanceof ChangeOutcome.Refused refused) {
+            return new MembershipOutcome.Refused(Reason.valueOf(refused.reason().name()), refused.detail());
+        }
+        if (outcome instanceof ChangeOutcome.Open open) {
+            return new MembershipOutcome.Unknown(
+                    change, Reason.valueOf(open.reason().name()), open.detail());
+        }
+        // This is no refusal, because an earlier attempt may still take effect.
+        return new MembershipOutcome.Unknown(
+                change, Reason.CLOSED, "this node has stopped; submit the same change through another member");
+    }
+}

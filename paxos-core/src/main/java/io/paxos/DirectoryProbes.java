@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.journal.SegmentedJournal;
+import io.paxos.storage.FileStorage;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/** Reads facts about a data directory. A failure gives an empty result and never stops the node. */
+final class DirectoryProbes {
+
+    private DirectoryProbes() {}
+
+    /** Returns a function that measures the usable space with one system call. */
+    static Supplier<OptionalLong> freeBytes(Path directory) {
+        try {
+            FileStore store = Files.getFileStore(directory);
+            return () -> freeBytes(store);
+        } catch (IOException unavailable) {
+            return OptionalLong::empty;
+        }
+    }
+
+    private static OptionalLong freeBytes(FileStore store) {
+        try {
+            return OptionalLong.of(store.getUsableSpace());
+        } catch (IOException unavailable) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** Returns the modification time of the newest snapshot file, in milliseconds since the epoch. */
+    static OptionalLong newestSnapshotMillis(Path directory) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot-*.snap")) {
+            OptionalLong newest = OptionalLong.empty();
+            for (Path file : files) {
+                newest = OptionalLong.of(Math.max(
+                        newest.orElse(0), Files.getLastModifiedTime(file).toMillis()));
+            }
+            return newest;
+        } catch (IOException | DirectoryIteratorException unavailable) {
+            return OptionalLong.empty();
+        }
+    }
+
+    static boolean isFormatted(Path directory) {
+        try {
+            return Files.isDirectory(directory) && SegmentedJournal.isFormatted(new FileStorage(directory));
+        } catch (IOException unavailable) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+/** The outcome of {@link PaxosNode#changeMembership}. A change takes effect at most once. */
+public sealed interface MembershipOutcome {
+
+    /**
+     * The change is in force and complete. Removed members may be stopped, and their directories deleted.
+     *
+     * @param version the version of the membership that the change created
+     * @param slot the slot in which the change was chosen
+     */
+    record Done(long version, long slot) implements MembershipOutcome {}
+
+    /**
+     * The change will never take effect. Nodes that it has added as learners remain learners.
+     *
+     * @param reason the kind of refusal
+     * @param detail a human-readable explanation
+     */
+    record Refused(Reason reason, String detail) implements MembershipOutcome {}
+
+    /**
+     * The timeout expired or the node stopped. The change may still take effect, or may already have.
+     *
+     * @param change submit it again through any member, to continue it and to learn its outcome
+     * @param reason the last known obstacle
+     * @param detail a human-readable description of the obstacle or the progress
+     */
+    record Unknown(MembershipChange change, Reason reason, String detail) implements MembershipOutcome {}
+
+    /** Why a change is refused or still open. */
+    enum Reason {
+        /** Another change has replaced the base version. */
+        STALE_VERSION,
+        /** This change or an earlier one is not complete. */
+        CHANGE_IN_PROGRESS,
+        /** A new voter does not answer. */
+        UNREACHABLE,
+        /** A new voter, or the node that was asked, lacks part of the log. */
+        NOT_CAUGHT_UP,
+        /** The reachable voters of the new membership form no quorum. */
+        NO_QUORUM,
+        /** A new voter runs on a directory that an earlier change removed. */
+        ALREADY_REMOVED,
+        /** The change does not fit its base version, or an address is malformed. */
+        INVALID,
+        /** A member runs a release without membership changes. */
+        UPGRADE_REQUIRED,
+        /** No leader has answered. */
+        NO_LEADER,
+        /** The node that was asked has stopped. */
+        CLOSED
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The newest membership that a node knows as chosen.
+ *
+ * @param version 1 after the founding, and one more with each change; 0 while the node knows no membership
+ * @param effectiveFrom the first slot that this membership decides
+ * @param complete false while the cluster still needs the voters of the previous membership
+ * @param quorums the quorum system
+ * @param members the members, ordered by id
+ */
+public record MembershipStatus(
+        long version, long effectiveFrom, boolean complete, QuorumSystem quorums, List<MemberStatus> members) {
+
+    public MembershipStatus {
+        members = List.copyOf(members);
+    }
+
+    /** Returns the ids of the voters. */
+    public List<NodeId> voters() {
+        return nodesIn(MemberStatus.Role.VOTER);
+    }
+
+    /** Returns the ids of the learners. */
+    public List<NodeId> learners() {
+        return nodesIn(MemberStatus.Role.LEARNER);
+    }
+
+    /** Returns the member with this id, if there is one. */
+    public Optional<MemberStatus> member(NodeId node) {
+        return members.stream().filter(member -> member.node().equals(node)).findFirst();
+    }
+
+    private List<NodeId> nodesIn(MemberStatus.Role role) {
+        return members.stream()
+                .filter(member -> member.role() == role)
+                .map(MemberStatus::node)
+                .toList();
+    }
+
+    @Override
+    public String toString() {
+        return "version " + version + (complete ? "" : " (not complete)") + ": voters " + voters() + ", learners "
+                + learners() + ", quorums " + quorums;
+    }
+}

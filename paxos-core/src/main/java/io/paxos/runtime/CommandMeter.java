@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.runtime.TimingObservers.Measurement;
+import io.paxos.session.client.CommandOutcome;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Counts the outcomes of commands, and times the successful ones. Local commands that arrive between two iterations of
+ * the core form a group. They share the timestamp of the first, so a command needs no clock reading of its own.
+ */
+public final class CommandMeter {
+
+    /** The timestamp of a command that arrived while no observer was registered. */
+    static final long UNTIMED = -1;
+
+    private final NodeClock clock;
+    private final TimingObservers observers;
+
+    /** Only the holder of the core lock writes it, so it needs no atomic increment. */
+    private final AtomicLong localDone = new AtomicLong();
+
+    private final LongAdder remoteDone = new LongAdder();
+    private final AtomicLong remoteWaiting = new AtomicLong();
+    private final LongAdder refused = new LongAdder();
+    private final LongAdder unknown = new LongAdder();
+    private volatile long arrivingGroupNanos = UNTIMED;
+
+    // Guarded by the core lock.
+    private long answeredGroupNanos = UNTIMED;
+    private int answeredCommands;
+
+    CommandMeter(NodeClock clock, TimingObservers observers) {
+        this.clock = clock;
+        this.observers = observers;
+    }
+
+    /** Returns the current time, or {@link #UNTIMED} if no observer needs it. */
+    long timestamp() {
+        return observers.isActive() ? clock.nowNanos() : UNTIMED;
+    }
+
+    /** Returns the timestamp for a local command. Call it before the command enters the inbox. */
+    long groupTimestamp() {
+        long nanos = arrivingGroupNanos;
+        if (nanos == UNTIMED && observers.isActive()) {
+            nanos = clock.nowNanos();
+            arrivingGroupNanos = nanos;
+        }
+        return nanos;
+    }
+
+    /** Starts a new group. The core calls this method after it has emptied its inbox. */
+    void beginGroup() {
+        if (arrivingGroupNanos != UNTIMED) {
+            arrivingGroupNanos = UNTIMED;
+        }
+    }
+
+    /** Counts the outcome of an accepted local command. A success requires the core lock. */
+    void onLocalOutcome(CommandOutcome outcome, long submittedNanos) {
+        if (outcome instanceof CommandOutcome.Applied || outcome instanceof CommandOutcome.ResultGone) {
+            localDone.setRelease(localDone.getPlain() + 1);
+            if (submittedNanos != answeredGroupNanos) {
+                flushAnswers();
+                answeredGroupNanos = submittedNanos;
+            }
+            answeredCommands++;
+        } else if (outcome instanceof CommandOutcome.Refused) {
+            refused.increment();
+        } else {
+            unknown.increment();
+        }
+    }
+
+    /** Reports the local successes since the last call. Requires the core lock. */
+    void flushAnswers() {
+        reportAnswers(answeredGroupNanos, answeredCommands);
+        answeredCommands = 0;
+    }
+
+    private void reportAnswers(long submittedNanos, int commands) {
+        if (commands > 0 && submittedNanos != UNTIMED) {
+            observers.report(Measurement.ANSWERED, clock.nowNanos() - submittedNanos, commands);
+        }
+    }
+
+    /** Counts a command that the node refused at once. */
+    public void onRefused() {
+        refused.increment();
+    }
+
+    void onRemoteSubmitted(int commands) {
+        remoteWaiting.addAndGet(commands);
+    }
+
+    void onRemoteDone(long submittedNanos, int commands) {
+        remoteDone.add(commands);
+        remoteWaiting.addAndGet(-commands);
+        reportAnswers(submittedNanos, commands);
+    }
+
+    void onRemoteFailed(boolean certainly, int commands) {
+        (certainly ? refused : unknown).add(commands);
+        remoteWaiting.addAndGet(-commands);
+    }
+
+    long remoteWaiting() {
+        return remoteWaiting.get();
+    }
+
+    public long done() {
+        return localDone.get() + remoteDone.sum();
+    }
+
+    public long refused() {
+        return refused.sum();
+    }
+
+    public long unknown() {
+        return unknown.sum();
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.driver.DriverStatus;
+import io.paxos.driver.MembersView;
+import io.paxos.model.DurableState;
+import io.paxos.model.FoundingId;
+import io.paxos.model.FoundingPlan;
+import io.paxos.model.MembershipHistory;
+import io.paxos.protocol.ReplicaStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports membership changes and this node's own standing to the log and the listener. Requires the core lock. */
+final class MembershipReporter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipReporter.class);
+    private static final long REPEAT_MILLIS = 10_000;
+
+    private final String node;
+    private final CallbackExecutor callbacks;
+    private final boolean joining;
+    private long version;
+    private boolean complete;
+    private boolean removed;
+    private long nextReminderMillis;
+
+    MembershipReporter(DurableState recovered, boolean joining, CallbackExecutor callbacks) {
+        this.node = recovered.self().node().toString();
+        this.callbacks = callbacks;
+        this.joining = joining;
+        MembershipHistory stored = recovered.history();
+        this.version = stored == null ? 1 : stored.current().version();
+        this.complete = stored == null || stored.isComplete();
+        this.nextReminderMillis = stored == null ? 0 : REPEAT_MILLIS;
+    }
+
+    void onStatus(DriverStatus status, long nowMillis) {
+        MembersView members = status.cluster().members();
+        if (members != null) {
+            checkChange(members.history(), status, nowMillis);
+        } else if (joining && takeReminder(nowMillis)) {
+            LOG.info("{}: waits to be added. Run `member add {}` on a member", node, node);
+        }
+        boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED;
+        if (nowRemoved && !removed) {
+            LOG.warn("{}: this node was removed from the cluster. Stop it and delete its directory", node);
+            callbacks.notifyListener("removed", callbacks.listener()::removed);
+        }
+        removed = nowRemoved;
+    }
+
+    void onFollowsWithoutVote(FoundingId founding) {
+        if (joining) {
+            LOG.info("{}: joins founding {} and catches up without a vote", node, founding);
+        } else {
+            LOG.warn(
+                    "{}: follows founding {} without a vote: this directory replaces a lost one."
+                            + " Run `member replace {}` to give it the vote",
+                    node,
+                    founding,
+                    node);
+        }
+    }
+
+    private void checkChange(MembershipHistory history, DriverStatus status, long nowMillis) {
+        if (history.current().version() != version || history.isComplete() != complete) {
+            version = history.current().version();
+            complete = history.isComplete();
+            nextReminderMillis = nowMillis + REPEAT_MILLIS;
+            LOG.info(
+                    "{}: membership version {} is {}, from slot {}: {}",
+                    node,
+                    version,
+                    complete ? "complete" : "chosen",
+                    history.effectiveFrom(),
+                    FoundingPlan.of(history.current()).describe());
+            callbacks.notifyListener(
+                    "membershipChanged", () -> callbacks.listener().membershipChanged(status));
+        } else if (!complete && takeReminder(nowMillis)) {
+            LOG.warn(
+                    "{}: the change to membership version {} is not complete. Start or reconnect all of {}",
+                    node,
+                    version,
+                    history.voterNodes());
+        }
+    }
+
+    private boolean takeReminder(long nowMillis) {
+        boolean due = nowMillis >= nextReminderMillis;
+        if (due) {
+            nextReminderMillis = nowMillis + REPEAT_MILLIS;
+        }
+        return due;
+    }
+}

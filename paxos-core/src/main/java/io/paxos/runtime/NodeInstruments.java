@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.runtime.TimingObservers.Measurement;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Holds the clock, counters and timers that the threads of one node share. Thread-safe. */
+public final class NodeInstruments {
+
+    private final NodeClock clock;
+    private final TimingObservers observers;
+    private final FlightEvents events;
+    private final StallDetector stalls;
+    private final CommandMeter commands;
+    private final ProtocolMeter protocol;
+    private final AtomicLong appliedCommands = new AtomicLong();
+    private volatile long snapshotMillis;
+
+    /** @param tickMillis the interval at which the core publishes its status */
+    NodeInstruments(String node, NodeClock clock, long tickMillis) {
+        this.clock = clock;
+        this.observers = new TimingObservers(node);
+        this.events = new FlightEvents(node);
+        this.stalls = new StallDetector(node, clock, events, tickMillis);
+        this.commands = new CommandMeter(clock, observers);
+        this.protocol = new ProtocolMeter(observers, events);
+    }
+
+    NodeClock clock() {
+        return clock;
+    }
+
+    FlightEvents events() {
+        return events;
+    }
+
+    StallDetector stalls() {
+        return stalls;
+    }
+
+    public TimingObservers observers() {
+        return observers;
+    }
+
+    public CommandMeter commands() {
+        return commands;
+    }
+
+    public ProtocolMeter protocol() {
+        return protocol;
+    }
+
+    public StallReport stallReport() {
+        return stalls.report();
+    }
+
+    public long uptimeNanos() {
+        return clock.nowNanos();
+    }
+
+    /** Requires the apply lock. */
+    void onApplied(long startNanos, long commandsSinceStart) {
+        long count = commandsSinceStart - appliedCommands.getPlain();
+        appliedCommands.setRelease(commandsSinceStart);
+        if (observers.isActive()) {
+            observers.report(Measurement.APPLIED, clock.nowNanos() - startNanos, count);
+        }
+    }
+
+    public long appliedCommands() {
+        return appliedCommands.get();
+    }
+
+    /** Records that the node has written or received a snapshot. */
+    void onSnapshotStored() {
+        snapshotMillis = clock.nowMillis();
+    }
+
+    /** Records when an earlier process stored the newest snapshot. Call it before the node starts. */
+    public void onSnapshotFound(long storedEpochMillis) {
+        snapshotMillis = clock.nowMillis() - Math.max(0, System.currentTimeMillis() - storedEpochMillis);
+    }
+
+    /** Returns the age of the newest snapshot. The value has no meaning if there is none. */
+    public long snapshotAgeMillis() {
+        long storedMillis = snapshotMillis;
+        return clock.nowMillis() - storedMillis;
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.driver.ChangeOutcome;
+import io.paxos.driver.ChangeRequest;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tracks the callers that wait for a membership change. The shutdown completes the remaining ones, even if the core is
+ * stuck. Thread-safe.
+ */
+public final class OpenChanges {
+
+    private final Set<CompletableFuture<Optional<ChangeOutcome>>> open = ConcurrentHashMap.newKeySet();
+    private final CoreInbox inbox;
+    private final CallbackExecutor callbacks;
+    private final StopSignal stop;
+
+    OpenChanges(CoreInbox inbox, CallbackExecutor callbacks, StopSignal stop) {
+        this.inbox = inbox;
+        this.callbacks = callbacks;
+        this.stop = stop;
+    }
+
+    /** Requests a change. The future completes once the status shows the outcome. It is empty if the node stops. */
+    public CompletableFuture<Optional<ChangeOutcome>> request(ChangeRequest request, long timeoutMillis) {
+        CompletableFuture<Optional<ChangeOutcome>> future = new CompletableFuture<>();
+        open.add(future);
+        if (stop.isRequested()) {
+            complete(future, Optional.empty());
+            return future;
+        }
+        inbox.put(driver -> driver.changeMembership(request, timeoutMillis, outcome -> {
+            if (!stop.isRequested()) {
+                callbacks.runAfterStatus(() -> complete(future, Optional.of(outcome)));
+            }
+        }));
+        return future;
+    }
+
+    /** Completes all open requests, because the node stops. */
+    void end() {
+        open.forEach(future -> callbacks.run(() -> complete(future, Optional.empty())));
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
+    private void complete(CompletableFuture<Optional<ChangeOutcome>> future, Optional<ChangeOutcome> outcome) {
+        open.remove(future);
+        future.complete(outcome);
+    }
+}

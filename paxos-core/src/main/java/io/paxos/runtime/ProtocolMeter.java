@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.message.Message;
+import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.Proposal;
+import io.paxos.protocol.Notice;
+import io.paxos.runtime.TimingObservers.Measurement;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Counts elections, proposals and rejections, and times the slots that this node proposes. The handlers require the
+ * core lock. Any thread may read the totals.
+ */
+public final class ProtocolMeter {
+
+    /** The number of slots in flight that can be timed. With more in flight, the timer samples them. */
+    private static final int TIMED_SLOTS_MAX = 1_024;
+
+    private final TimingObservers observers;
+    private final FlightEvents events;
+    private final AtomicLong elections = new AtomicLong();
+    private final AtomicLong proposals = new AtomicLong();
+    private final AtomicLong rejections = new AtomicLong();
+    private final long[] timedSlots = new long[TIMED_SLOTS_MAX];
+    private final long[] proposedNanos = new long[TIMED_SLOTS_MAX];
+    private long lastChosenSlot;
+    private long iterationNanos;
+    private Ballot lastLeader = Ballot.NONE;
+    private boolean leaderKnown;
+    private long leaderLostNanos;
+    private boolean leads;
+
+    ProtocolMeter(TimingObservers observers, FlightEvents events) {
+        this.observers = observers;
+        this.events = events;
+    }
+
+    void onIteration(long nowNanos) {
+        iterationNanos = nowNanos;
+    }
+
+    /** Counts a message that this node sends or receives. */
+    void onMessage(Message message) {
+        if (message instanceof Message.Accept || message instanceof Message.Prepare) {
+            increment(proposals);
+        } else if (message instanceof Message.Rejected) {
+            increment(rejections);
+        }
+    }
+
+    private static void increment(AtomicLong counter) {
+        counter.setRelease(counter.getPlain() + 1);
+    }
+
+    void onLeaderChanged(Notice.LeaderChanged changed) {
+        Ballot leader = changed.leader();
+        if (leaderKnown) {
+            leaderLostNanos = iterationNanos;
+        }
+        leaderKnown = !leader.isNone();
+        leads = changed.leadsHere();
+        if (leaderKnown && !leader.equals(lastLeader)) {
+            lastLeader = leader;
+            increment(elections);
+            events.election(leader, iterationNanos - leaderLostNanos);
+            Arrays.fill(timedSlots, 0);
+        }
+    }
+
+    /** Starts the timers of new slots. A leader writes its own vote in the iteration in which it proposes. */
+    void onWrite(List<DurableRecord> records) {
+        if (!leads || !observers.isActive()) {
+            return;
+        }
+        for (int i = 0; i < records.size(); i++) {
+            if (records.get(i) instanceof DurableRecord.Accepted vote) {
+                int index = indexOf(vote.proposal());
+                if (timedSlots[index] <= lastChosenSlot) {
+                    timedSlots[index] = vote.proposal().slot();
+                    proposedNanos[index] = iterationNanos;
+                }
+            }
+        }
+    }
+
+    void onChosen(List<Proposal> chosen) {
+        for (int i = 0; i < chosen.size(); i++) {
+            Proposal proposal = chosen.get(i);
+            lastChosenSlot = proposal.slot();
+            int index = indexOf(proposal);
+            if (timedSlots[index] == proposal.slot()) {
+                observers.report(Measurement.CHOSEN, iterationNanos - proposedNanos[index], commandsIn(proposal));
+            }
+        }
+    }
+
+    private static int indexOf(Proposal proposal) {
+        return (int) (proposal.slot() % TIMED_SLOTS_MAX);
+    }
+
+    /** Reads the number of commands, which is the last field of a batch's header. */
+    private static int commandsIn(Proposal proposal) {
+        return proposal.value().buffer().getInt(Batch.HEADER_BYTES - Integer.BYTES);
+    }
+
+    public long elections() {
+        return elections.get();
+    }
+
+    public long proposals() {
+        return proposals.get();
+    }
+
+    public long rejections() {
+        return rejections.get();
+    }
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.model.Proposal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that the state machine or the core hangs. A thread that hangs cannot report that itself. So each publishes a
+ * timestamp, and the reader compares it with the clock. Thread-safe.
+ */
+final class StallDetector {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StallDetector.class);
+    private static final long APPLY_MILLIS_MAX = 10_000;
+    private static final long CORE_MILLIS_MAX = 2_000;
+
+    /** Minimum age of a stall that appears in a flight recording. */
+    private static final long RECORDED_MILLIS_MIN = 1_000;
+
+    private static final long IDLE = -1;
+
+    private final String node;
+    private final NodeClock clock;
+    private final FlightEvents events;
+    private final long coreMillisMax;
+    private volatile long statusNanos;
+
+    /** The start of the state machine's current work. Writing it publishes the three fields below. */
+    private final AtomicLong workNanos = new AtomicLong(IDLE);
+
+    private @Nullable String task;
+    private long firstSlot;
+    private long lastSlot;
+
+    /** Only the thread that calls {@link #check} uses it. */
+    private boolean logged;
+
+    /** @param tickMillis the interval at which a healthy core publishes its status */
+    StallDetector(String node, NodeClock clock, FlightEvents events, long tickMillis) {
+        this.node = node;
+        this.clock = clock;
+        this.events = events;
+        this.coreMillisMax = Math.max(CORE_MILLIS_MAX, 3 * tickMillis);
+    }
+
+    void onStatus(long nowNanos) {
+        statusNanos = nowNanos;
+    }
+
+    /** Records that the state machine starts to apply these slots, and returns the time. Requires the apply lock. */
+    long beginSlots(List<Proposal> slots) {
+        task = null;
+        firstSlot = slots.get(0).slot();
+        lastSlot = slots.get(slots.size() - 1).slot();
+        long nowNanos = clock.nowNanos();
+        workNanos.setRelease(nowNanos);
+        return nowNanos;
+    }
+
+    /** Records the start of other work that blocks {@code apply}, such as "a query". Requires the apply lock. */
+    void beginTask(String name, long appliedSlot) {
+        task = name;
+        lastSlot = appliedSlot;
+        workNanos.setRelease(clock.nowNanos());
+    }
+
+    void endWork() {
+        workNanos.setRelease(IDLE);
+    }
+
+    StallReport report() {
+        long nowNanos = clock.nowNanos();
+        long applyMillis = applyMillis(nowNanos);
+        long coreMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - statusNanos);
+        boolean coreHangs = coreMillis >= coreMillisMax;
+        List<String> reasons = new ArrayList<>();
+        // With appliesQuickly, the core thread calls the state machine, which is then the likely cause of its stall.
+        if (applyMillis >= (coreHangs ? RECORDED_MILLIS_MIN : APPLY_MILLIS_MAX)) {
+            reasons.add("the state machine has not returned for " + applyMillis / 1_000 + " s, " + activity());
+        }
+        if (coreHangs) {
+            reasons.add("this node has not worked for " + coreMillis / 1_000 + " s");
+        }
+        return new StallReport(applyMillis, reasons);
+    }
+
+    /** Logs and records a stall of the state machine. One thread calls this method periodically. */
+    void check() {
+        long millis = applyMillis(clock.nowNanos());
+        if (millis >= RECORDED_MILLIS_MIN) {
+            events.applyStall(millis, activity());
+        }
+        boolean stalled = millis >= APPLY_MILLIS_MAX;
+        if (stalled && !logged) {
+            LOG.warn(
+                    "{}: the state machine has not returned for {} s, {}. Take a thread dump to see where it waits",
+                    node,
+                    millis / 1_000,
+                    activity());
+        } else if (logged && !stalled) {
+            LOG.info("{}: the state machine has returned", node);
+        }
+        logged = stalled;
+    }
+
+    private long applyMillis(long nowNanos) {
+        long sinceNanos = workNanos.get();
+        return sinceNanos == IDLE ? 0 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos));
+    }
+
+    /** If the stall ends during this call, the text may describe the next work. */
+    private String activity() {
+        String name = task;
+        return name == null ? "at slots " + firstSlot + " to " + lastSlot : "in " + name + " after slot " + lastSlot;
+    }
+}
