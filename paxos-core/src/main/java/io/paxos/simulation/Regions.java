@@ -149,6 +149,19 @@ public final class Regions {
                 .orElse(0);
     }
 
+    /** Returns the round trip in which the best placed node reaches a quorum of this size. */
+    long quorumRoundTripMillis(int size) {
+        long best = Long.MAX_VALUE;
+        for (long[] fromRegion : roundTripMillis) {
+            long[] sorted = regionByNode.values().stream()
+                    .mapToLong(to -> fromRegion[to])
+                    .sorted()
+                    .toArray();
+            best = Math.min(best, sorted[size - 1]);
+        }
+        return best;
+    }
+
     /** Returns the index of the node's region in {@link #names}. */
     int indexOf(NodeId node) {
         return Objects.requireNonNull(regionByNode.get(node));

@@ -103,6 +103,24 @@ public record SimulationOptions(
                 traceEventsMax);
     }
 
+    /** Returns a copy with another heartbeat interval, election timeout and retransmission delay, in milliseconds. */
+    public SimulationOptions withTiming(long heartbeat, long electionMin, long electionMax, long retransmit) {
+        return new SimulationOptions(
+                nodesMin,
+                nodesMax,
+                flexibleQuorums,
+                operations,
+                safetyMillis,
+                heartbeat,
+                electionMin,
+                electionMax,
+                retransmit,
+                faults,
+                encodedFramesPercent,
+                checkStepsMax,
+                traceEventsMax);
+    }
+
     /** Returns a copy with other faults. */
     public SimulationOptions withFaults(FaultPlan plan) {
         return new SimulationOptions(

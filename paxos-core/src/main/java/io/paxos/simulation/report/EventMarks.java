@@ -47,6 +47,16 @@ final class EventMarks {
             drawHorizontalLine(event, "faults ended");
         } else if (event instanceof TraceEvent.RunEnded) {
             drawHorizontalLine(event, "run ended");
+        } else if (event instanceof TraceEvent.MembershipChanged changed) {
+            drawHorizontalLine(
+                    event,
+                    "membership " + changed.history().forSlot(Long.MAX_VALUE).version()
+                            + (changed.history().isComplete() ? " in effect" : " chosen"));
+        } else if (event instanceof TraceEvent.ChangeRequested requested) {
+            drawSymbol(event, requested.node(), "±", "change " + requested.change() + " requested", "well");
+        } else if (event instanceof TraceEvent.ChangeAnswered answered) {
+            String outcome = answered.answer().name().toLowerCase(Locale.ROOT);
+            drawSymbol(event, answered.node(), "±", "change " + answered.change() + " " + outcome, "well");
         } else {
             process(event);
         }

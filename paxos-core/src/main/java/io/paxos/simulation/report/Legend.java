@@ -78,8 +78,9 @@ final class Legend {
                 "⊘ start refused",
                 "† lost permanently",
                 "↷ clock jump",
-                "▲ disk fault");
-        keys(out, "horizontal lines", "red: the violation", "dashed: a phase of the run begins or ends");
+                "▲ disk fault",
+                "± membership change");
+        keys(out, "horizontal lines", "red: the violation", "dashed: a new phase of the run, or a new membership");
     }
 
     private static void keys(Markup out, String family, String... meanings) {

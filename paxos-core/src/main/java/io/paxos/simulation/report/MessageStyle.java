@@ -43,7 +43,12 @@ enum MessageStyle {
     CLIENT_REFUSED(Message.ClientRefused.class, "forwarding", "#d98a94"),
     APPLIED_DIGEST(Message.AppliedDigest.class, "learning", "#8e9aaf"),
     STATE_HASHES(Message.StateHashes.class, "learning", "#8e9aaf"),
-    REMEMBERED(Message.Remembered.class, "founding", "#5f6368");
+    REMEMBERED(Message.Remembered.class, "founding", "#5f6368"),
+    ADMISSION(Message.Admission.class, "membership", "#880e4f"),
+    PROGRESS_REQUEST(Message.ProgressRequest.class, "membership", "#b58aa5"),
+    DURABLE_PROGRESS(Message.DurableProgress.class, "membership", "#d9b8cc"),
+    CHANGE_REQUEST(Message.ChangeRequest.class, "membership", "#c2187b"),
+    CHANGE_ANSWER(Message.ChangeAnswer.class, "membership", "#f062b2");
 
     private static final int DETAILS_MAX = 600;
 

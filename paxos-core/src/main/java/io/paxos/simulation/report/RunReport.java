@@ -104,12 +104,16 @@ public final class RunReport {
      *     cannot find
      */
     public void writeTo(Path file) {
+        write(html(), file);
+    }
+
+    static void write(String html, Path file) {
         try {
             Path directory = WorkingDirectory.resolve(file).getParent();
             if (directory != null) {
                 Files.createDirectories(directory);
             }
-            Files.writeString(file, html(), StandardCharsets.UTF_8);
+            Files.writeString(file, html, StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException("report " + file + " cannot be written: " + e, e);
         }
@@ -279,7 +283,7 @@ public final class RunReport {
                 .newLine();
     }
 
-    private static String resource(String name) {
+    static String resource(String name) {
         try (InputStream in = RunReport.class.getResourceAsStream(name)) {
             if (in == null) {
                 throw new IllegalStateException("resource " + name + " is missing from the jar");

@@ -8,6 +8,7 @@ import io.paxos.model.DurableState;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.Proposal;
@@ -74,6 +75,9 @@ final class ForgedRun {
         run.add(new TraceEvent.StartRefused(17_000, a, "identity is damaged"));
         run.add(new TraceEvent.LostForGood(17_500, a));
         run.add(new TraceEvent.Stopped(18_000, b, "force failed", true));
+        run.add(new TraceEvent.ChangeRequested(18_200, 1, c, membership, membership, false));
+        run.add(new TraceEvent.MembershipChanged(18_400, MembershipHistory.founded(membership)));
+        run.add(new TraceEvent.ChangeAnswered(18_600, 1, c, TraceEvent.Answer.DONE, "completed"));
         run.add(new TraceEvent.FaultsEnded(19_000));
         run.add(new TraceEvent.MessageSent(19_500, 3, c, b, accept, 99));
         run.add(new TraceEvent.RunEnded(20_000, List.of(c)));

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.function.LongConsumer;
+
+/** A node of any {@link PaxosVariant}, as the clients and the faults of a comparison use it. */
+interface ComparedNode {
+
+    /** The result of a command that was refused, or whose outcome is unknown. */
+    long FAILED = -1;
+
+    /** Starts the process, unless it is running. */
+    void start();
+
+    /** Kills the process, if it is running. */
+    void crash(boolean powerLost);
+
+    /** Increments the counter. The completion receives the new value or {@link #FAILED}, exactly once. */
+    void submit(long operation, long timeoutMillis, LongConsumer completion);
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Injects the faults of a comparison. No random draw depends on a node's state, so all variants meet the same faults. */
+final class ComparisonFaults {
+
+    private static final long OUTAGE_EVERY_MILLIS = 2_000;
+    private static final long RESTART_CHECK_MILLIS = 40;
+
+    private final SimulatedCluster cluster;
+    private final List<? extends ComparedNode> nodes;
+    private final FaultScheduler faultScheduler;
+    private final List<FaultScheduler.Fault> faults;
+    private final PlannedFaults planned;
+    private final long[] downUntilMicros;
+    private final long endMicros;
+
+    /** The times of the plan's partitions count from this call. */
+    ComparisonFaults(SimulatedCluster cluster, List<? extends ComparedNode> nodes, FaultPlan plan) {
+        this.cluster = cluster;
+        this.nodes = nodes;
+        this.faultScheduler =
+                new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("compared faults"));
+        this.faults = List.of(
+                new EnvironmentFaults(cluster, faultScheduler),
+                new LinkFaults(cluster, faultScheduler),
+                new DiskFaults(cluster, faultScheduler));
+        long nowMillis = cluster.nowMicros() / 1_000;
+        List<Split> splits = plan.splits().stream()
+                .map(split -> new Split(nowMillis + split.fromMillis(), nowMillis + split.untilMillis(), split.parts()))
+                .toList();
+        this.planned = new PlannedFaults(cluster, plan.withSplits(splits));
+        this.downUntilMicros = new long[nodes.size()];
+        this.endMicros = cluster.nowMicros() + cluster.config().safetyMicros();
+    }
+
+    void begin() {
+        faults.forEach(FaultScheduler.Fault::begin);
+        planned.begin();
+        faultScheduler.repeat(RESTART_CHECK_MILLIS, this::restartDueNodes);
+        repeat(FaultClass.KILLS, () -> crash(randomIndex(), false));
+        repeat(FaultClass.POWER_LOSS, () -> crash(randomIndex(), true));
+        repeat(FaultClass.POWER_LOSS_OF_ALL, () -> IntStream.range(0, nodes.size())
+                .forEach(index -> crash(index, true)));
+        repeat(FaultClass.PAUSES, this::pause);
+    }
+
+    void end() {
+        planned.end();
+        faultScheduler.end();
+        cluster.conditions().clear();
+        faults.forEach(FaultScheduler.Fault::end);
+        nodes.forEach(ComparedNode::start);
+    }
+
+    private void repeat(FaultClass fault, VirtualTimeScheduler.Action action) {
+        if (cluster.config().has(fault)) {
+            faultScheduler.repeat(OUTAGE_EVERY_MILLIS, action);
+        }
+    }
+
+    private int randomIndex() {
+        return faultScheduler.random().nextInt(nodes.size());
+    }
+
+    private long drawOutageMicros() {
+        return Math.min(1_000 * faultScheduler.logUniform(50, 2_000), endMicros - cluster.nowMicros());
+    }
+
+    private void pause() {
+        SimulatedNode node = cluster.nodes().get(randomIndex());
+        node.pause(Math.max(drawOutageMicros(), node.pausedUntilMicros() - cluster.nowMicros()));
+    }
+
+    private void crash(int index, boolean powerLost) {
+        downUntilMicros[index] = cluster.nowMicros() + drawOutageMicros();
+        nodes.get(index).crash(powerLost);
+    }
+
+    private void restartDueNodes() {
+        for (int index = 0; index < nodes.size(); index++) {
+            if (cluster.nowMicros() >= downUntilMicros[index]) {
+                nodes.get(index).start();
+            }
+        }
+    }
+}

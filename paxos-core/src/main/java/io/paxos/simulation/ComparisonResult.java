@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.model.NodeId;
+import io.paxos.simulation.property.Judges;
+import io.paxos.simulation.report.Figures;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcome of one variant in a {@link ProtocolComparison}. Latency includes commands that ended after the measured
+ * time. The other figures cover only that time.
+ *
+ * @param variant the protocol
+ * @param overall the figures of all clients
+ * @param regions the figures of each region's clients and proposers, in the order of {@link Regions#names}
+ * @param submitted the commands that clients began in the measured time
+ * @param failed those of them that were refused, or whose outcome is unknown
+ * @param firstLeader the leader at the start of the measured time, or null
+ * @param elections the elections that nodes won in the measured time
+ * @param violation the first violation, or null
+ */
+public record ComparisonResult(
+        PaxosVariant variant,
+        Figures overall,
+        List<Figures> regions,
+        long submitted,
+        long failed,
+        @Nullable NodeId firstLeader,
+        long elections,
+        Judges.@Nullable Violation violation) {
+
+    public ComparisonResult {
+        regions = List.copyOf(regions);
+    }
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.figures.FigureWindows;
+import io.paxos.model.QuorumSystem;
+import io.paxos.synod.FastVotes;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures variants of Paxos with the same clients, network, disks and faults, and checks their safety. With one seed,
+ * every variant meets the same cuts, crashes and pauses at the same times. Each message draws its own delay and loss.
+ *
+ * <p>Clients increment a counter through their local node. Measurement begins after a warm-up, which makes n1 the
+ * leader. Invalid components cause an {@link IllegalArgumentException}. Immutable; a run uses the caller's thread.
+ *
+ * @param regions the nodes and their distances
+ * @param quorums the classic quorums of {@code FLEXIBLE} and {@code FAST}. If null, {@code FAST} uses majorities, and
+ *     {@code FLEXIBLE} chooses values with one voter less than a majority
+ * @param clients 1 to 1,000 clients, placed at n1, n2 and so on in rotation
+ * @param ratePerSecond commands per second of all clients, at random times. With 0, each client submits a command as
+ *     soon as its previous one ends
+ * @param options supplies only the timings, the faults, and the measured time as {@code safetyMillis}
+ */
+public record ProtocolComparison(
+        Regions regions, @Nullable QuorumSystem quorums, int clients, double ratePerSecond, SimulationOptions options) {
+
+    private static final int CLIENTS_MAX = 1_000;
+    private static final long COMMANDS_MAX = 1_000_000;
+    private static final long DURATION_MILLIS_DEFAULT = 10_000;
+    private static final int WINDOW_ROUND_TRIPS = 3;
+
+    public ProtocolComparison {
+        if (quorums != null) {
+            quorums.requireFits(regions.nodes());
+        }
+        if (clients < 1 || clients > CLIENTS_MAX) {
+            throw new IllegalArgumentException(
+                    "clients: " + clients + " is outside the allowed range 1.." + CLIENTS_MAX);
+        }
+        if (!(ratePerSecond >= 0)) {
+            throw new IllegalArgumentException("rate: " + ratePerSecond + " must be at least 0");
+        }
+        if (options.safetyMillis() == 0) {
+            throw new IllegalArgumentException("duration: a comparison needs at least 1ms");
+        }
+        // A client that never pauses completes about one command per millisecond at best.
+        double commandsPerMilli = ratePerSecond > 0 ? ratePerSecond / 1_000 : clients;
+        if (Math.round(commandsPerMilli * options.safetyMillis()) > COMMANDS_MAX) {
+            throw new IllegalArgumentException("duration: the clients could submit more than " + COMMANDS_MAX
+                    + " commands in " + options.safetyMillis() + "ms; shorten it, or limit the rate");
+        }
+        for (FaultClass fault : options.faults().possible()) {
+            if (!faultClasses().contains(fault)) {
+                throw new IllegalArgumentException("faults: a comparison cannot inject " + fault
+                        + " into every protocol; choose from " + faultClasses());
+            }
+        }
+    }
+
+    /** Returns the classes of faults that apply to every variant. */
+    public static Set<FaultClass> faultClasses() {
+        Set<FaultClass> classes = EnumSet.range(FaultClass.LOSS, FaultClass.PAUSES);
+        classes.add(FaultClass.SLOW_DISK);
+        return classes;
+    }
+
+    /**
+     * Returns options for ten seconds without faults. The heartbeat interval is at least the longest round trip, and the
+     * other timings keep their default ratio to it.
+     */
+    public static SimulationOptions optionsFor(Regions regions) {
+        SimulationOptions base = SimulationOptions.DEFAULT;
+        long heartbeat = Math.max(base.heartbeatMillis(), regions.roundTripMillisMax());
+        return base.withNodes(regions.nodes(), regions.nodes())
+                .withFaults(FaultPlan.none())
+                .withLoad(base.operations(), DURATION_MILLIS_DEFAULT)
+                .withTiming(heartbeat, 6 * heartbeat, 9 * heartbeat, 2 * heartbeat);
+    }
+
+    /** Returns the length of the windows of availability. They grow with distance, so that latency alone is no outage. */
+    public long windowMillis() {
+        return Math.max(FigureWindows.WINDOW_MILLIS, WINDOW_ROUND_TRIPS * regions.roundTripMillisMax());
+    }
+
+    /**
+     * Runs one variant to its end, or to its first violation.
+     *
+     * @throws IllegalArgumentException as {@link #validate} does
+     */
+    public ComparisonResult run(PaxosVariant variant, long seed) {
+        validate(variant);
+        return new ComparisonRun(this, variant, seed, List.of()).execute();
+    }
+
+    /**
+     * Checks that the timings let the variant elect and keep a leader.
+     *
+     * @throws IllegalArgumentException if the election timeout is too short for the round trips
+     */
+    public void validate(PaxosVariant variant) {
+        QuorumSystem.FlexibleSizes sizes = sizesOf(variant);
+        long roundTrip = regions.quorumRoundTripMillis(Math.max(sizes.phase1(), sizes.phase2()));
+        if (variant.hasLeader() && options.electionTimeoutMaxMillis() <= roundTrip + options.heartbeatMillis()) {
+            throw new IllegalArgumentException("election-timeout: the maximum of " + options.electionTimeoutMaxMillis()
+                    + "ms must exceed the round trip to a quorum of " + roundTrip + "ms plus one heartbeat of "
+                    + options.heartbeatMillis() + "ms");
+        }
+    }
+
+    /** Returns the sizes of the variant's quorums: phase 1, phase 2, and the fast quorum if it has one. */
+    public String describeQuorums(PaxosVariant variant) {
+        QuorumSystem.FlexibleSizes sizes = sizesOf(variant);
+        return sizes.phase1() + "," + sizes.phase2()
+                + (variant == PaxosVariant.FAST ? "," + FastVotes.quorumSize(sizes, regions.nodes()) : "");
+    }
+
+    QuorumSystem quorumsOf(PaxosVariant variant) {
+        int phase2 = Math.max(1, regions.nodes() / 2);
+        return switch (variant) {
+            case BASIC, MULTI -> new QuorumSystem.Majority();
+            case FLEXIBLE ->
+                quorums != null ? quorums : new QuorumSystem.FlexibleSizes(regions.nodes() + 1 - phase2, phase2);
+            case FAST -> quorums != null ? quorums : new QuorumSystem.Majority();
+        };
+    }
+
+    private QuorumSystem.FlexibleSizes sizesOf(PaxosVariant variant) {
+        int majority = regions.nodes() / 2 + 1;
+        return quorumsOf(variant) instanceof QuorumSystem.FlexibleSizes sizes
+                ? sizes
+                : new QuorumSystem.FlexibleSizes(majority, majority);
+    }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.comparison;
+
+import io.paxos.model.Value;
+import io.paxos.synod.SynodMessage;
+import io.paxos.synod.SynodMessage.Accept;
+import java.util.List;
+
+/** The messages between {@link SynodLog}s. */
+public sealed interface SlotMessage {
+
+    /** The assumed size of the frame header, the slot and the ballots. */
+    int OVERHEAD_BYTES = 100;
+
+    /** Returns the approximate size on the wire. */
+    int bytes();
+
+    /** A message of one slot's instance of Paxos. */
+    record InSlot(int slot, SynodMessage message) implements SlotMessage {
+        @Override
+        public int bytes() {
+            return OVERHEAD_BYTES
+                    + (message instanceof Accept accept ? accept.value().length() : 0);
+        }
+    }
+
+    /** Asks for the chosen values from a slot on. */
+    record FetchSlots(int firstSlot) implements SlotMessage {
+        @Override
+        public int bytes() {
+            return OVERHEAD_BYTES;
+        }
+    }
+
+    /** The chosen values of consecutive slots. */
+    record ChosenSlots(int firstSlot, List<Value> values) implements SlotMessage {
+        @Override
+        public int bytes() {
+            return OVERHEAD_BYTES + values.stream().mapToInt(Value::length).sum();
+        }
+    }
+}

@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.comparison;
+
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.Value;
+import io.paxos.protocol.ProtocolLimits;
+import io.paxos.synod.Effects;
+import io.paxos.synod.Effects.Envelope;
+import io.paxos.synod.FastMember;
+import io.paxos.synod.Step;
+import io.paxos.synod.SynodMessage;
+import io.paxos.synod.SynodMessage.Accept;
+import io.paxos.synod.SynodMessage.Accepted;
+import io.paxos.synod.SynodMessage.Prepare;
+import io.paxos.synod.SynodMessage.Rejected;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/**
+ * A log without a leader. Each slot is one instance of Basic or Fast Paxos, and slots count from 0.
+ *
+ * <p>A node proposes its waiting commands as one batch, in the slot after the highest that it has seen. If another value
+ * wins the slot, the commands wait for the next one. An outbid proposer lets its rival finish. After a random timeout
+ * without activity, any node completes a slot with a classic ballot.
+ */
+public final class SynodLog {
+
+    private static final int OWN_SLOTS_MAX = ProtocolLimits.DEFAULT.inFlightSlotsMax();
+    private static final int PAGE_SLOTS_MAX = 1_024;
+    private static final int DOUBLINGS_MAX = 2;
+    private static final Value NO_COMMANDS = batchOf(List.of());
+
+    private final MemberId self;
+    private final Membership group;
+    private final boolean fast;
+    private final long timeoutMicros;
+    private final SynodPorts ports;
+    private final SplittableRandom random;
+    private final TreeMap<Integer, SlotInstance> open = new TreeMap<>();
+    private final TreeMap<Integer, Value> chosen = new TreeMap<>();
+    private final TreeMap<Integer, Value> ownBatches = new TreeMap<>();
+    private final List<Long> waiting = new ArrayList<>();
+    private int applied;
+    private int nextSlot;
+    private long fetchMicros;
+
+    /** An undecided slot. Basic Paxos never uses the fast ballot, and the member then behaves like a classic one. */
+    private static final class SlotInstance {
+        FastMember member;
+        long deadlineMicros;
+        int timeouts;
+
+        SlotInstance(FastMember member) {
+            this.member = member;
+        }
+    }
+
+    /**
+     * @param fast whether proposals begin with the fast ballot
+     * @param timeoutMicros the shortest wait for the answers of one phase
+     */
+    public SynodLog(
+            MemberId self,
+            Membership group,
+            boolean fast,
+            long timeoutMicros,
+            SynodPorts ports,
+            SplittableRandom random) {
+        this.self = self;
+        this.group = group;
+        this.fast = fast;
+        this.timeoutMicros = timeoutMicros;
+        this.ports = ports;
+        this.random = random;
+    }
+
+    /** Encodes the numbers of operations as a value. */
+    public static Value batchOf(List<Long> operations) {
+        ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * operations.size());
+        operations.forEach(bytes::putLong);
+        return Value.of(bytes.array());
+    }
+
+    /** Decodes a value of {@link #batchOf}. */
+    public static List<Long> operationsOf(Value batch) {
+        List<Long> operations = new ArrayList<>();
+        ByteBuffer bytes = batch.buffer();
+        while (bytes.hasRemaining()) {
+            operations.add(bytes.getLong());
+        }
+        return operations;
+    }
+
+    /** Restores the durable prefix of the log. Call it before any other method. */
+    public void restore(List<Value> prefix) {
+        prefix.forEach(value -> chosen.put(applied++, value));
+        nextSlot = applied;
+    }
+
+    /** Proposes an operation until it is chosen. */
+    public void submit(long operation) {
+        waiting.add(operation);
+        proposeWaiting();
+    }
+
+    /** Processes a message, which may be late, duplicated or reordered. */
+    public void receive(MemberId from, SlotMessage message) {
+        if (message instanceof SlotMessage.InSlot inSlot) {
+            onSynodMessage(from, inSlot.slot(), inSlot.message());
+        } else if (message instanceof SlotMessage.FetchSlots fetch) {
+            sendChosen(from, fetch.firstSlot(), PAGE_SLOTS_MAX);
+        } else if (message instanceof SlotMessage.ChosenSlots page) {
+            for (int i = 0; i < page.values().size(); i++) {
+                learn(page.firstSlot() + i, page.values().get(i));
+            }
+            if (page.values().size() == PAGE_SLOTS_MAX) {
+                ports.send(from, new SlotMessage.FetchSlots(applied));
+            }
+        }
+        proposeWaiting();
+    }
+
+    /** Retries stalled slots. If the log has not grown recently, also asks a random member for chosen values. */
+    public void tick() {
+        for (int slot = applied;
+                slot
+                        < Math.min(
+                                nextSlot,
+                                applied + OWN_SLOTS_MAX * group.voters().size());
+                slot++) {
+            if (!chosen.containsKey(slot) && ports.nowMicros() >= instance(slot).deadlineMicros) {
+                instance(slot).timeouts++;
+                beginClassicBallot(slot);
+            }
+        }
+        if (ports.nowMicros() >= fetchMicros) {
+            fetchMicros = ports.nowMicros() + timeoutMicros / 2;
+            ports.send(group.voters().get(random.nextInt(group.voters().size())), new SlotMessage.FetchSlots(applied));
+        }
+    }
+
+    private void proposeWaiting() {
+        if (waiting.isEmpty() || ownBatches.size() >= OWN_SLOTS_MAX) {
+            return;
+        }
+        int slot = nextSlot;
+        Value batch = batchOf(waiting);
+        waiting.clear();
+        ownBatches.put(slot, batch);
+        if (fast) {
+            execute(slot, instance(slot).member.propose(batch));
+        } else {
+            beginClassicBallot(slot);
+        }
+    }
+
+    private void beginClassicBallot(int slot) {
+        execute(slot, instance(slot).member.recover(ownBatches.getOrDefault(slot, NO_COMMANDS)));
+    }
+
+    private void onSynodMessage(MemberId from, int slot, SynodMessage message) {
+        boolean isProposal = !from.equals(self) && (message instanceof Prepare || message instanceof Accept);
+        if (chosen.containsKey(slot)) {
+            if (isProposal) {
+                ports.countProposal(from, true);
+                sendChosen(from, slot, 1);
+            }
+            return;
+        }
+        Step<FastMember> step = instance(slot).member.onMessage(from, message);
+        if (isProposal) {
+            ports.countProposal(
+                    from,
+                    step.effects().sendAfterWrites().stream().anyMatch(answer -> refuses(answer.message(), message)));
+        }
+        execute(slot, step);
+        if (step.next().needsRecovery()) {
+            beginClassicBallot(slot);
+        }
+    }
+
+    /** A fast vote for another value is a refusal too. */
+    private static boolean refuses(SynodMessage answer, SynodMessage request) {
+        return answer instanceof Rejected
+                || (answer instanceof Accepted vote
+                        && request instanceof Accept accept
+                        && !vote.value().equals(accept.value()));
+    }
+
+    private void sendChosen(MemberId to, int firstSlot, int slotsMax) {
+        List<Value> values = new ArrayList<>();
+        for (int slot = firstSlot; values.size() < slotsMax && chosen.containsKey(slot); slot++) {
+            values.add(chosen.get(slot));
+        }
+        if (!values.isEmpty()) {
+            ports.send(to, new SlotMessage.ChosenSlots(firstSlot, values));
+        }
+    }
+
+    private SlotInstance instance(int slot) {
+        SlotInstance instance = open.get(slot);
+        if (instance == null) {
+            instance = new SlotInstance(FastMember.start(self, group, ports.read(slot)));
+            open.put(slot, instance);
+            nextSlot = Math.max(nextSlot, slot + 1);
+            postpone(slot, instance);
+        }
+        return instance;
+    }
+
+    /** A node without a batch in the slot waits twice as long, so that the proposer retries first. */
+    private void postpone(int slot, SlotInstance instance) {
+        long rangeMicros = (timeoutMicros / 2) << Math.min(instance.timeouts, DOUBLINGS_MAX);
+        instance.deadlineMicros = ports.nowMicros()
+                + (ownBatches.containsKey(slot) ? 1 : 2) * timeoutMicros
+                + random.nextLong(rangeMicros);
+    }
+
+    private void execute(int slot, Step<FastMember> step) {
+        SlotInstance instance = instance(slot);
+        instance.member = step.next();
+        Effects effects = step.effects();
+        if (!effects.writes().isEmpty()) {
+            postpone(slot, instance);
+        }
+        effects.writes().forEach(memory -> ports.write(slot, memory));
+        for (Envelope envelope : effects.sendNow()) {
+            ports.send(envelope.to(), new SlotMessage.InSlot(slot, envelope.message()));
+        }
+        for (Envelope envelope : effects.sendAfterWrites()) {
+            ports.sendAfterWrites(envelope.to(), new SlotMessage.InSlot(slot, envelope.message()));
+        }
+        Value value = step.next().classic().chosen();
+        if (value != null) {
+            learn(slot, value);
+        }
+    }
+
+    private void learn(int slot, Value value) {
+        if (chosen.putIfAbsent(slot, value) != null) {
+            return;
+        }
+        open.remove(slot);
+        nextSlot = Math.max(nextSlot, slot + 1);
+        Value own = ownBatches.remove(slot);
+        if (own != null && !own.equals(value)) {
+            waiting.addAll(operationsOf(own));
+        }
+        for (Value next = chosen.get(applied); next != null; next = chosen.get(applied)) {
+            ports.apply(applied++, next);
+            fetchMicros = ports.nowMicros() + timeoutMicros / 2;
+        }
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.comparison;
+
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.Value;
+import io.paxos.model.VoterSet;
+import io.paxos.synod.FastMember;
+import io.paxos.synod.FastVotes;
+import io.paxos.synod.Vote;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Checks {@link SynodLog}s from their durable votes. A slot has at most one chosen value, nodes apply only that value,
+ * and each operation is chosen at most once.
+ */
+public final class SynodSafety {
+
+    private record SlotVote(int slot, Vote vote) {}
+
+    private final Membership group;
+    private final Consumer<String> violations;
+    private final Map<SlotVote, VoterSet> votes = new HashMap<>();
+    private final Map<Integer, Value> chosen = new HashMap<>();
+    private final BitSet chosenOperations = new BitSet();
+
+    /** @param violations receives a description of each violation */
+    public SynodSafety(Membership group, Consumer<String> violations) {
+        this.group = group;
+        this.violations = violations;
+    }
+
+    /** Records a durable vote. */
+    public void onVote(MemberId voter, int slot, Vote vote) {
+        SlotVote key = new SlotVote(slot, vote);
+        VoterSet voters = group.add(votes.getOrDefault(key, VoterSet.EMPTY), voter);
+        votes.put(key, voters);
+        boolean hasQuorum = vote.ballot().equals(FastMember.fastBallot(group))
+                ? voters.size()
+                        >= FastVotes.quorumSize(group.quorums(), group.voters().size())
+                : group.isPhase2Quorum(voters);
+        if (!hasQuorum) {
+            return;
+        }
+        Value earlier = chosen.putIfAbsent(slot, vote.value());
+        if (earlier == null) {
+            for (long operation : SynodLog.operationsOf(vote.value())) {
+                if (chosenOperations.get((int) operation)) {
+                    violations.accept("operation " + operation + " is chosen again in slot " + slot);
+                }
+                chosenOperations.set((int) operation);
+            }
+        } else if (!earlier.equals(vote.value())) {
+            violations.accept("slot " + slot + " has two chosen values: " + earlier + " and " + vote.value());
+        }
+    }
+
+    /** Checks a value that a node applies. */
+    public void onApply(NodeId node, int slot, Value value) {
+        if (!value.equals(chosen.get(slot))) {
+            violations.accept(node + " applies a value that no quorum chose in slot " + slot);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.comparison;
+
+import java.util.BitSet;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Checks the clients' view of a counter whose commands each add 1 and return the sum, their ticket. Tickets reveal the
+ * order of commands, so linearizability needs no search.
+ */
+public final class TicketCheck {
+
+    private final Consumer<String> violations;
+    private final BitSet tickets = new BitSet();
+    private long submitted;
+
+    /** @param violations receives a description of each violation */
+    public TicketCheck(Consumer<String> violations) {
+        this.violations = violations;
+    }
+
+    /** Records the start of a command, and returns the receiver of its ticket. */
+    public LongConsumer begin() {
+        submitted++;
+        long lowest = Math.max(1, tickets.length());
+        return ticket -> {
+            if (ticket < lowest || ticket > submitted) {
+                violations.accept("ticket " + ticket + " is outside the possible range " + lowest + ".." + submitted);
+            } else if (tickets.get((int) ticket)) {
+                violations.accept("two commands received ticket " + ticket);
+            } else {
+                tickets.set((int) ticket);
+            }
+        };
+    }
+}
