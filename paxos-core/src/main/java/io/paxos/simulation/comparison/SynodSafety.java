@@ -12,6 +12,7 @@ import io.paxos.synod.Vote;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -61,7 +62,7 @@ public final class SynodSafety {
 
     /** Checks a value that a node applies. */
     public void onApply(NodeId node, int slot, Value value) {
-        if (!value.equals(chosen.get(slot))) {
+        if (!Objects.equals(value, chosen.get(slot))) {
             violations.accept(node + " applies a value that no quorum chose in slot " + slot);
         }
     }

@@ -50,7 +50,7 @@ final class EventMarks {
         } else if (event instanceof TraceEvent.MembershipChanged changed) {
             drawHorizontalLine(
                     event,
-                    "membership " + changed.history().forSlot(Long.MAX_VALUE).version()
+                    "membership " + changed.history().current().version()
                             + (changed.history().isComplete() ? " in effect" : " chosen"));
         } else if (event instanceof TraceEvent.ChangeRequested requested) {
             drawSymbol(event, requested.node(), "±", "change " + requested.change() + " requested", "well");

@@ -34,10 +34,15 @@ record Output(PrintWriter out, PrintWriter err, @Nullable Path file, int eventsM
         return RunReport.of(result, recording, options);
     }
 
-    /** Writes a report and returns its absolute path. The seed names the file unless the user has named one. */
+    /** Writes a report and returns its absolute path. */
     Path write(RunReport page, long seed) {
-        Path target = file == null ? Path.of("simulation-" + seed + ".html") : file;
+        Path target = target(seed);
         (part == null ? page : page.showing(part)).writeTo(target);
         return target.toAbsolutePath().normalize();
+    }
+
+    /** Returns the file of the report. The seed names it unless the user has named one. */
+    Path target(long seed) {
+        return file == null ? Path.of("simulation-" + seed + ".html") : file;
     }
 }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import io.paxos.examples.kv.ProtocolOptions;
 import io.paxos.model.NodeId;
+import io.paxos.protocol.Timing;
 import io.paxos.simulation.CounterWorkload;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.FaultPlan;
@@ -14,12 +16,15 @@ import io.paxos.simulation.Workload;
 import java.io.File;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Converts flags into simulation options, and options back into a replay command. */
@@ -28,13 +33,15 @@ final class RunOptions {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
     private static final Pattern SPLIT = Pattern.compile("([^-:]+)-([^-:]+):(.+)");
     private static final int KEYS = 4;
+    private static final int NODES_WITH_QUORUMS = 5;
     private static final long DURATION_MILLIS_MAX = 86_400_000;
     private static final long CHECK_STEPS_MAX = 1_000_000_000_000L;
 
     @Option(
             names = "--nodes",
             paramLabel = "N[-M]",
-            description = "Number of voters, 1..7, or a range from which the seed draws it (default: 1-7).")
+            description = "Number of voters, 1..7, or a range from which the seed draws it (default: 1-7; 5 with"
+                    + " --quorums).")
     private @Nullable String nodes;
 
     @Option(
@@ -92,6 +99,9 @@ final class RunOptions {
     @Option(names = "--workload", paramLabel = "NAME", description = "kv, register or counter (default: kv).")
     private String workload = "kv";
 
+    @Mixin
+    private ProtocolOptions protocol = new ProtocolOptions();
+
     /** The names of the fault classes, for the help text. */
     static final class FaultNames extends ArrayList<String> {
         private static final long serialVersionUID = 1;
@@ -112,13 +122,31 @@ final class RunOptions {
         }
     }
 
+    ProtocolOptions protocol() {
+        return protocol;
+    }
+
+    /** Returns whether a flag sets the number of operations. */
+    boolean hasLoad() {
+        return rate != null || operations != null;
+    }
+
     SimulationOptions toOptions() throws BadFlagException {
-        SimulationOptions options = SimulationOptions.DEFAULT;
+        SimulationOptions defaults = SimulationOptions.DEFAULT;
+        return toOptions(
+                protocol.hasQuorums() ? defaults.withNodes(NODES_WITH_QUORUMS, NODES_WITH_QUORUMS) : defaults,
+                EnumSet.allOf(FaultClass.class));
+    }
+
+    /** @param drawable limits the classes of {@code --faults drawn} */
+    SimulationOptions toOptions(SimulationOptions defaults, Set<FaultClass> drawable) throws BadFlagException {
         try {
-            String[] range = (nodes == null ? "1-7" : nodes).split("-", 2);
+            String[] range = (nodes == null ? defaults.nodesMin() + "-" + defaults.nodesMax() : nodes).split("-", 2);
             int min = number("--nodes", range[0], 1, SimulationOptions.NODES_MOST);
             int max = range.length == 1 ? min : number("--nodes", range[1], min, SimulationOptions.NODES_MOST);
-            options = options.withNodes(min, max).withFaults(faultPlan(max));
+            IntStream.rangeClosed(min, max).forEach(protocol::quorums);
+            SimulationOptions options =
+                    withTiming(defaults).withNodes(min, max).withFaults(faultPlan(max, defaults.faults(), drawable));
             long millis = duration == null ? options.safetyMillis() : millis("--duration", duration);
             if (millis > DURATION_MILLIS_MAX) {
                 throw new BadFlagException("--duration: " + duration + " is outside the allowed range 0ms..24h");
@@ -134,6 +162,19 @@ final class RunOptions {
         } catch (IllegalArgumentException e) {
             throw new BadFlagException(e.getMessage());
         }
+    }
+
+    private SimulationOptions withTiming(SimulationOptions defaults) {
+        Timing timing = protocol.timing(new Timing(
+                defaults.heartbeatMillis(),
+                defaults.electionTimeoutMinMillis(),
+                defaults.electionTimeoutMaxMillis(),
+                defaults.retransmitMillis()));
+        return defaults.withTiming(
+                timing.heartbeatMillis(),
+                timing.electionTimeoutMinMillis(),
+                timing.electionTimeoutMaxMillis(),
+                timing.retransmitMillis());
     }
 
     private int operationCount(int defaultCount, long millis) throws BadFlagException {
@@ -157,14 +198,17 @@ final class RunOptions {
         return operations == null ? defaultCount : operations;
     }
 
-    private FaultPlan faultPlan(int nodesMax) throws BadFlagException {
+    private FaultPlan faultPlan(int nodesMax, FaultPlan defaults, Set<FaultClass> drawable) throws BadFlagException {
         String requested = faults;
         if (requested == null) {
-            requested = drop == null && partitions.isEmpty() ? "drawn" : "none";
+            requested = drop == null && partitions.isEmpty() && defaults.equals(FaultPlan.drawn()) ? "drawn" : "none";
         }
         FaultPlan plan;
         if (requested.equals("drawn")) {
             plan = FaultPlan.drawn();
+            for (FaultClass each : plan.possible()) {
+                plan = drawable.contains(each) ? plan : plan.without(each);
+            }
         } else if (requested.equals("none")) {
             plan = FaultPlan.none();
         } else {
@@ -262,7 +306,11 @@ final class RunOptions {
 
     /** Returns a simulation of the chosen workload. */
     Simulation<?, ?, ?> simulation() throws BadFlagException {
-        return simulationOf(workload());
+        Simulation<?, ?, ?> simulation = simulationOf(workload());
+        if (protocol.hasQuorums()) {
+            simulation = simulation.withQuorums(protocol.quorums(toOptions().nodesMin()));
+        }
+        return protocol.hasTiming() ? simulation.withExactTiming() : simulation;
     }
 
     private static <S, I, O> Simulation<S, I, O> simulationOf(Workload<S, I, O> requested) {
@@ -295,13 +343,17 @@ final class RunOptions {
 
     /** Returns the command that runs a seed with these options and the chosen workload. */
     String replayLine(long seed, SimulationOptions options) {
+        return replayLine(seed, options, true);
+    }
+
+    String replayLine(long seed, SimulationOptions options, boolean withOperations) {
         StringBuilder line = new StringBuilder(launcher(System.getProperty("java.class.path", "")))
                 .append(" simulate --seed ")
                 .append(seed);
         line.append(" --nodes ").append(options.nodesMin());
         line.append(options.nodesMax() == options.nodesMin() ? "" : "-" + options.nodesMax());
         line.append(" --duration ").append(options.safetyMillis()).append("ms");
-        line.append(" --operations ").append(options.operations());
+        line.append(withOperations ? " --operations " + options.operations() : "");
         FaultPlan plan = options.faults();
         line.append(" --faults ").append(faultsFlag(plan));
         if (plan.lossPerMille() > 0) {
@@ -313,6 +365,7 @@ final class RunOptions {
         if (options.checkStepsMax() != SimulationOptions.DEFAULT.checkStepsMax()) {
             line.append(" --check-steps ").append(options.checkStepsMax());
         }
+        protocol.arguments().forEach(argument -> line.append(' ').append(argument));
         line.append(keys == null ? "" : " --keys " + keys);
         return line.append(workload.equals("kv") ? "" : " --workload " + workload)
                 .toString();

@@ -5,6 +5,7 @@ import io.paxos.simulation.report.Recording;
 import io.paxos.simulation.report.RunReport;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -21,7 +22,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Runs clusters in virtual time under faults, and checks their safety and liveness.",
-            "One seed prints its figures and its verdict. Many seeds search for a failure."
+            "One seed prints its figures and its verdict. Many seeds search for a failure.",
+            "--protocol and --regions compare variants of Paxos under equal conditions."
         },
         footer = {"", "Exit code: 0 passed; 1 violation or unwritable report; 2 invalid flags; 3 undecided."})
 public final class SimulateCommand implements Callable<Integer> {
@@ -43,6 +45,9 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Mixin
     private RunOptions run = new RunOptions();
+
+    @Mixin
+    private ComparisonFlags comparison = new ComparisonFlags();
 
     @Option(
             names = "--report",
@@ -100,6 +105,9 @@ public final class SimulateCommand implements Callable<Integer> {
     private Finding runOne(Output output) throws RunOptions.BadFlagException {
         refuse("--from", from);
         refuse("--threads", threads);
+        if (comparison.isRequested()) {
+            return compare(output, seed == null ? 1 : seed, 1);
+        }
         return new OneSeed(run, run.simulation(), run.toOptions(), output).run(seed == null ? 1 : seed);
     }
 
@@ -111,9 +119,21 @@ public final class SimulateCommand implements Callable<Integer> {
         require("--seeds", count, 1, Long.MAX_VALUE / 2);
         long first = from == null ? 1 : from;
         require("--from", first, Long.MIN_VALUE / 2, Long.MAX_VALUE / 2);
+        if (comparison.isRequested()) {
+            return compare(output, first, count);
+        }
         int workers = threads == null ? Runtime.getRuntime().availableProcessors() : threads;
         require("--threads", workers, 1, 256);
         return new ManySeeds(run, run.simulation(), run.toOptions(), output, first, count, workers).run();
+    }
+
+    private Finding compare(Output output, long first, long count) throws RunOptions.BadFlagException {
+        for (String flag : List.of("--workload", "--keys", "--check-steps", "--events", "--part", "--threads")) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(flag)) {
+                throw new RunOptions.BadFlagException(flag + ": not with --protocol or --regions");
+            }
+        }
+        return new ComparedSeeds(comparison, run, output).run(first, count);
     }
 
     private void refuse(String flag, @Nullable Object value) {

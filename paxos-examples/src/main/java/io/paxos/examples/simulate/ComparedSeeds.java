@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.simulate;
+
+import io.paxos.examples.simulate.RunOptions.BadFlagException;
+import io.paxos.simulation.ComparisonResult;
+import io.paxos.simulation.PaxosVariant;
+import io.paxos.simulation.ProtocolComparison;
+import io.paxos.simulation.report.ComparisonReport;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Compares protocols with one seed, or searches many seeds for a violation. */
+final class ComparedSeeds {
+
+    private final ComparisonFlags flags;
+    private final RunOptions run;
+    private final Output output;
+    private final ProtocolComparison comparison;
+    private final List<PaxosVariant> variants;
+    private volatile long passed;
+
+    ComparedSeeds(ComparisonFlags flags, RunOptions run, Output output) throws BadFlagException {
+        this.flags = flags;
+        this.run = run;
+        this.output = output;
+        this.comparison = flags.toComparison(run);
+        this.variants = flags.variants(run);
+    }
+
+    /** Prints the figures of a single seed. Of several seeds, it prints only the first that fails. */
+    Finding run(long first, long count) throws BadFlagException {
+        InterruptSummary summary = new InterruptSummary(output.out(), () -> passed + " of " + count + " seeds passed");
+        try {
+            for (long done = 0; done < count; done++) {
+                long seed = first + done;
+                List<ComparisonResult> results = variants.stream()
+                        .map(variant -> comparison.run(variant, seed))
+                        .toList();
+                ComparisonReport report =
+                        new ComparisonReport(comparison, results, flags.replayLine(run, comparison, seed));
+                if (count == 1 || !report.isGood()) {
+                    print(report, seed);
+                    return report.isGood() ? Finding.GOOD : Finding.VIOLATION;
+                }
+                passed = done + 1;
+            }
+            output.out().println("verdict: every property held in " + count + " seeds of " + variants);
+            return Finding.GOOD;
+        } finally {
+            summary.cancel();
+            output.out().flush();
+        }
+    }
+
+    private void print(ComparisonReport report, long seed) {
+        report.lines().forEach(output.out()::println);
+        if (output.file() != null || !report.isGood()) {
+            Path target = output.target(seed);
+            report.writeTo(target);
+            output.out().println("report:  " + target.toAbsolutePath().normalize());
+        }
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.simulate;
+
+import io.paxos.examples.simulate.RunOptions.BadFlagException;
+import io.paxos.simulation.PaxosVariant;
+import io.paxos.simulation.ProtocolComparison;
+import io.paxos.simulation.Regions;
+import io.paxos.simulation.SimulationOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Converts flags into a {@link ProtocolComparison}, and back into a replay command. */
+final class ComparisonFlags {
+
+    private static final int NODES_DEFAULT = 5;
+
+    @Option(
+            names = "--protocol",
+            paramLabel = "LIST",
+            description =
+                    "Compare basic, multi, flexible or fast Paxos: one, a list, or 'all'. The defaults become 5 nodes,"
+                            + " 10s and no faults. --quorums applies to flexible and fast.")
+    private @Nullable String protocols;
+
+    @Option(
+            names = "--regions",
+            paramLabel = "TEXT",
+            description =
+                    "Regions and their round trips, such as \"eu:n1,n2 us:n3 eu-us=80ms\". n1 leads first, and the"
+                            + " default timings suit the round trips. --protocol defaults to multi, or to flexible with"
+                            + " --quorums.")
+    private @Nullable String regions;
+
+    @Option(
+            names = "--clients",
+            paramLabel = "N",
+            description =
+                    "Clients of a comparison, 1..1000, placed at n1, n2 and so on (default: one per node). Without"
+                            + " --rate or --operations, each keeps one command in flight.")
+    private @Nullable Integer clients;
+
+    /** Returns whether the flags ask for a comparison. */
+    boolean isRequested() throws BadFlagException {
+        boolean requested = protocols != null || regions != null;
+        if (!requested && clients != null) {
+            throw new BadFlagException("--clients: only with --protocol or --regions");
+        }
+        return requested;
+    }
+
+    List<PaxosVariant> variants(RunOptions run) throws BadFlagException {
+        boolean hasQuorums = run.protocol().hasQuorums();
+        if (protocols == null) {
+            return List.of(hasQuorums ? PaxosVariant.FLEXIBLE : PaxosVariant.MULTI);
+        }
+        List<PaxosVariant> variants = new ArrayList<>();
+        for (String word : protocols.split(",", -1)) {
+            String name = word.strip().toLowerCase(Locale.ROOT);
+            List<PaxosVariant> named = Stream.of(PaxosVariant.values())
+                    .filter(variant -> name.equals("all") || name.equals(variant.toString()))
+                    .toList();
+            if (named.isEmpty()) {
+                throw new BadFlagException("--protocol: '" + word + "' is none of basic, multi, flexible, fast, all");
+            }
+            variants.addAll(named);
+        }
+        if (hasQuorums && !variants.contains(PaxosVariant.FLEXIBLE) && !variants.contains(PaxosVariant.FAST)) {
+            throw new BadFlagException("--quorums: basic and multi use majorities; add flexible or fast to --protocol");
+        }
+        return variants.stream().distinct().toList();
+    }
+
+    ProtocolComparison toComparison(RunOptions run) throws BadFlagException {
+        try {
+            Regions placed = regions == null ? Regions.local(NODES_DEFAULT) : Regions.parse(regions);
+            SimulationOptions options =
+                    run.toOptions(ProtocolComparison.optionsFor(placed), ProtocolComparison.faultClasses());
+            int nodes = options.nodesMin();
+            if (nodes != options.nodesMax()) {
+                throw new BadFlagException("--nodes: a comparison needs one number, not a range");
+            }
+            if (regions != null && nodes != placed.nodes()) {
+                throw new BadFlagException(
+                        "--nodes: " + nodes + " differs from the " + placed.nodes() + " nodes of --regions");
+            }
+            ProtocolComparison comparison = new ProtocolComparison(
+                    regions == null ? Regions.local(nodes) : placed,
+                    run.protocol().hasQuorums() ? run.protocol().quorums(nodes) : null,
+                    clients == null ? nodes : clients,
+                    run.hasLoad() ? 1_000.0 * options.operations() / options.safetyMillis() : 0,
+                    options);
+            variants(run).forEach(comparison::validate);
+            return comparison;
+        } catch (IllegalArgumentException invalid) {
+            // The library's messages begin with the name of the setting, which is also the name of the flag.
+            throw new BadFlagException("--" + invalid.getMessage());
+        }
+    }
+
+    String replayLine(RunOptions run, ProtocolComparison comparison, long seed) throws BadFlagException {
+        return run.replayLine(seed, comparison.options(), run.hasLoad()) + " --protocol "
+                + variants(run).stream().map(PaxosVariant::toString).collect(Collectors.joining(","))
+                + (clients == null ? "" : " --clients " + clients)
+                + (regions == null ? "" : " --regions '" + comparison.regions() + "'");
+    }
+}
