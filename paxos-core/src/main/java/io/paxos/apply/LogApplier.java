@@ -5,16 +5,19 @@ import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Entry;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipCommands;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionResult.Status;
 import io.paxos.session.SessionTable;
+import io.paxos.snapshot.SnapshotReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
@@ -351,9 +354,7 @@ public final class LogApplier {
         if (!older) {
             broken = true;
             members = MemberTableCodec.read(table);
-            DataInputStream tables = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(table)));
-            sessions = SessionTable.readFrom(tables);
-            processes = NodeProcesses.readFrom(tables);
+            readSessions(table);
             application.restore(state);
             applied = id.slot();
             agreedTimeMillis = slotTimeMillis;
@@ -361,6 +362,53 @@ public final class LogApplier {
             broken = false;
             attached.forEachReceiver(this::reportSessionState);
         }
+        return installResult(id, older);
+    }
+
+    /**
+     * Like {@link #restore}, for the first snapshot of a restored cluster. Loads the old cluster's state, applies its
+     * log at the old positions, and continues after the snapshot's slot. The old cluster's members are left out.
+     */
+    InstallResult restoreOldCluster(SnapshotReader reader) throws IOException {
+        if (broken) {
+            throw new IllegalStateException("apply stopped permanently at slot " + (applied + 1));
+        }
+        broken = true;
+        if (reader.meta().stateSlot() > 0) {
+            readSessions(reader.sessions());
+            application.restore(reader.state());
+        }
+        SnapshotFiles.requireNothingLeft(reader.id(), reader.readToEnd());
+        agreedTimeMillis = reader.meta().agreedTimeMillis();
+        try {
+            reader.readLog(this::applyOldSlot);
+        } catch (ApplyFailedException failed) {
+            throw new IOException("the log of the old cluster cannot be applied: " + failed.getMessage(), failed);
+        }
+        applied = reader.id().slot();
+        chain = new StateHashChain(reader.meta().chain(), applied % digestEverySlots == 0);
+        broken = false;
+        attached.forEachReceiver(this::reportSessionState);
+        return installResult(reader.id(), false);
+    }
+
+    private void applyOldSlot(Proposal old) {
+        applied = old.slot() - 1; // the slots jump at each earlier restore
+        Value value = MembershipCommands.find(old.value()) == null
+                ? old.value()
+                : Batch.noOp(Batch.agreedTimeMillisOf(old.value())).encode();
+        applySlot(new Proposal(old.slot(), old.ballot(), value));
+        digests.clear();
+        attached.notifyReceivers();
+    }
+
+    private void readSessions(byte[] table) throws IOException {
+        DataInputStream tables = new DataInputStream(new ByteArrayInputStream(MemberTableCodec.strip(table)));
+        sessions = SessionTable.readFrom(tables);
+        processes = NodeProcesses.readFrom(tables);
+    }
+
+    private InstallResult installResult(SnapshotId id, boolean older) {
         return new InstallResult(
                 id,
                 older,

@@ -66,8 +66,9 @@ public final class SnapshotFiles {
     public SnapshotId write(Founding founding, SnapshotContent capture, WriteThrottle throttle) throws IOException {
         MembershipHistory history = capture.history();
         Membership inForce = history == null ? founding.membership() : history.forSlot(capture.slot() + 1);
-        SnapshotMeta meta =
-                new SnapshotMeta(founding.id(), inForce, capture.slot(), capture.agreedTimeMillis(), capture.chain());
+        SnapshotMeta meta = new SnapshotMeta(
+                        founding.id(), inForce, capture.slot(), capture.agreedTimeMillis(), capture.chain())
+                .withPending(history == null || inForce.equals(history.current()) ? null : history.current());
         try (SnapshotWriter writer = store.create(meta, capture.sessions(), throttle)) {
             capture.state().writeTo(writer.state());
             return writer.finish();
@@ -109,14 +110,20 @@ public final class SnapshotFiles {
                 throw new IOException(
                         "snapshot " + id + " is of founding " + meta.founding() + ", this directory is of " + founding);
             }
+            if (meta.isRestored() && id.slot() > logApplier.applied()) {
+                return logApplier.restoreOldCluster(reader);
+            }
             InstallResult report =
                     logApplier.restore(id, meta.agreedTimeMillis(), meta.chain(), reader.sessions(), reader.state());
             long left = report.older() ? 0 : reader.readToEnd();
-            if (left > 0) {
-                throw new IOException(
-                        "the state machine's restore left " + left + " bytes of snapshot " + id + " unread");
-            }
+            requireNothingLeft(id, left);
             return report;
+        }
+    }
+
+    static void requireNothingLeft(SnapshotId id, long left) throws IOException {
+        if (left > 0) {
+            throw new IOException("the state machine's restore left " + left + " bytes of snapshot " + id + " unread");
         }
     }
 
