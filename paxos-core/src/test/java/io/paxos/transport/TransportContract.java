@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -109,6 +110,38 @@ public abstract class TransportContract {
         }
         Frame answer = heartbeat(b, 7);
         assertEquals(answer, deliver(b, a, answer));
+    }
+
+    @Test
+    public void removedNodeCanStillAskAndGetsAnAnswer() throws IOException {
+        Node a = start(1, 1);
+        List<Peer> members =
+                List.of(new Peer(N1, a.self.self().incarnation(), "", false), new Peer(N2, Incarnation.NONE, "", true));
+        a.transport.members(members);
+        Node b = start(2, 1);
+        b.transport.members(members);
+        assertEquals(heartbeat(b, 1), deliver(b, a, heartbeat(b, 1)));
+        assertEquals(heartbeat(a, 2), deliver(a, b, heartbeat(a, 2)));
+    }
+
+    @Test
+    public void newDirectoryOfAVoterIsServedBeforeItHasTheVote() throws IOException {
+        Node a = start(1, 1);
+        a.transport.members(List.of(new Peer(N2, new Incarnation(4_711), "not an address", false)));
+        Node b = start(2, 1);
+        assertEquals(heartbeat(b, 1), deliver(b, a, heartbeat(b, 1)));
+        assertEquals(heartbeat(a, 2), deliver(a, b, heartbeat(a, 2)));
+    }
+
+    @Test
+    public void countersKeepTheirNamesAndNeverDecrease() throws IOException {
+        Node a = start(1, 1);
+        Map<String, Long> before = a.transport.counterValues();
+        deliver(a, start(2, 1), heartbeat(a, 1));
+        a.transport.close();
+        Map<String, Long> after = a.transport.counterValues();
+        assertEquals(before.keySet(), after.keySet());
+        before.forEach((name, value) -> assertTrue(after.get(name) >= value, name));
     }
 
     @Test

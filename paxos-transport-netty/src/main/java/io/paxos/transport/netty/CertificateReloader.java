@@ -159,10 +159,22 @@ final class CertificateReloader {
             return;
         }
         nextExpiryWarning = now.plus(WARNING_INTERVAL);
+        X509Certificate expiring = current.firstToExpire();
+        boolean isCa = !expiring.equals(current.certificate());
         String state = left.isNegative()
-                ? "expired at " + current.expiry() + ", and peers refuse new connections"
+                ? "expired at " + current.expiry() + (isCa ? "" : ", and peers refuse new connections")
                 : left.toDays() < 2 ? "expires at " + current.expiry() : "expires in " + left.toDays() + " days";
         TlsFiles files = settings.files();
-        LOG.warn("{}: the certificate {}; replace {} and {}", node, state, files.certificate(), files.privateKey());
+        String owner = isCa
+                ? "of the CA "
+                        + FailureText.printable(
+                                expiring.getSubjectX500Principal().getName()) + " "
+                : "";
+        LOG.warn(
+                "{}: the certificate {}; replace {} and {}",
+                node,
+                owner + state,
+                files.certificate(),
+                isCa ? files.trustedCas() : files.privateKey());
     }
 }

@@ -7,9 +7,11 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.connect.Address;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * body
  *   hello, welcome   node u32 | incarnation u64 | boot u64 | run u64 | other node u32 | group u32
  *                    | wire version min u16 | max u16 | frame bytes max u32 | cluster length u8 | cluster
+ *                    | optional: status u8 | address length u8 | address
  *   refusal          reason u16 | text length u16 | text
  *   receipt, probe   nothing
  * checksum u32   CRC32C of everything before
@@ -97,6 +100,12 @@ final class ControlCodec {
         out.putShort((short) greeting.wireVersionMin()).putShort((short) greeting.wireVersionMax());
         out.putInt(greeting.frameBytesMax());
         out.put((byte) cluster.length).put(cluster);
+        Announcement announcement = greeting.announcement();
+        if (!announcement.equals(Announcement.NONE)) {
+            byte[] address = Objects.toString(announcement.address(), "").getBytes(StandardCharsets.US_ASCII);
+            out.put((byte) announcement.status().code());
+            out.put((byte) address.length).put(address);
+        }
     }
 
     /**
@@ -198,7 +207,26 @@ final class ControlCodec {
         int wireVersionMax = Short.toUnsignedInt(body.getShort());
         int frameBytesMax = body.getInt();
         ClusterId cluster = new ClusterId(readText(Byte.toUnsignedInt(body.get()), body));
-        return new HandshakeInfo(cluster, self, boot, run, other, group, wireVersionMin, wireVersionMax, frameBytesMax);
+        return new HandshakeInfo(
+                cluster,
+                self,
+                boot,
+                run,
+                other,
+                group,
+                wireVersionMin,
+                wireVersionMax,
+                frameBytesMax,
+                readAnnouncement(body));
+    }
+
+    /** An address is only a hint, so one that this release cannot parse counts as absent. */
+    private static Announcement readAnnouncement(ByteBuffer body) {
+        if (!body.hasRemaining()) {
+            return Announcement.NONE;
+        }
+        Announcement.SenderStatus status = Announcement.SenderStatus.ofCode(body.get());
+        return new Announcement(status, Address.parseOrNull(readText(Byte.toUnsignedInt(body.get()), body)));
     }
 
     private static String readText(int length, ByteBuffer body) {

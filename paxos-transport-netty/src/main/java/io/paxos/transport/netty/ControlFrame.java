@@ -22,7 +22,13 @@ sealed interface ControlFrame {
      * @param reason the machine-readable cause
      * @param text printable ASCII for the log of the other end
      */
-    record Refusal(Reason reason, String text) implements ControlFrame {}
+    record Refusal(Reason reason, String text) implements ControlFrame {
+
+        /** Returns whether this is the normal answer to a node that waits to be added. */
+        boolean isExpectedBy(Announcement sender) {
+            return reason == Reason.UNKNOWN_NODE && sender.status() == Announcement.SenderStatus.JOINING;
+        }
+    }
 
     /** Confirms that bytes arrived since the last receipt. A sender that receives no receipts reconnects. */
     record Receipt() implements ControlFrame {}

@@ -29,6 +29,7 @@ import java.util.List;
  */
 public final class DevelopmentCa {
     private static final Duration VALIDITY = Duration.ofDays(365);
+    private static final Duration CA_VALIDITY = Duration.ofDays(3_650);
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
     private final CertificateEncoder encoder;
@@ -39,7 +40,7 @@ public final class DevelopmentCa {
         String name = "Development CA " + Long.toHexString(new SecureRandom().nextLong());
         encoder = new CertificateEncoder(name, keys.getPrivate());
         Instant now = Instant.now();
-        certificate = encoder.encodeCa(keys.getPublic(), now.minus(CLOCK_SKEW), now.plus(VALIDITY));
+        certificate = encoder.encodeCa(keys.getPublic(), now.minus(CLOCK_SKEW), now.plus(CA_VALIDITY));
     }
 
     /**

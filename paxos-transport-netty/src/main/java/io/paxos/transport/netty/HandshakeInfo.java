@@ -20,6 +20,7 @@ import io.paxos.transport.Introduction;
  * @param wireVersionMin lowest frame version that this end reads
  * @param wireVersionMax highest frame version that this end reads
  * @param frameBytesMax maximum frame size that this end accepts
+ * @param announcement the sender's address, and whether it is a member
  */
 record HandshakeInfo(
         ClusterId cluster,
@@ -30,7 +31,8 @@ record HandshakeInfo(
         int group,
         int wireVersionMin,
         int wireVersionMax,
-        int frameBytesMax) {
+        int frameBytesMax,
+        Announcement announcement) {
 
     HandshakeInfo {
         if (self.isNone() || boot < 1 || group < 0 || wireVersionMin > wireVersionMax || frameBytesMax < 1) {
@@ -38,6 +40,20 @@ record HandshakeInfo(
                     + ", wire versions " + wireVersionMin + ".." + wireVersionMax + " or frameBytesMax "
                     + frameBytesMax + " is out of range");
         }
+    }
+
+    /** Creates an instance without an announcement. */
+    HandshakeInfo(
+            ClusterId cluster,
+            MemberId self,
+            long boot,
+            long run,
+            NodeId other,
+            int group,
+            int wireVersionMin,
+            int wireVersionMax,
+            int frameBytesMax) {
+        this(cluster, self, boot, run, other, group, wireVersionMin, wireVersionMax, frameBytesMax, Announcement.NONE);
     }
 
     /** Creates an instance with the frame versions of this release. */
@@ -54,8 +70,9 @@ record HandshakeInfo(
                 frameBytesMax);
     }
 
-    HandshakeInfo to(NodeId node) {
-        return new HandshakeInfo(cluster, self, boot, run, node, group, wireVersionMin, wireVersionMax, frameBytesMax);
+    HandshakeInfo to(NodeId node, Announcement announced) {
+        return new HandshakeInfo(
+                cluster, self, boot, run, node, group, wireVersionMin, wireVersionMax, frameBytesMax, announced);
     }
 
     /** Returns the highest frame version that both ends read. The two ranges must overlap. */

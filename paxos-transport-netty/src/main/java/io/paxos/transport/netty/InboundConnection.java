@@ -12,6 +12,7 @@ import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.FailureText;
 import io.paxos.transport.netty.guard.ForeignProtocol;
 import io.paxos.transport.netty.guard.RateLimitedLog;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +49,15 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private static final ControlFrame.Refusal NOT_AUTHENTICATED =
             new ControlFrame.Refusal(ControlFrame.Reason.NOT_AUTHENTICATED, "refused");
 
+    /** Lets the transport connect back to a peer. Called on the connection's event loop. */
+    interface PeerListener {
+
+        /** Called after the peer was authenticated and admitted, and before its first frame. */
+        void onPeerConnected(HandshakeInfo hello, @Nullable Address announced);
+
+        default void onPeerDisconnected(HandshakeInfo hello) {}
+    }
+
     private enum State {
         UNIDENTIFIED,
         IDENTIFIED,
@@ -56,7 +65,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     }
 
     private final TransportContext local;
-    private final Consumer<NodeId> onPeerWelcomed;
+    private final PeerListener listener;
     private State state = State.UNIDENTIFIED;
     private @Nullable Channel channel;
     private volatile String remote = "an unknown address";
@@ -74,10 +83,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private volatile boolean active;
     private volatile ConnectionSecurity security = ConnectionSecurity.NOT_CONNECTED;
 
-    /** @param onPeerWelcomed lets the transport connect back to the peer without waiting for its backoff */
-    InboundConnection(TransportContext local, Consumer<NodeId> onPeerWelcomed) {
+    InboundConnection(TransportContext local, PeerListener listener) {
         this.local = local;
-        this.onPeerWelcomed = onPeerWelcomed;
+        this.listener = listener;
     }
 
     @Override
@@ -198,6 +206,13 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             return;
         }
         ControlFrame.Refusal refusal = local.registry().admit(hello, this);
+        if (refusal != null && refusal.isExpectedBy(hello.announcement())) {
+            if (local.registry().noteJoiner(claimed)) {
+                LOG.info("{}: {} at {} waits to be added as a member", local.name(), claimed, remote);
+            }
+            sendRefusal(ctx, refusal);
+            return;
+        }
         if (refusal != null) {
             refuse(ctx, refusal, "refused the hello from " + remote + ": " + refusal.text());
             return;
@@ -206,14 +221,19 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         state = State.IDENTIFIED;
         local.metrics().connectionsAccepted.increment();
         LOG.debug("{}: {} is connected from {}", local.name(), hello, remote);
-        HandshakeInfo welcome = local.greeting().to(hello.self().node());
+        HandshakeInfo welcome = local.greetingFor(hello.self().node());
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(new ControlFrame.Welcome(welcome))));
-        onPeerWelcomed.accept(hello.self().node());
+        listener.onPeerConnected(
+                hello, hello.announcement().usableAddress(ctx.channel().remoteAddress()));
     }
 
     private void refuse(ChannelHandlerContext ctx, ControlFrame.Refusal refusal, String warning) {
-        local.metrics().hellosRefused.increment();
         local.warn(RateLimitedLog.Kind.REFUSED, warning);
+        sendRefusal(ctx, refusal);
+    }
+
+    private void sendRefusal(ChannelHandlerContext ctx, ControlFrame.Refusal refusal) {
+        local.metrics().hellosRefused.increment();
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(refusal)));
         close(ctx); // does not wait for the write, because the other end may never read
     }
@@ -372,6 +392,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         HandshakeInfo closedPeer = peer;
         if (closedPeer != null) {
             local.registry().leave(closedPeer.self().node(), this);
+            listener.onPeerDisconnected(closedPeer);
         }
         super.channelInactive(ctx);
     }

@@ -14,7 +14,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -43,18 +42,24 @@ final class MemberTls {
 
     private final TlsSettings settings;
     private final ClusterId cluster;
-    private final Map<NodeId, Address> peers;
+    private final PeerDirectory directory;
     private final CertificateReloader reloader;
     private final ThreadPoolExecutor handshakes;
     private final ScheduledThreadPoolExecutor reloads;
 
-    MemberTls(TlsSettings settings, Introduction self, Map<NodeId, Address> peers, TransportLimits limits) {
+    MemberTls(
+            TlsSettings settings,
+            Introduction self,
+            PeerDirectory directory,
+            @Nullable Address ownAddress,
+            TransportLimits limits) {
         NodeId node = self.self().node();
         this.settings = settings;
         this.cluster = self.cluster();
-        this.peers = peers;
-        this.reloader = new CertificateReloader(settings, cluster, node, peers.get(node));
-        int tasksMax = QUEUED_TASKS_PER_CONNECTION * (limits.unidentifiedConnectionsMax() + peers.size());
+        this.directory = directory;
+        this.reloader = new CertificateReloader(settings, cluster, node, ownAddress);
+        int tasksMax =
+                QUEUED_TASKS_PER_CONNECTION * (limits.unidentifiedConnectionsMax() + PeerRegistry.UNKNOWN_NODES_MAX);
         this.handshakes = new ThreadPoolExecutor(
                 1,
                 1,
@@ -129,9 +134,10 @@ final class MemberTls {
                 reloader.current().trust().checkClientTrusted(chain, MemberTrust.AUTH_TYPE);
             }
             CertificateNames names = CertificateNames.of(chain[0]);
-            return names.matches(cluster, claimed, peers.get(claimed))
-                    ? null
-                    : "its certificate names " + names.describe(cluster);
+            // An announced address never counts. Otherwise any host with a certificate could claim to be any node.
+            boolean named = names.matches(cluster, claimed, directory.configuredAddress(claimed))
+                    || names.matches(cluster, claimed, directory.addressInLog(claimed));
+            return named ? null : "its certificate names " + names.describe(cluster);
         } catch (SSLPeerUnverifiedException | CertificateException invalid) {
             return "its certificate is invalid: " + FailureText.of(invalid);
         }

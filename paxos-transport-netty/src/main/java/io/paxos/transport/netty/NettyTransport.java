@@ -17,6 +17,7 @@ import io.paxos.message.FrameCodec;
 import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Introduction;
+import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.connect.EventLoops;
@@ -32,10 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +51,9 @@ import org.slf4j.LoggerFactory;
  * <p>Each node opens one connection to each peer and sends frames only on that connection. A connection begins with a
  * hello, in which both ends identify themselves. A frame with another sender closes the connection.
  *
+ * <p>The peer list is a starting point. The transport also connects to the {@linkplain #members members in the log},
+ * and to the address that a peer {@linkplain NettyTransportBuilder#advertise announces} in its hello.
+ *
  * <p>Each peer has a budget of bytes in flight. If the budget is used up or no connection is open, the transport drops
  * and counts frames. The protocol retransmits them.
  *
@@ -71,23 +71,19 @@ public final class NettyTransport implements Transport {
     private static final int SERVER_BACKLOG = 128;
     private static final long BIND_SECONDS_MAX = 10;
     private static final long CLOSE_SECONDS_MAX = 3;
-    private static final long RESOLVER_IDLE_SECONDS = 5;
 
     private final TransportSettings settings;
     private final TransportMetrics metrics = new TransportMetrics();
     private final RateLimitedLog warnings = new RateLimitedLog(LOG, System::nanoTime);
     private final AtomicBoolean started = new AtomicBoolean();
+    private volatile boolean joining;
+    private volatile List<Peer> members = List.of();
     private volatile boolean closed;
     private volatile @Nullable Running running;
 
     /** The resources of a started transport. */
     private record Running(
-            TransportContext local,
-            Map<NodeId, OutboundLink> links,
-            Channel server,
-            ChannelGroup accepted,
-            EventLoopGroup group,
-            ThreadPoolExecutor resolver) {}
+            TransportContext local, PeerLinks links, Channel server, ChannelGroup accepted, EventLoopGroup group) {}
 
     NettyTransport(TransportSettings settings) {
         this.settings = settings;
@@ -104,9 +100,7 @@ public final class NettyTransport implements Transport {
             throw new IllegalStateException("this transport was started or closed before: " + this);
         }
         NodeId node = self.self().node();
-        Map<NodeId, Address> addresses = new TreeMap<>(settings.peers());
-        addresses.remove(node);
-        TransportContext local = newContext(self, receiver, new TreeSet<>(addresses.keySet()));
+        TransportContext local = newContext(self, receiver);
         EventLoopGroup given = settings.eventLoopGroup();
         EventLoopGroup group = given != null
                 ? given
@@ -114,10 +108,7 @@ public final class NettyTransport implements Transport {
                         settings.limits().ioThreads(),
                         "paxos-" + node + "-io",
                         settings.sockets().ioHandlers());
-        ThreadPoolExecutor resolver = resolver(node, addresses.size());
-        Map<NodeId, OutboundLink> links = new TreeMap<>();
-        addresses.forEach(
-                (peer, address) -> links.put(peer, new OutboundLink(local, peer, address, group.next(), resolver)));
+        PeerLinks links = new PeerLinks(local, group);
         ChannelGroup accepted = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
         Channel server;
         try {
@@ -127,20 +118,25 @@ public final class NettyTransport implements Transport {
             server = bind(local, group, accepted, links);
         } catch (Throwable failed) {
             closed = true;
-            shutDown(local, group, resolver);
+            shutDown(local, group, links);
             throw failed;
         }
-        Running current = new Running(local, links, server, accepted, group, resolver);
+        int port = ((InetSocketAddress) server.localAddress()).getPort();
+        local.directory().advertise(settings.advertisedAddress(node, port));
+        Running current = new Running(local, links, server, accepted, group);
         running = current;
         if (closed) {
             release(current);
             return;
         }
         warnIfOpenToOthers((InetSocketAddress) server.localAddress());
-        links.values().forEach(OutboundLink::wake);
+        applyMembers();
+        server.config().setAutoRead(true);
     }
 
-    private TransportContext newContext(Introduction self, Receiver receiver, Set<NodeId> peers) {
+    private TransportContext newContext(Introduction self, Receiver receiver) {
+        NodeId node = self.self().node();
+        PeerDirectory directory = new PeerDirectory(node, settings.peers(), joining);
         TransportLimits limits = settings.limits();
         HandshakeInfo greeting =
                 HandshakeInfo.of(self, new SecureRandom().nextLong(), NodeId.NONE, limits.frameBytesMax());
@@ -149,13 +145,14 @@ public final class NettyTransport implements Transport {
                 greeting,
                 new UntilClosed(receiver),
                 limits,
-                new PeerRegistry(greeting, peers),
+                directory,
+                new PeerRegistry(greeting, directory),
                 new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
                 metrics,
                 warnings,
                 settings.allocator(),
                 settings.sockets(),
-                tls == null ? null : new MemberTls(tls, self, settings.peers(), limits));
+                tls == null ? null : new MemberTls(tls, self, directory, settings.publicAddress(node), limits));
     }
 
     /** Forwards calls to the receiver until the transport closes. */
@@ -188,8 +185,7 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    private Channel bind(
-            TransportContext local, EventLoopGroup group, ChannelGroup accepted, Map<NodeId, OutboundLink> links)
+    private Channel bind(TransportContext local, EventLoopGroup group, ChannelGroup accepted, PeerLinks links)
             throws IOException {
         Address address = settings.bindAddress(local.greeting().self().node());
         ChannelFuture bound = new ServerBootstrap()
@@ -197,6 +193,7 @@ public final class NettyTransport implements Transport {
                 .channelFactory(local.sockets().listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, SERVER_BACKLOG)
+                .option(ChannelOption.AUTO_READ, false) // a welcome needs the bound port
                 .childOption(ChannelOption.ALLOCATOR, local.allocator())
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
@@ -207,7 +204,7 @@ public final class NettyTransport implements Transport {
                         if (local.tls() != null) {
                             channel.pipeline().addLast(new TlsDetector(local.tls()));
                         }
-                        channel.pipeline().addLast(new InboundConnection(local, peer -> wake(links.get(peer))));
+                        channel.pipeline().addLast(new InboundConnection(local, links));
                     }
                 })
                 .bind(address.resolveForBind());
@@ -219,12 +216,6 @@ public final class NettyTransport implements Transport {
             throw new IOException("cannot bind " + address + ": " + FailureText.of(bound.cause()), bound.cause());
         }
         return bound.channel();
-    }
-
-    private static void wake(@Nullable OutboundLink link) {
-        if (link != null) {
-            link.wake();
-        }
     }
 
     void warnIfOpenToOthers(InetSocketAddress address) {
@@ -244,18 +235,22 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    /** Creates one lookup thread per peer, so that a slow name does not delay other peers. Idle threads end. */
-    private static ThreadPoolExecutor resolver(NodeId node, int peers) {
-        int size = Math.max(1, peers);
-        ThreadPoolExecutor resolver = new ThreadPoolExecutor(
-                size,
-                size,
-                RESOLVER_IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                EventLoops.daemons("paxos-" + node + "-resolve"));
-        resolver.allowCoreThreadTimeOut(true);
-        return resolver;
+    @Override
+    public void joining() {
+        joining = true;
+    }
+
+    @Override
+    public void members(List<Peer> peers) {
+        members = List.copyOf(peers);
+        applyMembers();
+    }
+
+    private synchronized void applyMembers() {
+        Running current = running;
+        if (current != null) {
+            current.links().update(members);
+        }
     }
 
     @Override
@@ -272,7 +267,7 @@ public final class NettyTransport implements Transport {
     public void flush() {
         Running current = running;
         if (current != null) {
-            current.links().values().forEach(OutboundLink::flush);
+            current.links().flush();
         }
     }
 
@@ -375,9 +370,7 @@ public final class NettyTransport implements Transport {
         if (current == null) {
             return Optional.empty();
         }
-        int port = ((InetSocketAddress) current.server().localAddress()).getPort();
-        return Optional.of(settings.advertisedAddress(
-                        current.local().greeting().self().node(), port))
+        return Optional.ofNullable(current.local().directory().announcement().address())
                 .filter(address -> !address.isWildcard())
                 .map(Address::toString);
     }
@@ -400,8 +393,7 @@ public final class NettyTransport implements Transport {
     private void release(Running current) {
         current.server().close();
         current.accepted().close();
-        current.links().values().forEach(OutboundLink::close);
-        shutDown(current.local(), current.group(), current.resolver());
+        shutDown(current.local(), current.group(), current.links());
         if (settings.eventLoopGroup() != null && !EventLoops.isOnLoopOf(current.group())) {
             // The application's event loops continue, so wait for the sockets themselves.
             EventLoops.awaitClosed(List.of(current.server()), CLOSE_SECONDS_MAX);
@@ -411,8 +403,8 @@ public final class NettyTransport implements Transport {
     }
 
     /** Stops the transport's own threads. Waits for its event loops to end, unless the caller runs on one of them. */
-    private void shutDown(TransportContext local, EventLoopGroup group, ThreadPoolExecutor resolver) {
-        resolver.shutdownNow();
+    private void shutDown(TransportContext local, EventLoopGroup group, PeerLinks links) {
+        links.close();
         if (local.tls() != null) {
             local.tls().close();
         }

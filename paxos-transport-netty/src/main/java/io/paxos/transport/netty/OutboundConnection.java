@@ -62,6 +62,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
     /** Whether TLS is the likely cause if the connection closes at this point. */
     private boolean tlsPending;
 
+    private Announcement announced = Announcement.NONE;
     private long createdNanos;
     private @Nullable Future<?> timeout;
 
@@ -116,7 +117,9 @@ final class OutboundConnection extends ByteToMessageDecoder {
             return;
         }
         state = State.HELLO_SENT;
-        ControlFrame hello = new ControlFrame.Hello(local.greeting().to(wanted));
+        HandshakeInfo greeting = local.greetingFor(wanted);
+        announced = greeting.announcement();
+        ControlFrame hello = new ControlFrame.Hello(greeting);
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(hello)));
     }
 
@@ -157,6 +160,11 @@ final class OutboundConnection extends ByteToMessageDecoder {
             return;
         }
         tlsPending = false;
+        if (refusal.isExpectedBy(announced)) {
+            local.metrics().hellosRefused.increment();
+            close(ctx, "it admits this node once the node is added as a member");
+            return;
+        }
         closeRefused(ctx, "refused by " + wanted + " (" + refusal.reason() + "): " + refusal.text());
         CopyRefusal.Why why = refusal.reason().whyCopy();
         if (why != null) {

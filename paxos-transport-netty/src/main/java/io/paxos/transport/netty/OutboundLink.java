@@ -62,6 +62,9 @@ final class OutboundLink implements PeerConnector.Listener {
     private volatile @Nullable OpenConnection open;
     private volatile int frameVersion = FrameCodec.VERSION;
 
+    /** The hello of the peer's open connection to this node, or null. */
+    private volatile @Nullable HandshakeInfo inbound;
+
     // Belongs to the thread that runs the core.
     private List<Outgoing> unflushed = new ArrayList<>();
 
@@ -74,11 +77,11 @@ final class OutboundLink implements PeerConnector.Listener {
 
     private SendQueue bulk = new SendQueue(BULK_IN_SOCKET_BYTES_MAX);
 
-    OutboundLink(TransportContext local, NodeId peer, Address address, EventLoop loop, Executor resolver) {
+    OutboundLink(TransportContext local, NodeId peer, EventLoop loop, Executor resolver) {
         this.local = local;
         this.peer = peer;
         this.loop = loop;
-        this.connector = new PeerConnector(local, peer, address, loop, resolver, InetAddress::getAllByName, this);
+        this.connector = new PeerConnector(local, peer, loop, resolver, InetAddress::getAllByName, this);
     }
 
     // ---- the thread that runs the core ----
@@ -153,14 +156,33 @@ final class OutboundLink implements PeerConnector.Listener {
         return open != null;
     }
 
-    /** Returns the frame version of the latest connection, or 1 before the first. */
+    /**
+     * Returns the lower frame version of the two directions. They differ briefly when the peer restarts with another release.
+     * Without a connection, returns the version of the latest one, or 1 before the first.
+     */
     int frameVersion() {
-        return frameVersion;
+        HandshakeInfo hello = inbound;
+        OpenConnection connection = open;
+        int version = connection == null ? frameVersion : connection.frameVersion();
+        return hello == null ? version : Math.min(version, hello.wireVersionMax());
     }
 
     ConnectionSecurity security() {
         OpenConnection connection = open;
         return connection == null ? ConnectionSecurity.NOT_CONNECTED : connection.security();
+    }
+
+    void onPeerConnected(HandshakeInfo hello, @Nullable Address announced) {
+        inbound = hello;
+        frameVersion = local.greeting().commonVersion(hello);
+        connector.onPeerConnected(hello, announced);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a newer connection of the same process has an equal hello
+    void onPeerDisconnected(HandshakeInfo hello) {
+        if (inbound == hello) {
+            inbound = null;
+        }
     }
 
     void wake() {

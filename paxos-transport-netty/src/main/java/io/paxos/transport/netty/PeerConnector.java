@@ -21,6 +21,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -44,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * any state --close()--> CLOSED
  * </pre>
  *
- * <p>Each round looks up the host again and tries all of its addresses. In mode {@link TlsMode#OPTIONAL}, a rejected
- * TLS attempt is followed by a plain one to the same address.
+ * <p>Each round tries the {@link PeerAddresses} in turn. It looks up each host again, and tries all of its IP addresses.
+ * In mode {@link TlsMode#OPTIONAL}, a rejected TLS attempt is followed by a plain one to the same address.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class PeerConnector implements OutboundConnection.Owner {
@@ -74,7 +75,7 @@ final class PeerConnector implements OutboundConnection.Owner {
 
     private final TransportContext local;
     private final NodeId peer;
-    private final Address address;
+    private final PeerAddresses addresses;
     private final EventLoop loop;
     private final Executor resolver;
     private final NameLookup names;
@@ -84,10 +85,12 @@ final class PeerConnector implements OutboundConnection.Owner {
     /** Limits warnings per peer, so that one failing peer does not hide another. */
     private final RateLimitedLog warnings = new RateLimitedLog(LOG, System::nanoTime);
 
-    /** Addresses that have not failed in this round. The first one is in use. */
+    /** IP addresses of the current host that have not failed in this round. The first one is in use. */
     private final Deque<InetAddress> candidates = new ArrayDeque<>();
 
     private State state = State.WAITING;
+    private @Nullable Address address;
+    private @Nullable HandshakeInfo welcome;
     private @Nullable InetAddress lastWorking;
     private @Nullable Channel channel;
     private @Nullable Future<?> retry;
@@ -102,14 +105,13 @@ final class PeerConnector implements OutboundConnection.Owner {
     PeerConnector(
             TransportContext local,
             NodeId peer,
-            Address address,
             EventLoop loop,
             Executor resolver,
             NameLookup names,
             Listener listener) {
         this.local = local;
         this.peer = peer;
-        this.address = address;
+        this.addresses = new PeerAddresses(local.directory(), peer);
         this.loop = loop;
         this.resolver = resolver;
         this.names = names;
@@ -121,13 +123,30 @@ final class PeerConnector implements OutboundConnection.Owner {
     }
 
     /**
-     * Starts the next connection attempt at once, if the connector is waiting. Any thread may call it.
+     * Starts a round at once, or after the attempt in progress if that fails. Any thread may call it.
      *
      * <p>This does not reset the backoff. Each node calls this method when its peer connects. With a reset, two nodes
      * whose connections break immediately would reconnect without a pause.
      */
     void wake() {
         EventLoops.executeUnlessShutDown(loop, this::beginRound);
+    }
+
+    /** Like {@link #wake}, but also closes a connection to the peer's previous process. Any thread may call it. */
+    void onPeerConnected(HandshakeInfo hello, @Nullable Address announced) {
+        EventLoops.executeUnlessShutDown(loop, () -> {
+            addresses.onAnnounced(announced);
+            if (state == State.OPEN && channel != null && welcome != null && replaces(hello, welcome)) {
+                channel.close();
+            }
+            beginRound();
+        });
+    }
+
+    private boolean replaces(HandshakeInfo hello, HandshakeInfo connected) {
+        return hello.self().equals(connected.self())
+                ? hello.boot() > connected.boot()
+                : !local.directory().isVoter(connected.self());
     }
 
     /** Closes the connection permanently. Any thread may call it. */
@@ -142,15 +161,22 @@ final class PeerConnector implements OutboundConnection.Owner {
     }
 
     private void beginRound() {
-        if (state == State.WAITING) {
+        addresses.beginRound();
+        Address first = state == State.WAITING ? addresses.next() : null;
+        if (first != null) {
             cancelRetry();
             state = State.CONNECTING;
-            runOffLoop(() -> List.of(names.addressesOf(address.host())), this::onResolved);
+            resolve(first);
         }
     }
 
-    private void onResolved(List<InetAddress> addresses) {
-        for (InetAddress candidate : addresses) {
+    private void resolve(Address next) {
+        address = next;
+        runOffLoop(() -> List.of(names.addressesOf(next.host())), this::onResolved);
+    }
+
+    private void onResolved(List<InetAddress> resolved) {
+        for (InetAddress candidate : resolved) {
             if (candidate.equals(lastWorking)) {
                 candidates.addFirst(candidate);
             } else {
@@ -212,7 +238,8 @@ final class PeerConnector implements OutboundConnection.Owner {
                         initialize(created, engine);
                     }
                 });
-        InetSocketAddress target = new InetSocketAddress(candidates.getFirst(), address.port());
+        InetSocketAddress target = new InetSocketAddress(
+                candidates.getFirst(), Objects.requireNonNull(address).port());
         channel = Connector.connect(bootstrap, loop, target, this::onFailure);
     }
 
@@ -235,6 +262,9 @@ final class PeerConnector implements OutboundConnection.Owner {
         state = State.OPEN;
         openedNanos = System.nanoTime();
         outageLogged = false;
+        welcome = answer;
+        addresses.onConnected(
+                Objects.requireNonNull(address), answer.announcement().usableAddress(welcomed.remoteAddress()));
         lastWorking = candidates.getFirst();
         candidates.clear();
         local.metrics().connectionsOpened.increment();
@@ -280,10 +310,15 @@ final class PeerConnector implements OutboundConnection.Owner {
         }
         tlsFailure = null;
         candidates.pollFirst();
-        if (candidates.isEmpty()) {
+        if (!candidates.isEmpty()) {
+            tryNextAddress();
+            return;
+        }
+        Address next = state == State.CONNECTING ? addresses.next() : null;
+        if (next == null) {
             waitForNextRound(reason);
         } else {
-            tryNextAddress();
+            resolve(next);
         }
     }
 

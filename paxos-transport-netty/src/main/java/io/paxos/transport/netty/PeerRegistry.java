@@ -5,9 +5,11 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ControlFrame.Reason;
 import io.paxos.transport.netty.ControlFrame.Refusal;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +27,21 @@ import org.jspecify.annotations.Nullable;
  * same member, same boot, same run       admitted: the process reconnects
  * same member, same boot, another run    refused: a node never repeats a boot number, so this is a copy
  * same member, lower boot                refused: an older copy
- * another incarnation of the node        refused while the previous connection is alive
+ * another incarnation of the node        refused while the previous connection is alive, unless it has the vote
  * </pre>
+ *
+ * <p>A node that the {@link PeerDirectory} does not know is admitted only if its own log lists it as a member. Suppose
+ * that A was down while D replaced B. D can be the only node from which A can learn of the change. An unknown node has an
+ * entry only while it is connected.
  *
  * <p>A connection is alive if it is open and delivered bytes within {@code deadPeerMillis}. Without this limit, the
  * half-open connection of a machine that lost power could keep out its replacement. The entries exist only in memory,
  * so a restart forgets them.
  */
 final class PeerRegistry {
+
+    /** Maximum number of connected unknown nodes. It exceeds the size of the largest membership. */
+    static final int UNKNOWN_NODES_MAX = 128;
 
     /** An admitted connection, which a newer one can replace. */
     interface AdmittedConnection {
@@ -63,26 +72,29 @@ final class PeerRegistry {
     }
 
     private final HandshakeInfo self;
-    private final Set<NodeId> peers;
+    private final PeerDirectory directory;
     private final Map<NodeId, Registration> registrations = new TreeMap<>();
+    private final Set<NodeId> reportedJoiners = new TreeSet<>();
 
-    PeerRegistry(HandshakeInfo self, Set<NodeId> peers) {
+    PeerRegistry(HandshakeInfo self, PeerDirectory directory) {
         this.self = self;
-        this.peers = peers;
+        this.directory = directory;
     }
 
     /** Admits the connection and returns null, or returns the reason for refusing it. */
     @Nullable
     Refusal admit(HandshakeInfo hello, AdmittedConnection newcomer) {
-        Refusal refusal = refusalIfIncompatible(hello);
+        NodeId node = hello.self().node();
+        boolean claimsMembership = hello.announcement().status() == Announcement.SenderStatus.LISTED
+                && !node.equals(self.self().node());
+        Refusal refusal = refusalIfIncompatible(hello, claimsMembership || directory.isKnown(node));
         if (refusal != null) {
             return refusal;
         }
-        NodeId node = hello.self().node();
         Registration old;
         synchronized (registrations) {
             old = registrations.get(node);
-            refusal = old == null ? null : refusalIfConflicting(hello, newcomer.remote(), old);
+            refusal = old == null ? refusalIfFull(node) : refusalIfConflicting(hello, newcomer.remote(), old);
             if (refusal != null) {
                 return refusal;
             }
@@ -96,7 +108,8 @@ final class PeerRegistry {
     }
 
     /**
-     * Checks that a welcome comes from the wanted node and not from a copy. Returns null if it does.
+     * Checks that a welcome comes from the wanted node, and that a hello of the same process would be admitted. Returns
+     * null if so.
      *
      * @param remoteAddress the remote address for messages
      */
@@ -105,16 +118,13 @@ final class PeerRegistry {
         if (!answer.self().node().equals(wanted) && answer.cluster().equals(self.cluster())) {
             return new Refusal(Reason.WRONG_NODE, "wanted " + wanted + ", but " + answer.self() + " answered");
         }
-        Refusal refusal = refusalIfIncompatible(answer);
+        Refusal refusal = refusalIfIncompatible(answer, true);
         if (refusal != null) {
             return refusal;
         }
         synchronized (registrations) {
             Registration known = registrations.get(wanted);
-            if (known == null || !known.member().equals(answer.self())) {
-                return null;
-            }
-            return refusalIfCopy(answer, remoteAddress, known);
+            return known == null ? null : refusalIfConflicting(answer, remoteAddress, known);
         }
     }
 
@@ -129,6 +139,33 @@ final class PeerRegistry {
         }
     }
 
+    /** Removes the entries of unknown nodes that are not connected. */
+    void forgetUnknownNodes() {
+        synchronized (registrations) {
+            registrations
+                    .values()
+                    .removeIf(known -> known.connection() == null
+                            && !directory.isKnown(known.member().node()));
+        }
+    }
+
+    List<NodeId> connectedNodes() {
+        synchronized (registrations) {
+            return registrations.values().stream()
+                    .filter(known -> known.connection() != null)
+                    .map(known -> known.member().node())
+                    .toList();
+        }
+    }
+
+    /** Records a node that waits to be added. Returns true once for each node, and for a bounded number of nodes. */
+    boolean noteJoiner(NodeId node) {
+        synchronized (reportedJoiners) {
+            reportedJoiners.removeIf(directory::isKnown);
+            return reportedJoiners.size() < UNKNOWN_NODES_MAX && reportedJoiners.add(node);
+        }
+    }
+
     /** Returns the protection of the peer's inbound connection. */
     ConnectionSecurity security(NodeId node) {
         synchronized (registrations) {
@@ -138,7 +175,7 @@ final class PeerRegistry {
         }
     }
 
-    private @Nullable Refusal refusalIfIncompatible(HandshakeInfo theirs) {
+    private @Nullable Refusal refusalIfIncompatible(HandshakeInfo theirs, boolean isPeer) {
         if (!theirs.cluster().equals(self.cluster())) {
             return new Refusal(
                     Reason.OTHER_CLUSTER,
@@ -149,10 +186,11 @@ final class PeerRegistry {
             return new Refusal(
                     Reason.WRONG_NODE, theirs.self() + " wants " + theirs.other() + ", but this is " + self.self());
         }
-        if (!peers.contains(theirs.self().node())) {
+        if (!isPeer) {
             return new Refusal(
                     Reason.UNKNOWN_NODE,
-                    theirs.self() + " is not among the peers of " + self.self() + ", which are " + peers);
+                    theirs.self() + " is not among the peers of " + self.self() + ", which are "
+                            + directory.activePeers());
         }
         if (theirs.group() != self.group()) {
             return new Refusal(
@@ -170,9 +208,19 @@ final class PeerRegistry {
         return null;
     }
 
-    private static @Nullable Refusal refusalIfConflicting(HandshakeInfo hello, String from, Registration known) {
+    private @Nullable Refusal refusalIfFull(NodeId node) {
+        long unknown = registrations.keySet().stream()
+                .filter(other -> !directory.isKnown(other))
+                .count();
+        return directory.isKnown(node) || unknown < UNKNOWN_NODES_MAX
+                ? null
+                : new Refusal(
+                        Reason.UNKNOWN_NODE, self.self() + " is already connected to " + unknown + " unknown nodes");
+    }
+
+    private @Nullable Refusal refusalIfConflicting(HandshakeInfo hello, String from, Registration known) {
         if (!known.member().equals(hello.self())) {
-            return known.isAlive()
+            return known.isAlive() && !directory.isVoter(hello.self())
                     ? new Refusal(
                             Reason.OTHER_INCARNATION,
                             hello.self() + " comes from " + from + " while " + known.member() + " is connected from "

@@ -18,7 +18,11 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -29,8 +33,14 @@ import javax.net.ssl.TrustManager;
  *
  * @param chain the node's certificate and any intermediate CAs
  * @param cas the trusted CAs
+ * @param firstToExpire the node's certificate, or a CA above it that expires earlier
  */
-record TlsCredentials(List<X509Certificate> chain, List<X509Certificate> cas, MemberTrust trust, SSLContext context) {
+record TlsCredentials(
+        List<X509Certificate> chain,
+        List<X509Certificate> cas,
+        X509Certificate firstToExpire,
+        MemberTrust trust,
+        SSLContext context) {
     private static final String PROTOCOL = "TLSv1.3";
     private static final int CHALLENGE_BYTES = 32;
 
@@ -49,11 +59,39 @@ record TlsCredentials(List<X509Certificate> chain, List<X509Certificate> cas, Me
             PrivateKey key = KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(encodedKey);
             checkPair(key, publicKey);
             MemberTrust trust = new MemberTrust(cas, clock);
-            return new TlsCredentials(chain, cas, trust, newContext(key, chain, trust));
+            return new TlsCredentials(chain, cas, firstToExpire(chain, cas), trust, newContext(key, chain, trust));
         } catch (InvalidKeySpecException | SignatureException mismatch) {
             throw new IOException(pair + " do not belong together", mismatch);
         } catch (GeneralSecurityException unusable) {
             throw new IOException(pair + " cannot be used: " + FailureText.of(unusable), unusable);
+        }
+    }
+
+    /** Follows the chain up to a trusted CA. Other CAs in the file do not count, nor does one that has been renewed. */
+    static X509Certificate firstToExpire(List<X509Certificate> chain, List<X509Certificate> cas) {
+        Comparator<X509Certificate> byExpiry = Comparator.comparing(X509Certificate::getNotAfter);
+        List<X509Certificate> path = new ArrayList<>();
+        for (X509Certificate certificate : chain) {
+            path.add(certificate);
+            Optional<X509Certificate> issuer =
+                    cas.stream().filter(ca -> isSignedBy(certificate, ca)).max(byExpiry);
+            if (issuer.isPresent()) {
+                path.add(issuer.get());
+                break;
+            }
+        }
+        return Collections.min(path, byExpiry);
+    }
+
+    private static boolean isSignedBy(X509Certificate certificate, X509Certificate ca) {
+        if (!certificate.getIssuerX500Principal().equals(ca.getSubjectX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(ca.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException otherKey) {
+            return false;
         }
     }
 
@@ -98,7 +136,7 @@ record TlsCredentials(List<X509Certificate> chain, List<X509Certificate> cas, Me
     }
 
     Instant expiry() {
-        return certificate().getNotAfter().toInstant();
+        return firstToExpire.getNotAfter().toInstant();
     }
 
     boolean hasSameContent(TlsCredentials other) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The state that all connections of a running transport share.
  *
  * @param greeting this node's identity, without a recipient
+ * @param directory the known peers and their addresses
  * @param registry decides which connections to admit
  * @param unidentified inbound connections that have sent no hello yet
  * @param warnings logs warnings that other processes can trigger
@@ -22,6 +23,7 @@ record TransportContext(
         HandshakeInfo greeting,
         Transport.Receiver receiver,
         TransportLimits limits,
+        PeerDirectory directory,
         PeerRegistry registry,
         UnidentifiedConnections unidentified,
         TransportMetrics metrics,
@@ -32,6 +34,11 @@ record TransportContext(
 
     String name() {
         return greeting.self().node().toString();
+    }
+
+    /** Returns the content of a hello or welcome for the peer. */
+    HandshakeInfo greetingFor(NodeId peer) {
+        return greeting.to(peer, directory.announcement());
     }
 
     /** Logs a rate-limited warning that begins with this node's name. */

@@ -46,9 +46,15 @@ record TransportSettings(
         return address;
     }
 
+    /** Returns the configured address at which peers reach the node, or null. */
+    @Nullable
+    Address publicAddress(NodeId node) {
+        return advertise != null ? advertise : peers.get(node);
+    }
+
     /** Returns the address that a node announces once it listens on the given port. The host can be a wildcard. */
     Address advertisedAddress(NodeId node, int boundPort) {
-        Address address = advertise != null ? advertise : peers.get(node);
+        Address address = publicAddress(node);
         return address != null
                 ? address
                 : new Address(Objects.requireNonNull(bind).host(), boundPort);

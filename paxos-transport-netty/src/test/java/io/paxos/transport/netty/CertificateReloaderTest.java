@@ -156,4 +156,26 @@ class CertificateReloaderTest {
                 now.plus(Duration.ofDays(fromDay)),
                 now.plus(Duration.ofDays(untilDay)));
     }
+
+    @Test
+    void expiryOfTheIssuingCaIsAnnounced() throws IOException {
+        issue(N1, -1, 5_000);
+        now = now.plus(Duration.ofDays(3_645));
+        reloader.reload();
+        assertEquals(
+                initial.cas().get(0).getNotAfter().toInstant(),
+                reloader.current().expiry());
+        assertTrue(lines(log).toString().contains("the certificate of the CA CN=Development CA"), lines(log)::toString);
+    }
+
+    @Test
+    void expiryCoversTheChainButNoUnrelatedCa() throws IOException {
+        var longLived = TlsCredentials.load(issue(N1, -1, 30), () -> now).certificate();
+        var shortLived = initial.certificate();
+        assertEquals(shortLived, TlsCredentials.firstToExpire(List.of(longLived, shortLived), List.of()));
+        assertEquals(
+                longLived,
+                TlsCredentials.firstToExpire(
+                        List.of(longLived), List.of(shortLived, initial.cas().get(0))));
+    }
 }

@@ -12,6 +12,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ControlFrame.Reason;
 import io.paxos.transport.netty.ControlFrame.Refusal;
+import io.paxos.transport.netty.connect.Address;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -136,5 +137,16 @@ class ControlCodecTest {
         Refusal refusal = new Refusal(Reason.WRONG_NODE, "a\n\u001b[31mb\u00e9" + "x".repeat(1_000));
         Refusal decoded = (Refusal) ControlCodec.decode(ByteBuffer.wrap(ControlCodec.encode(refusal)));
         assertEquals("a??[31mb?" + "x".repeat(503), decoded.text());
+    }
+
+    @Test
+    void announcementFollowsTheClusterName() {
+        ControlFrame hello = new ControlFrame.Hello(
+                GREETING.to(new NodeId(1), new Announcement(Announcement.SenderStatus.LISTED, new Address("kv", 71))));
+        byte[] encoded = ControlCodec.encode(hello);
+        assertEquals(
+                "06" + "6f7264657273" + "02" + "05" + "6b763a3731",
+                HexFormat.of().formatHex(encoded, 56, encoded.length - 4));
+        assertEquals(hello, ControlCodec.decode(ByteBuffer.wrap(encoded)));
     }
 }

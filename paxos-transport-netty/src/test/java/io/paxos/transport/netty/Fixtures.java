@@ -20,13 +20,12 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
+import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import io.paxos.transport.netty.guard.UnidentifiedConnections;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -59,6 +58,15 @@ final class Fixtures {
 
     /** Node n1 with the peers n2 and n3. */
     static TransportContext local(Transport.Receiver receiver, RateLimitedLog warnings) {
+        return local(receiver, warnings, directory());
+    }
+
+    /** The directory of n1, with unused addresses for n2 and n3. */
+    static PeerDirectory directory() {
+        return new PeerDirectory(N1, Address.parseList("peers", "n2=127.0.0.1:1,n3=127.0.0.1:2"), false);
+    }
+
+    static TransportContext local(Transport.Receiver receiver, RateLimitedLog warnings, PeerDirectory directory) {
         TransportLimits limits =
                 new TransportLimits(FRAME_BYTES_MAX, 1 << 20, 256 << 10, 2, 1, 1_000, 3_000, 1_000, 10, 100);
         HandshakeInfo self = HandshakeInfo.of(introduction(1, 5), 1, NodeId.NONE, FRAME_BYTES_MAX);
@@ -66,7 +74,8 @@ final class Fixtures {
                 self,
                 receiver,
                 limits,
-                new PeerRegistry(self, new TreeSet<>(Set.of(N2, N3))),
+                directory,
+                new PeerRegistry(self, directory),
                 new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
                 new TransportMetrics(),
                 warnings,

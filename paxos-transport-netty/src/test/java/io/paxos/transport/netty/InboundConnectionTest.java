@@ -59,7 +59,7 @@ class InboundConnectionTest {
     void aMemberIsWelcomedAndHeardByteByByte() {
         Wire wire = new Wire();
         wire.feedByteByByte(hello(greeting(2, 3)));
-        assertEquals(List.of(new ControlFrame.Welcome(wire.local.greeting().to(N2))), wire.answers());
+        assertEquals(List.of(new ControlFrame.Welcome(wire.local.greetingFor(N2))), wire.answers());
 
         List<Frame> frames = List.of(heartbeat(2, 3, 1), accept(2, 3, 1_000), heartbeat(2, 3, 2));
         for (Frame frame : frames) {
@@ -170,7 +170,7 @@ class InboundConnectionTest {
         table.put(greeting(4, 3), Reason.UNKNOWN_NODE);
         table.put(greeting(1, 3), Reason.UNKNOWN_NODE);
         table.put(new HandshakeInfo(Fixtures.CLUSTER, member(2), 3, 1, N1, 1, 1, 1, 1), Reason.OTHER_GROUP);
-        table.put(new HandshakeInfo(Fixtures.CLUSTER, member(2), 3, 1, N1, 0, 3, 4, 1), Reason.WIRE_VERSION);
+        table.put(new HandshakeInfo(Fixtures.CLUSTER, member(2), 3, 1, N1, 0, 98, 99, 1), Reason.WIRE_VERSION);
         table.forEach((greeting, reason) -> {
             Wire wire = new Wire();
             wire.feedByteByByte(hello(greeting));

@@ -17,7 +17,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.paxos.message.Frame;
-import io.paxos.transport.netty.connect.Address;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -68,7 +67,7 @@ class OutboundLinkTest {
             RateLimitedLog warnings =
                     new RateLimitedLog(LoggerFactory.getLogger(OutboundLinkTest.class), System::nanoTime);
             TransportContext local = Fixtures.local(frame -> {}, warnings);
-            OutboundLink link = new OutboundLink(local, N2, new Address("127.0.0.1", 1), loops.next(), work -> {
+            OutboundLink link = new OutboundLink(local, N2, loops.next(), work -> {
                 asked.countDown();
                 throw new OutOfMemoryError("planted: no thread can be made");
             });

@@ -29,6 +29,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -109,12 +110,14 @@ class PeerConnectionTest {
         };
         InetAddress[] addresses = {InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), InetAddress.getLoopbackAddress()
         };
-        TransportContext local =
-                Fixtures.local(frame -> {}, new RateLimitedLog(LoggerFactory.getLogger(getClass()), () -> 0));
         var loops = EventLoops.of(1, "connector", Sockets.NIO.ioHandlers());
         try (FakePeer peer = peer(() -> 1)) {
             Address address = new Address("two-addresses", peer.port());
-            new PeerConnector(local, N2, address, loops.next(), Runnable::run, host -> addresses, listener).wake();
+            TransportContext local = Fixtures.local(
+                    frame -> {},
+                    new RateLimitedLog(LoggerFactory.getLogger(getClass()), () -> 0),
+                    new PeerDirectory(Fixtures.N1, Map.of(N2, address), false));
+            new PeerConnector(local, N2, loops.next(), Runnable::run, host -> addresses, listener).wake();
             assertEquals(
                     new InetSocketAddress(addresses[1], peer.port()),
                     connected.get().remoteAddress());

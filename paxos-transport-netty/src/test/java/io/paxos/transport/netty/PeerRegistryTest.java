@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.message.FrameCodec;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -21,8 +22,6 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.netty.ControlFrame.Reason;
 import io.paxos.transport.netty.ControlFrame.Refusal;
-import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Node n1 decides whom to listen to; its peers are n2 and n3. */
@@ -31,7 +30,7 @@ class PeerRegistryTest {
     private static final long OTHER_RUN = 78;
 
     private final PeerRegistry registry = new PeerRegistry(
-            HandshakeInfo.of(introduction(1, 1), 1, NodeId.NONE, FRAME_BYTES_MAX), new TreeSet<>(Set.of(N2, N3)));
+            HandshakeInfo.of(introduction(1, 1), 1, NodeId.NONE, FRAME_BYTES_MAX), Fixtures.directory());
 
     private static final class Connection implements PeerRegistry.AdmittedConnection {
         private boolean alive = true;
@@ -83,8 +82,8 @@ class PeerRegistryTest {
                 new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 6, 1, 1, 1));
         assertRefused(
                 Reason.WIRE_VERSION,
-                "n2/2222 reads frames of versions 3..9, n1/1111 of 1..2",
-                new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 3, 9, 1));
+                "n2/2222 reads frames of versions 98..99, n1/1111 of 1.." + FrameCodec.VERSION_MAX,
+                new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 98, 99, 1));
         assertNull(registry.admit(fits, new Connection()), "none of these left a trace");
     }
 

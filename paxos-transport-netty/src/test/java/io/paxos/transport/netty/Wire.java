@@ -39,7 +39,7 @@ final class Wire {
 
     /** One more connection to the same node. */
     EmbeddedChannel connect() {
-        EmbeddedChannel another = new EmbeddedChannel(new InboundConnection(local, peer -> {}));
+        EmbeddedChannel another = new EmbeddedChannel(new InboundConnection(local, (hello, address) -> {}));
         another.config().setAllocator(allocator);
         return another;
     }

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.paxos.transport.netty.connect.Address;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a hello or welcome that lets other nodes find and admit its sender after a membership change.
+ *
+ * @param status the sender's relation to the cluster, by its own log
+ * @param address where the sender accepts connections, or null. A wildcard host means the connection's source address
+ */
+record Announcement(SenderStatus status, @Nullable Address address) {
+
+    /** The announcement of a release that sends none. */
+    static final Announcement NONE = new Announcement(SenderStatus.UNSTATED, null);
+
+    /** The codes are part of the format. */
+    enum SenderStatus {
+        /** The sender does not know the members yet, or uses a code that this release does not know. */
+        UNSTATED(0),
+        /** The sender waits to be added. */
+        JOINING(1),
+        /** The sender's log lists it as a current or former member. */
+        LISTED(2);
+
+        private final int code;
+
+        SenderStatus(int code) {
+            this.code = code;
+        }
+
+        int code() {
+            return code;
+        }
+
+        static SenderStatus ofCode(int code) {
+            return Arrays.stream(values())
+                    .filter(status -> status.code == code)
+                    .findFirst()
+                    .orElse(UNSTATED);
+        }
+    }
+
+    /**
+     * Returns the address to which this node can connect, or null. A loopback address of another machine is useless.
+     *
+     * @param sender the other end of the connection that carried the announcement
+     */
+    @Nullable
+    Address usableAddress(@Nullable SocketAddress sender) {
+        if (address == null || !(sender instanceof InetSocketAddress source)) {
+            return null;
+        }
+        if (address.isWildcard()) {
+            return new Address(source.getAddress().getHostAddress(), address.port());
+        }
+        return address.isLoopback() && !source.getAddress().isLoopbackAddress() ? null : address;
+    }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.connect.Address;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the next address of one peer. Belongs to one event loop. A round tries each address once, in this order:
+ *
+ * <ol>
+ *   <li>the address that worked last, or the new address of a peer that has moved
+ *   <li>the configured address
+ *   <li>the address that the peer announced in its hello
+ *   <li>the address in the log
+ * </ol>
+ *
+ * <p>The configured address can be a proxy or a tunnel. If it leads to a peer that announces another address, this
+ * class skips that other address from then on. An outage of the tunnel therefore does not send traffic around it.
+ */
+final class PeerAddresses {
+
+    private final PeerDirectory directory;
+    private final NodeId peer;
+    private final Set<Address> tried = new HashSet<>();
+    private @Nullable Address preferred;
+    private @Nullable Address announced;
+    private @Nullable Address behindProxy;
+
+    PeerAddresses(PeerDirectory directory, NodeId peer) {
+        this.directory = directory;
+        this.peer = peer;
+    }
+
+    void onAnnounced(@Nullable Address address) {
+        if (announced != null && !announced.equals(address)) {
+            preferred = address;
+        }
+        announced = address;
+    }
+
+    /** Records that an address led to the peer, which announced the other address in its welcome. */
+    void onConnected(Address used, @Nullable Address inWelcome) {
+        preferred = used;
+        announced = inWelcome;
+        if (used.equals(directory.configuredAddress(peer))) {
+            behindProxy = used.equals(inWelcome) ? null : inWelcome;
+        }
+    }
+
+    void beginRound() {
+        tried.clear();
+    }
+
+    /** Returns the next address, or null at the end of the round. */
+    @Nullable
+    Address next() {
+        List<Address> untried = Stream.of(directory.configuredAddress(peer), announced, directory.addressInLog(peer))
+                .filter(address -> address != null && !address.equals(behindProxy) && !tried.contains(address))
+                .toList();
+        if (untried.isEmpty()) {
+            return null;
+        }
+        Address next = preferred != null && untried.contains(preferred) ? preferred : untried.get(0);
+        tried.add(next);
+        return next;
+    }
+}

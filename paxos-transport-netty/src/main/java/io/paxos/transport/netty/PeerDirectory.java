@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty;
+
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Peer;
+import io.paxos.transport.netty.Announcement.SenderStatus;
+import io.paxos.transport.netty.connect.Address;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines the configured peers with the members in the log. Thread-safe.
+ *
+ * <pre>
+ * peer                                         this node connects to it      it may connect to this node
+ * configured or in the log, and not removed    always                        yes
+ * removed                                      while it is connected here    yes
+ * unknown                                      while it is connected here    see PeerRegistry
+ * </pre>
+ *
+ * <p>A configured node counts even if the log lacks it, because the configuration can be newer than the log.
+ */
+final class PeerDirectory {
+
+    private final NodeId self;
+    private final Map<NodeId, Address> configured;
+    private final boolean joining;
+    private volatile Map<NodeId, Peer> listed = Map.of();
+    private volatile @Nullable Address ownAddress;
+
+    /** @param joining whether this node was started to wait until it is added */
+    PeerDirectory(NodeId self, Map<NodeId, Address> configured, boolean joining) {
+        this.self = self;
+        this.configured = configured;
+        this.joining = joining;
+    }
+
+    void update(List<Peer> members) {
+        Map<NodeId, Peer> byNode = new TreeMap<>();
+        members.forEach(peer -> byNode.merge(peer.node(), peer, (first, second) -> second.removed() ? first : second));
+        listed = byNode;
+    }
+
+    /** Sets the address that this node announces, unless other nodes could not parse it. */
+    void advertise(Address address) {
+        ownAddress = Address.parseOrNull(address.toString());
+    }
+
+    Announcement announcement() {
+        if (listed.containsKey(self)) {
+            return new Announcement(SenderStatus.LISTED, ownAddress);
+        }
+        return new Announcement(joining ? SenderStatus.JOINING : SenderStatus.UNSTATED, ownAddress);
+    }
+
+    boolean isKnown(NodeId node) {
+        return !node.equals(self) && (configured.containsKey(node) || listed.containsKey(node));
+    }
+
+    /** Returns whether the log gives the node's vote to this data directory. */
+    boolean isVoter(MemberId member) {
+        Peer peer = listed.get(member.node());
+        return peer != null && !peer.removed() && peer.incarnation().equals(member.incarnation());
+    }
+
+    /** Returns a new set of the peers to which this node always keeps a connection. */
+    Set<NodeId> activePeers() {
+        Set<NodeId> peers = new TreeSet<>(configured.keySet());
+        for (Peer peer : listed.values()) {
+            if (peer.removed()) {
+                peers.remove(peer.node());
+            } else {
+                peers.add(peer.node());
+            }
+        }
+        peers.remove(self);
+        return peers;
+    }
+
+    @Nullable
+    Address configuredAddress(NodeId node) {
+        return configured.get(node);
+    }
+
+    @Nullable
+    Address addressInLog(NodeId node) {
+        Peer peer = listed.get(node);
+        return peer == null ? null : Address.parseOrNull(peer.address());
+    }
+}
