@@ -68,7 +68,12 @@ class FramePriorityTest {
                         Message.ClientRefused.class,
                         Message.AppliedDigest.class,
                         Message.StateHashes.class,
-                        Message.Remembered.class));
+                        Message.Remembered.class,
+                        Message.Admission.class,
+                        Message.ProgressRequest.class,
+                        Message.DurableProgress.class,
+                        Message.ChangeRequest.class,
+                        Message.ChangeAnswer.class));
         assertEquals(
                 Set.of(Message.class.getPermittedSubclasses()),
                 expected.values().stream().flatMap(Set::stream).collect(Collectors.toSet()),

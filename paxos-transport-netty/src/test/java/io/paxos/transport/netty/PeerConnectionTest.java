@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 class PeerConnectionTest {
 
     @ParameterizedTest
-    @CsvSource({"1, 1", "2, 2", "9, 2"})
+    @CsvSource({"1, 1", "2, 2", "3, 3", "9, 3"})
     void peerReceivesExactlyTheMessagesOfTheCommonVersion(int peerVersionMax, int common) throws IOException {
         try (FakePeer peer = peer(() -> peerVersionMax);
                 NettyTransport node = builder(peer).build()) {
@@ -63,7 +63,7 @@ class PeerConnectionTest {
                     dropped++;
                 }
             }
-            assertEquals(common == 1, dropped > 0);
+            assertEquals(common < FrameCodec.VERSION_MAX, dropped > 0);
             assertEquals(dropped, node.counters().framesDropped());
         }
     }
