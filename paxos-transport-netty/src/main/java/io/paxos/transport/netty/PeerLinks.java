@@ -39,7 +39,7 @@ final class PeerLinks implements InboundConnection.PeerListener {
         this.group = group;
         this.resolver = new ThreadPoolExecutor(
                 1,
-                Integer.MAX_VALUE,
+                1,
                 RESOLVER_IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
@@ -96,6 +96,7 @@ final class PeerLinks implements InboundConnection.PeerListener {
         }
         links = next;
         obsolete.values().forEach(OutboundLink::close);
+        resolver.setMaximumPoolSize(Math.max(resolver.getMaximumPoolSize(), next.size()));
         resolver.setCorePoolSize(Math.max(1, next.size()));
     }
 
