@@ -7,6 +7,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,12 @@ final class CatchUp {
             prefixes.merge(member.node(), knownChosen, Math::max);
             highestReported = Math.max(highestReported, knownChosen);
         }
+    }
+
+    /** Forgets the former members that have nothing new, so that no request waits for a node that was shut down. */
+    void forgetFormerMembers(Memberships memberships) {
+        prefixes.entrySet()
+                .removeIf(each -> !memberships.isPeer(each.getKey()) && each.getValue() <= learner.knownChosen());
     }
 
     /** Marks a chosen slot as missing, so it is fetched without the usual delay. */
@@ -151,12 +158,7 @@ final class CatchUp {
         if (slots.first() <= learner.floor() || last < slots.first()) {
             out.sendNow(
                     from.node(),
-                    new CatchUpPage(
-                            request.nonce(),
-                            slots.first(),
-                            java.util.List.of(),
-                            learner.floor(),
-                            learner.knownChosen()));
+                    new CatchUpPage(request.nonce(), slots.first(), List.of(), learner.floor(), learner.knownChosen()));
         } else {
             out.notice(new Notice.CatchUpRead(from.node(), request.nonce(), new SlotRange(slots.first(), last)));
         }

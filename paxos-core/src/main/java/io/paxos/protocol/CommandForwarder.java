@@ -121,7 +121,7 @@ final class CommandForwarder {
         if (refused.origin().equals(memberships.self())) {
             out.notice(new Notice.CommandsRefused(
                     SessionId.ofNode(memberships.self()), refused.firstSequence(), refused.reason()));
-        } else if ((memberships.isVoter(refused.origin()) || memberships.mayFollow(refused.origin()))
+        } else if (memberships.isPeer(refused.origin().node())
                 && !refused.origin().node().equals(from.node())) {
             out.sendNow(refused.origin().node(), refused);
         }

@@ -4,11 +4,13 @@ package io.paxos.protocol;
 import io.paxos.message.Message.Canvass;
 import io.paxos.message.Message.CanvassReply;
 import io.paxos.message.Message.Prepare;
+import io.paxos.message.Message.ProgressRequest;
 import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.VoterSet;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 
 /**
  * Decides when to start an election. After a randomized timeout without a leader that has a quorum, the replica
@@ -38,7 +40,10 @@ final class Election {
     private long dueMillis;
     private long failuresSeen;
     private long nonce;
-    private VoterSet granted = VoterSet.EMPTY;
+
+    /** Member ids, not a {@link VoterSet}, because the voters can change during a canvass. */
+    private final TreeSet<MemberId> granted = new TreeSet<>();
+
     private Ballot lastPrepareBallot = Ballot.NONE;
     private long lastPrepareSlot;
 
@@ -87,9 +92,14 @@ final class Election {
 
     private void canvass(EffectsBuilder out) {
         postpone(out.nowMillis());
+        if (!memberships.votesIn(learner.knownChosen() + 1)) {
+            // Other voters govern the next slot. Compare prefixes with them, because either side may have to catch up.
+            memberships.others().forEach(other -> out.sendNow(other, new ProgressRequest(learner.knownChosen())));
+            return;
+        }
         nonce = random.nextLong(1, Long.MAX_VALUE);
-        long slot = learner.knownChosen() + 1;
-        granted = memberships.add(slot, VoterSet.EMPTY, memberships.self());
+        granted.clear();
+        granted.add(memberships.self());
         for (NodeId other : memberships.others()) {
             out.sendNow(other, new Canvass(nonce, learner.knownChosen()));
         }
@@ -119,7 +129,7 @@ final class Election {
             return;
         }
         if (reply.granted()) {
-            granted = memberships.add(learner.knownChosen() + 1, granted, from);
+            granted.add(from);
             campaignIfGranted(out);
         } else if (!reply.leader().owner().equals(memberships.self())) { // the sender may still follow this replica
             followed.onLeaderNamed(from.node(), reply.leader(), out.nowMillis());
@@ -128,8 +138,9 @@ final class Election {
 
     private void campaignIfGranted(EffectsBuilder out) {
         long slot = learner.knownChosen() + 1;
-        boolean hasQuorums = memberships.isPhase1Quorum(slot, granted) && memberships.isPhase2Quorum(slot, granted);
-        if (hasQuorums && !grants.isBound(out.nowMillis())) {
+        VoterSet support = memberships.forSlot(slot).votersAmong(granted);
+        boolean hasQuorums = memberships.isPhase1Quorum(slot, support) && memberships.isPhase2Quorum(slot, support);
+        if (hasQuorums && memberships.votesIn(slot) && !grants.isBound(out.nowMillis())) {
             nonce = 0;
             proposer.begin(out);
         }

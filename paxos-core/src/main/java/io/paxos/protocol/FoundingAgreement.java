@@ -2,12 +2,14 @@
 package io.paxos.protocol;
 
 import io.paxos.message.Message;
+import io.paxos.message.Message.Canvass;
 import io.paxos.message.Message.FollowAnswer;
 import io.paxos.message.Message.FoundingActivation;
 import io.paxos.message.Message.FoundingAdopted;
 import io.paxos.message.Message.FoundingGreeting;
 import io.paxos.message.Message.FoundingOffer;
 import io.paxos.message.Message.FoundingRefusal;
+import io.paxos.message.Message.Heartbeat;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
@@ -179,10 +181,27 @@ final class FoundingAgreement {
             if (!plan.matches(answer.founding().membership())) {
                 otherPlan = answer.founding();
             }
+        } else if (!activated && adopted != null && provesActivation(from, message, adopted)) {
+            activate(adopted, out);
         } else {
             return false;
         }
         return true;
+    }
+
+    /**
+     * Whether the sender got its vote from a membership change. All founding voters may then have been removed, so none would answer this member's greeting.
+     */
+    private static boolean provesActivation(MemberId from, Message message, Founding founding) {
+        return (message instanceof Heartbeat || message instanceof Canvass)
+                && !founding.membership().isVoter(from);
+    }
+
+    /** Takes over the founding that this node has adopted and activated while it had no vote. */
+    void join(Founding founding) {
+        adopted = founding;
+        activated = true;
+        active = true;
     }
 
     private void onGreeting(MemberId from, FoundingGreeting greeting, EffectsBuilder out) {

@@ -7,6 +7,8 @@ import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.VoterSet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +68,7 @@ final class Heartbeats {
     }
 
     /** Sends a round if one is due. Returns whether it did. */
-    boolean sendIfDue(long nextSlot, long knownChosen, EffectsBuilder out) {
+    boolean sendIfDue(long slot, long knownChosen, EffectsBuilder out) {
         if (out.nowMillis() < dueMillis) {
             return false;
         }
@@ -75,7 +77,7 @@ final class Heartbeats {
         if (sentMillis.size() > SEND_TIMES_MAX) {
             sentMillis.pollFirstEntry();
         }
-        boolean quorum = hasQuorum(nextSlot, timing.electionTimeoutMinMillis(), out.nowMillis());
+        boolean quorum = hasQuorum(slot, timing.electionTimeoutMinMillis(), out.nowMillis());
         Heartbeat heartbeat = new Heartbeat(ballot, sequence, quorum, knownChosen);
         for (NodeId other : memberships.others()) {
             out.sendNow(other, heartbeat);
@@ -136,5 +138,16 @@ final class Heartbeats {
             }
         }
         return best;
+    }
+
+    /** Returns the progress of the other voters that have answered at this ballot. */
+    List<MemberProgress> progress(long nowMillis) {
+        List<MemberProgress> progress = new ArrayList<>();
+        confirmed.forEach((member, latest) -> {
+            if (!member.equals(memberships.self()) && memberships.isVoter(member)) {
+                progress.add(new MemberProgress(member.node(), latest.knownChosen, nowMillis - latest.sentMillis));
+            }
+        });
+        return progress;
     }
 }

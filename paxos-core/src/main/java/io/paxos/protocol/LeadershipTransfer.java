@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers leadership in about two round trips and one force, without waiting for an election timeout. A transfer
- * starts when the leader's disk is slow or full, when the application requests it, or when the node closes.
+ * starts when the leader's disk is slow or full, when the application requests it, or when the node closes. It also starts when a membership change takes the leader's vote.
  * <pre>
  *         unable to lead, or on request               window empty, or half a timeout elapsed
  *   NONE ───────────────────────────────────▶ DRAINING ─────────────────────────────────────▶ OFFERED
@@ -41,6 +41,7 @@ final class LeadershipTransfer {
     }
 
     private final Timing timing;
+    private final Memberships memberships;
     private final MemberHealth health;
     private final LostValues lostValues;
     private final Learner learner;
@@ -62,27 +63,18 @@ final class LeadershipTransfer {
     /** Nonce of the last accepted offer. Repetitions of that offer are ignored. */
     private long takenNonce;
 
-    LeadershipTransfer(
-            Timing timing,
-            MemberHealth health,
-            LostValues lostValues,
-            Learner learner,
-            FollowedLeader followed,
-            CatchUp catchUp,
-            Proposer proposer,
-            ReadRounds readRounds,
-            LeaseGrants grants,
-            SplittableRandom random) {
-        this.timing = timing;
-        this.health = health;
-        this.lostValues = lostValues;
-        this.learner = learner;
-        this.followed = followed;
-        this.catchUp = catchUp;
+    LeadershipTransfer(SharedState shared, Proposer proposer, ReadRounds readRounds) {
+        this.timing = shared.timing;
+        this.memberships = shared.memberships;
+        this.health = shared.health;
+        this.lostValues = shared.lostValues;
+        this.learner = shared.learner;
+        this.followed = shared.followed;
+        this.catchUp = shared.catchUp;
+        this.grants = shared.grants;
         this.proposer = proposer;
         this.readRounds = readRounds;
-        this.grants = grants;
-        this.random = random;
+        this.random = shared.random.split();
     }
 
     // ---- the leader's side -----------------------------------------------------------------------------------
@@ -152,6 +144,9 @@ final class LeadershipTransfer {
 
     /** Ends the transfer if leadership is lost, or sends the offer once all proposed slots are chosen. */
     void finishStep(EffectsBuilder out) {
+        if (state == State.NONE && proposer.hasLeftScope()) {
+            begin(null, out);
+        }
         if (state == State.NONE) {
             return;
         }
@@ -173,7 +168,7 @@ final class LeadershipTransfer {
             offer(out);
         } else if (drainTimedOut) {
             end(Result.NO_SUCCESSOR, out);
-            if (health.mayVote()) {
+            if (health.mayVote() && !proposer.hasLeftScope()) {
                 proposer.drain(false);
             } else {
                 proposer.stepDown();
@@ -218,6 +213,9 @@ final class LeadershipTransfer {
         if (learner.knownChosen() < offer.knownChosen()) {
             catchUp.requestSoon(offer.knownChosen());
             return; // the offer is repeated
+        }
+        if (!memberships.votesIn(learner.knownChosen() + 1)) {
+            return;
         }
         readRounds.surrenderedBy(offer.ballot(), out);
         if (grants.isBound(out.nowMillis())) {

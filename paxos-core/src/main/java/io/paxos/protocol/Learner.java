@@ -23,6 +23,7 @@ import java.util.TreeMap;
  */
 final class Learner {
 
+    private final Memberships memberships;
     private final OpenVotes votes;
     private final int openSlotsMax;
     private final MemberHealth health;
@@ -33,7 +34,8 @@ final class Learner {
     private long floor;
     private long markDueMillis;
 
-    Learner(DurableState remembered, OpenVotes votes, int openSlotsMax, MemberHealth health) {
+    Learner(DurableState remembered, Memberships memberships, OpenVotes votes, int openSlotsMax, MemberHealth health) {
+        this.memberships = memberships;
         this.votes = votes;
         this.openSlotsMax = openSlotsMax;
         this.health = health;
@@ -143,6 +145,7 @@ final class Learner {
             knownChosen = next.slot();
             lastTimeMillis = Math.max(lastTimeMillis, Batch.agreedTimeMillisOf(next.value()));
             votes.forget(knownChosen);
+            memberships.onChosen(next, out);
             out.chosen(next);
             next = chosenAbove.remove(knownChosen + 1);
         }
@@ -153,6 +156,7 @@ final class Learner {
         InvariantViolation.require(slot <= knownChosen, "a snapshot above the known-chosen prefix", slot, knownChosen);
         if (slot > floor) {
             floor = slot;
+            memberships.write(out);
             out.write(new DurableRecord.Trimmed(floor));
         }
     }
@@ -178,14 +182,27 @@ final class Learner {
      * alone.
      */
     void mark(EffectsBuilder out, long idleMillis) {
+        if (health.mayVote()) {
+            memberships.write(out);
+        }
         boolean markIsStale = knownChosen > lastWrittenMark && health.mayVote();
         boolean due = markIsStale && out.nowMillis() >= markDueMillis;
         if (markIsStale && (out.hasWrites() || due)) {
-            out.write(new DurableRecord.KnownChosen(knownChosen));
-            lastWrittenMark = knownChosen;
+            writeMark(out);
         }
         if (!markIsStale || out.hasWrites()) {
             markDueMillis = out.nowMillis() + idleMillis;
+        }
+    }
+
+    /**
+     * Writes the mark in this step. The membership history comes first, because a restart does not evaluate the slots up to the mark again.
+     */
+    void writeMark(EffectsBuilder out) {
+        memberships.write(out);
+        if (knownChosen > lastWrittenMark) {
+            out.write(new DurableRecord.KnownChosen(knownChosen));
+            lastWrittenMark = knownChosen;
         }
     }
 }

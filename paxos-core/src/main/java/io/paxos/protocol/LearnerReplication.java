@@ -36,8 +36,13 @@ final class LearnerReplication {
     LearnerReplication(Timing timing, ProtocolLimits limits, Memberships memberships) {
         this.timing = timing;
         this.limits = limits;
-        for (NodeId learner : memberships.learners()) {
-            learners.put(learner, new PushState());
+        setLearners(memberships.learners());
+    }
+
+    void setLearners(List<NodeId> nodes) {
+        learners.keySet().retainAll(nodes);
+        for (NodeId learner : nodes) {
+            learners.putIfAbsent(learner, new PushState());
         }
     }
 

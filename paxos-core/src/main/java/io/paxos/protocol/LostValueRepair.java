@@ -4,13 +4,11 @@ package io.paxos.protocol;
 import io.paxos.message.Message.CatchUpPage;
 import io.paxos.message.Message.CatchUpRequest;
 import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,34 +45,14 @@ final class LostValueRepair {
     private long notBeforeMillis;
     private long neededUntilMillis;
 
-    LostValueRepair(
-            DurableState remembered,
-            Timing timing,
-            ProtocolLimits limits,
-            Learner learner,
-            CatchUp catchUp,
-            MemberHealth health,
-            LostValues lostValues,
-            SplittableRandom random) {
-        this.timing = timing;
-        this.limits = limits;
-        this.learner = learner;
-        this.catchUp = catchUp;
-        this.health = health;
-        this.lostValues = lostValues;
-        this.requests = new PageRequests(timing.electionTimeoutMinMillis(), random);
-        remembered.unknown().forEach(this::addLost);
-    }
-
-    /**
-     * Records the lost slots that are known to be chosen. Later slots need no repair, because normal catch-up or new
-     * votes fill them.
-     */
-    void addLost(SlotRange slots) {
-        long last = Math.min(slots.last(), learner.knownChosen());
-        if (last >= slots.first()) {
-            lostValues.add(new SlotRange(slots.first(), last));
-        }
+    LostValueRepair(SharedState shared) {
+        this.timing = shared.timing;
+        this.limits = shared.limits;
+        this.learner = shared.learner;
+        this.catchUp = shared.catchUp;
+        this.health = shared.health;
+        this.lostValues = shared.lostValues;
+        this.requests = new PageRequests(timing.electionTimeoutMinMillis(), shared.random.split());
     }
 
     /** Marks this member as unable to lead if the requester is stalled on a value that is lost here. */
@@ -95,11 +73,6 @@ final class LostValueRepair {
         if (lostValues.isEmpty() || out.nowMillis() >= neededUntilMillis) {
             health.setBlocksOthers(false);
         }
-    }
-
-    /** Stops repairing the slots that a local snapshot covers. */
-    void trimmed(long floor) {
-        lostValues.removeUpTo(floor);
     }
 
     /** Sends a request if one is due. Called at the end of each step. */

@@ -1,29 +1,112 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.protocol;
 
+import io.paxos.model.Command;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipCommands;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
 import io.paxos.model.VoterSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the voters and the quorum rules for each slot. Every quorum check uses this class. Membership is fixed, so
- * all slots use the membership that the cluster was founded with.
+ * Holds this replica's {@link MembershipHistory}, and answers who votes and who receives messages.
+ *
+ * <p>While a change is in progress, the voters of both memberships act as acceptors in all slots. A quorum counts only
+ * the voters of the slot's own membership.
  */
 final class Memberships {
-
     private final MemberId self;
-    private final Membership founding;
-    private final List<NodeId> others;
+    private @Nullable MembershipHistory history;
+    private List<NodeId> others = List.of();
+    private List<NodeId> learners = List.of();
 
-    Memberships(MemberId self, Membership founding) {
+    /** Whether the journal lacks the latest history. */
+    private boolean unwritten;
+
+    /** Starts with the stored history. A new directory has none until {@link #found} is called. */
+    Memberships(DurableState remembered) {
+        this.self = remembered.self();
+        MembershipHistory stored = remembered.history();
+        Founding founding = remembered.founding();
+        if (stored != null) {
+            set(stored);
+        } else if (founding != null) {
+            found(founding.membership());
+        }
+    }
+
+    /** Starts with one membership for all slots. */
+    Memberships(MemberId self, Membership membership) {
         this.self = self;
-        this.founding = founding;
-        this.others = founding.voters().stream()
-                .map(MemberId::node)
-                .filter(node -> !node.equals(self.node()))
+        found(membership);
+    }
+
+    /** Sets the founding membership, unless there is a history already. */
+    void found(Membership founding) {
+        if (history == null) {
+            set(MembershipHistory.founded(founding));
+        }
+    }
+
+    private void set(MembershipHistory next) {
+        history = next;
+        List<NodeId> voters = next.voterNodes();
+        others = voters.stream().filter(node -> !node.equals(self.node())).toList();
+        learners = next.current().learners().stream()
+                .filter(node -> !voters.contains(node))
                 .toList();
+    }
+
+    /** Evaluates a value that the known-chosen prefix passes. */
+    void onChosen(Proposal chosen, EffectsBuilder out) {
+        Command command = MembershipCommands.find(chosen.value());
+        if (command != null) {
+            adoptIfNewer(history().after(chosen.slot(), command), out);
+        }
+    }
+
+    /** Compares by slot, because a completion and a new feature level do not change the version. */
+    void adoptIfNewer(MembershipHistory next, EffectsBuilder out) {
+        if (next.lastChangeSlot() > history().lastChangeSlot()) {
+            set(next);
+            unwritten = true;
+            out.notice(new Notice.MembershipChanged(next));
+        }
+    }
+
+    /** Writes the history to the journal if it has changed. */
+    void write(EffectsBuilder out) {
+        if (unwritten) {
+            unwritten = false;
+            out.write(new DurableRecord.MembershipUpdated(history()));
+        }
+    }
+
+    boolean isWritten() {
+        return !unwritten;
+    }
+
+    boolean isFounded() {
+        return history != null;
+    }
+
+    /** Whether the feature level allows membership changes. If not, this replica knows only the founding members. */
+    boolean allowsChanges() {
+        return history != null && history.allowsChanges();
+    }
+
+    MembershipHistory history() {
+        if (history == null) {
+            throw new InvariantViolation("no membership before the founding");
+        }
+        return history;
     }
 
     MemberId self() {
@@ -31,35 +114,43 @@ final class Memberships {
     }
 
     Membership forSlot(long slot) {
-        return founding;
+        return history().forSlot(slot);
     }
 
-    /** Returns the other voters in ascending order. */
+    /** Whether this replica's vote counts in the slot. */
+    boolean votesIn(long slot) {
+        return forSlot(slot).isVoter(self);
+    }
+
+    /** Returns the other voters of the current and the previous membership, in ascending order. */
     List<NodeId> others() {
         return others;
     }
 
-    /** Returns the learners in ascending order. They receive chosen values and never vote. */
+    /** Returns the learners in ascending order. A demoted voter is among them once the change is complete. */
     List<NodeId> learners() {
-        return founding.learners();
+        return learners;
     }
 
-    /** Whether the member is a voter, so that its promises, votes and heartbeats count. */
+    /** Whether the member is a voter of the current or the previous membership. */
     boolean isVoter(MemberId member) {
-        return founding.isVoter(member);
+        return history().hasVoter(member);
     }
 
     /** Whether the membership lists the member's node as a learner. */
     boolean isLearner(MemberId member) {
-        return founding.isLearner(member.node());
+        return learners.contains(member.node());
     }
 
-    /**
-     * Whether the member may follow without a vote. This holds for learners, and for another voter's node that runs on
-     * a new data directory. Such a member receives chosen values and may submit commands, but counts in no quorum.
-     */
-    boolean mayFollow(MemberId other) {
-        return !isVoter(other) && (others.contains(other.node()) || isLearner(other));
+    /** Whether the node is a learner or another voter, on any data directory. */
+    boolean isPeer(NodeId node) {
+        return others.contains(node) || learners.contains(node);
+    }
+
+    /** Whether a change in progress gives the vote of the member's node to another data directory. */
+    boolean isBeingReplaced(MemberId member) {
+        return history().current().voters().stream()
+                .anyMatch(voter -> voter.node().equals(member.node()) && !voter.equals(member));
     }
 
     boolean isPhase1Quorum(long slot, VoterSet set) {

@@ -2,8 +2,12 @@
 package io.paxos.protocol;
 
 import io.paxos.message.Message;
+import io.paxos.message.Message.Admission;
+import io.paxos.message.Message.Canvass;
 import io.paxos.message.Message.CatchUpPage;
 import io.paxos.message.Message.CatchUpRequest;
+import io.paxos.message.Message.ChangeAnswer;
+import io.paxos.message.Message.ChangeRequest;
 import io.paxos.message.Message.ChosenNotice;
 import io.paxos.message.Message.ChosenValues;
 import io.paxos.message.Message.ClientRefused;
@@ -14,13 +18,13 @@ import io.paxos.message.Message.ForwardRefused;
 import io.paxos.message.Message.FoundingActivation;
 import io.paxos.message.Message.Heartbeat;
 import io.paxos.message.Message.Learned;
+import io.paxos.message.Message.ProgressRequest;
 import io.paxos.message.Message.ReadPointAnswer;
 import io.paxos.message.Message.ReadPointRequest;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Ballot;
 import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
@@ -28,16 +32,15 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
-import io.paxos.model.SlotRange;
 import io.paxos.protocol.Event.ReadPointWanted;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica without a vote: a learner, or a node whose directory replaces a lost one. The latter must not vote, because
- * the promises and votes in the lost directory are unknown. Neither ever promises, proposes, canvasses or counts in a
- * quorum. The replica polls one voter at a time, fetches the chosen values and emits them.
+ * A replica without a vote: a learner, a removed member, or a new directory that waits for a membership change. A directory that replaces a lost one must not
+ * take over its vote, because the lost promises and votes are unknown. This replica never promises, proposes, canvasses or counts in a
+ * quorum. It polls one voter at a time, fetches the chosen values and emits them.
  * <pre>
  *   fresh ── a voter answers: its founding is adopted and activated in one write ── forced ──▶ following
  *
@@ -61,7 +64,10 @@ final class NonVotingReplica {
     private final MemberId self;
     private final FoundingPlan plan;
     private final Timing timing;
-    private final List<NodeId> others;
+    private final SharedState shared;
+    private final Memberships memberships;
+    private final RemovalTracker removal;
+    private final boolean joining;
     private final Learner learner;
     private final CatchUp catchUp;
     private final LostValueRepair repair;
@@ -80,32 +86,25 @@ final class NonVotingReplica {
 
     private final FollowedLeader followed;
     private long reportedMillis = -1;
-    private Ballot reportedLeader = Ballot.NONE;
     private long lastKnownChosen;
 
+    /** @param joining whether the plan only names the nodes to ask first */
     NonVotingReplica(
-            DurableState remembered,
-            FoundingPlan plan,
-            Timing timing,
-            ProtocolLimits limits,
-            MemberHealth health,
-            long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
-        this.self = remembered.self();
+            SharedState shared, FoundingPlan plan, boolean joining, @Nullable Founding founding, boolean activated) {
+        this.shared = shared;
         this.plan = plan;
-        this.timing = timing;
-        this.founding = remembered.founding();
-        this.activated = remembered.activated();
-        this.active = remembered.activated();
-        FoundingPlan effectivePlan = founding == null ? plan : FoundingPlan.of(founding.membership());
-        this.others = effectivePlan.voters().stream()
-                .filter(node -> !node.equals(self.node()))
-                .toList();
-        followed = new FollowedLeader(timing);
-        learner = new Learner(remembered, new OpenVotes(List.of()), limits.openVotesMax(), health);
-        catchUp = new CatchUp(timing, limits, self, learner, random.split());
-        repair = new LostValueRepair(
-                remembered, timing, limits, learner, catchUp, health, new LostValues(), random.split());
+        this.joining = joining;
+        this.founding = founding;
+        this.activated = activated;
+        this.active = activated;
+        memberships = shared.memberships;
+        timing = shared.timing;
+        followed = shared.followed;
+        learner = shared.learner;
+        catchUp = shared.catchUp;
+        self = memberships.self();
+        repair = new LostValueRepair(shared);
+        removal = new RemovalTracker(shared);
         lastKnownChosen = learner.knownChosen();
     }
 
@@ -113,8 +112,9 @@ final class NonVotingReplica {
         long now = out.nowMillis();
         followed.forgetIfSilent(now);
         boolean leaderIsLive = followed.isLive(now);
-        long pollIntervalMillis =
-                answered && !leaderIsLive ? timing.heartbeatMillis() : timing.electionTimeoutMinMillis();
+        long pollIntervalMillis = answered && !leaderIsLive && !removal.isRemoved()
+                ? timing.heartbeatMillis()
+                : timing.electionTimeoutMinMillis();
         if (!asked || now - askedMillis >= pollIntervalMillis) {
             if (!answered || leaderIsLive || followed.ballot().isNone()) {
                 source = nextVoter();
@@ -128,7 +128,7 @@ final class NonVotingReplica {
         }
         if (active && isLearner() && (reportedMillis < 0 || now - reportedMillis >= timing.heartbeatMillis())) {
             reportedMillis = now;
-            for (NodeId other : others) {
+            for (NodeId other : memberships.others()) {
                 out.sendAfterWrites(other, new Learned(learner.knownChosen()));
             }
         }
@@ -136,6 +136,7 @@ final class NonVotingReplica {
 
     /** The next node after the one asked last, in cyclic order. */
     private NodeId nextVoter() {
+        List<NodeId> others = nodesToPoll();
         for (NodeId node : others) {
             if (node.compareTo(source) > 0) {
                 return node;
@@ -144,9 +145,19 @@ final class NonVotingReplica {
         return others.isEmpty() ? NodeId.NONE : others.get(0);
     }
 
+    /** Returns the known and the configured voters. A replica that reads an old part of the log may know only removed ones. */
+    private List<NodeId> nodesToPoll() {
+        TreeSet<NodeId> nodes = new TreeSet<>(memberships.others());
+        nodes.addAll(plan.voters());
+        nodes.remove(self.node());
+        return List.copyOf(nodes);
+    }
+
     void onMessage(MemberId from, Message message, EffectsBuilder out) {
         if (message instanceof FollowAnswer answer) {
             onAnswer(from, answer, out);
+        } else if (message instanceof Admission admission) {
+            onAdmission(admission.founding(), out);
         } else if (message instanceof FoundingActivation activation && from.equals(self)) {
             if (!active && activation.id().equals(adoptedId())) {
                 active = true;
@@ -155,10 +166,15 @@ final class NonVotingReplica {
                                 ? new Notice.FollowsAsLearner(activation.id())
                                 : new Notice.FollowsWithoutVote(activation.id()));
             }
-        } else if (active && isLearner() && message instanceof CatchUpRequest request) {
+        } else if (active) {
+            onMemberMessage(from, message, out);
+        }
+    }
+
+    /** Accepts data from every node of the founding, because the sender may be a voter that this replica does not know yet. */
+    private void onMemberMessage(MemberId from, Message message, EffectsBuilder out) {
+        if (message instanceof CatchUpRequest request && (isLearner() || memberships.allowsChanges())) {
             catchUp.onRequest(from, request, out);
-        } else if (!active || !isVoter(from)) {
-            return;
         } else if (message instanceof CatchUpPage page) {
             catchUp.onPeerPrefix(from, page.knownChosen());
             catchUp.onPage(from, page, out);
@@ -171,13 +187,32 @@ final class NonVotingReplica {
             if (isLearner() && heartbeat.ballot().owner().equals(from)) {
                 followed.onHeartbeat(heartbeat.ballot(), heartbeat.hasQuorum(), out.nowMillis());
             }
-            onPeerPrefix(from, heartbeat.knownChosen());
+            shared.exchangePrefixes(from, heartbeat.knownChosen(), out);
+            catchUp.requestSoon(heartbeat.knownChosen());
         } else if (message instanceof ReadPointAnswer answer && answer.origin().equals(self.node())) {
             out.notice(new Notice.ReadPointReady(answer.nonce(), answer.point(), 0));
         } else if (message instanceof ForwardRefused refused && refused.origin().equals(self)) {
             out.notice(new Notice.CommandsRefused(SessionId.ofNode(self), refused.firstSequence(), refused.reason()));
         } else if (message instanceof ClientRefused refused) {
             CommandForwarder.onRefused(refused, out);
+        } else {
+            onMembershipMessage(from, message, out);
+        }
+    }
+
+    /** Handles the messages that matter only in a cluster whose members change. */
+    private void onMembershipMessage(MemberId from, Message message, EffectsBuilder out) {
+        if (message instanceof ProgressRequest request) {
+            shared.onProgressRequest(from, request, out);
+        } else if (message instanceof ChangeAnswer answer && answer.origin().equals(self.node())) {
+            out.notice(new Notice.ChangeDeferred(answer));
+        } else if (message instanceof Canvass canvass && (memberships.allowsChanges() || !memberships.isVoter(from))) {
+            shared.exchangePrefixes(from, canvass.knownChosen(), out);
+        } else if (message instanceof Learned learned && !memberships.isLearner(from)) {
+            onPeerPrefix(from, learned.knownChosen());
+        } else if (message instanceof FollowRequest request && founding != null && memberships.allowsChanges()) {
+            // The answer names no leader, because this replica relays no commands.
+            out.sendNow(from.node(), shared.answerTo(from, request, founding, Ballot.NONE));
         }
     }
 
@@ -190,26 +225,40 @@ final class NonVotingReplica {
         onPeerPrefix(from, values.knownChosen());
     }
 
-    /** Whether the adopted membership lists this node as a learner. */
+    /** Whether the membership lists this node as a learner. */
     private boolean isLearner() {
-        Founding mine = founding;
-        return mine != null && mine.membership().isLearner(self.node());
+        return memberships.isLearner(self);
     }
 
-    private boolean isVoter(MemberId from) {
-        Founding mine = founding;
-        return mine != null && mine.membership().isVoter(from);
+    /** Adopts the founding without comparing it to the plan. */
+    private void onAdmission(Founding theirs, EffectsBuilder out) {
+        if (founding != null) {
+            return;
+        }
+        int alpha = theirs.membership().alpha();
+        if (alpha > plan.alpha() && shared.limits.openVotesMax() < 2 * alpha) {
+            out.notice(new Notice.MustStop("openVotesMax: " + shared.limits.openVotesMax()
+                    + " is too low for a cluster with alpha " + alpha + ". Configure at least " + 2 * alpha));
+        } else {
+            adopt(theirs, out);
+        }
     }
 
     private void onAnswer(MemberId from, FollowAnswer answer, EffectsBuilder out) {
         Founding theirs = answer.founding();
         Founding mine = founding;
-        if (!theirs.membership().isVoter(from)) {
+        if (!theirs.membership().isVoter(from) && !theirs.id().equals(adoptedId())) {
             return;
         }
         if (mine != null && !mine.id().equals(theirs.id())) {
             out.notice(new Notice.MustStop(from + " belongs to founding " + theirs.id() + " but this node follows "
                     + mine.id() + ": the cluster was founded again; reformat this node's directory"));
+            return;
+        }
+        if (mine == null && joining) {
+            if (answer.knownChosen() > 0) { // a voter reports its prefix only to a member
+                onAdmission(theirs, out);
+            }
             return;
         }
         if (mine == null && !plan.matches(theirs.membership())) {
@@ -236,6 +285,7 @@ final class NonVotingReplica {
     private void adopt(Founding theirs, EffectsBuilder out) {
         if (founding == null) {
             founding = theirs;
+            memberships.found(theirs.membership());
             out.write(new DurableRecord.FoundingAdopted(theirs));
         }
         if (!activated) { // a crash may have left only the adoption on disk
@@ -247,7 +297,7 @@ final class NonVotingReplica {
 
     /** Forwards commands of sessions that are attached to this node. */
     void onSubmitted(List<Command> commands, EffectsBuilder out) {
-        if (active && !followed.ballot().isNone()) {
+        if (active && !followed.ballot().isNone() && !removal.isRemoved()) {
             out.sendNow(followed.via(), new Forward(1, commands));
         } else {
             CommandForwarder.refuseHere(CommandForwarder.firstOfEach(commands), RefusalReason.NO_LEADER, out);
@@ -261,19 +311,13 @@ final class NonVotingReplica {
         }
     }
 
-    /** Records chosen values that the journal can no longer read. */
-    void onValuesUnknown(SlotRange slots) {
-        repair.addLost(slots);
-    }
-
-    void onSnapshotTaken(long floor, EffectsBuilder out) {
-        learner.trim(floor, out);
-        repair.trimmed(floor);
-    }
-
-    void onSnapshotInstalled(long slot, long agreedTimeMillis, EffectsBuilder out) {
-        learner.install(slot, agreedTimeMillis, out);
-        repair.trimmed(slot);
+    /** Sends a request for a membership change to the leader, directly or through a relay. Returns whether it did. */
+    boolean forward(ChangeRequest request, EffectsBuilder out) {
+        if (!active || followed.ballot().isNone()) {
+            return false;
+        }
+        out.sendNow(followed.via(), request);
+        return true;
     }
 
     void finishStep(EffectsBuilder out) {
@@ -282,11 +326,9 @@ final class NonVotingReplica {
             catchUp.requestIfNeeded(out);
             repair.requestIfNeeded(out);
             learner.mark(out, timing.retransmitMillis());
+            removal.update();
         }
-        if (!followed.ballot().equals(reportedLeader)) {
-            reportedLeader = followed.ballot();
-            out.notice(new Notice.LeaderChanged(reportedLeader, false));
-        }
+        shared.reportLeader(followed.ballot(), false, out);
         InvariantViolation.require(
                 learner.knownChosen() >= lastKnownChosen, "the known-chosen prefix went back", learner.knownChosen());
         lastKnownChosen = learner.knownChosen();
@@ -298,12 +340,11 @@ final class NonVotingReplica {
     }
 
     ReplicaStatus status() {
-        boolean hasLearnerRole = founding == null ? plan.isLearner(self.node()) : isLearner();
         return new ReplicaStatus(
-                hasLearnerRole ? ReplicaStatus.Role.LEARNER : ReplicaStatus.Role.FOLLOWER_WITHOUT_VOTE,
+                role(),
                 adoptedId(),
-                active ? List.of() : others,
-                Ballot.NONE,
+                active ? List.of() : nodesToPoll(),
+                shared.acceptor.promised(),
                 followed.ballot(),
                 learner.knownChosen(),
                 learner.knownChosen(),
@@ -312,5 +353,18 @@ final class NonVotingReplica {
                 repair.lowest(),
                 Math.max(catchUp.highestReported(), learner.knownChosen()),
                 List.of());
+    }
+
+    private ReplicaStatus.Role role() {
+        if (removal.isRemoved()) {
+            return ReplicaStatus.Role.REMOVED;
+        }
+        boolean hasLearnerRole = founding == null ? plan.isLearner(self.node()) : isLearner();
+        return hasLearnerRole ? ReplicaStatus.Role.LEARNER : ReplicaStatus.Role.FOLLOWER_WITHOUT_VOTE;
+    }
+
+    @Nullable
+    Founding founding() {
+        return founding;
     }
 }

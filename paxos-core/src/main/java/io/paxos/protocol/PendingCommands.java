@@ -3,6 +3,7 @@ package io.paxos.protocol;
 
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
+import io.paxos.model.MembershipCommands;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +77,9 @@ final class PendingCommands {
         for (Command command : toQueue) {
             if (command.encodedLength() + Batch.HEADER_BYTES > limits.batchBytesMax()) {
                 return false;
+            }
+            if (MembershipCommands.includes(command.kind())) {
+                return false; // only the leader itself creates these commands
             }
             addedBytes += command.encodedLength();
         }

@@ -15,7 +15,7 @@ public final class PlanMismatch {
         return "the configured membership has no effect: this node is configured with " + configured.describe()
                 + ", but the cluster was founded with "
                 + FoundingPlan.of(actual).describe()
-                + ". These settings are fixed at the first start. Configure the original values";
+                + ". These settings count only at the first start. Use a membership change to alter the members";
     }
 
     /** Returns the text for a node with a new data directory, which cannot join with its configuration. */
@@ -29,7 +29,7 @@ public final class PlanMismatch {
         if (founded.isLearner(self)) {
             return report + ". Configure these values";
         }
-        return "this node is not a member: " + report + ". Members cannot be added after the first start."
-                + " Stop this node, or found a new cluster on empty directories";
+        return "this node is not a member: " + report + ". Start it with an empty directory and join,"
+                + " and then add it with a membership change";
     }
 }

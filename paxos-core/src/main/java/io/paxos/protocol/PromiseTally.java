@@ -4,6 +4,7 @@ package io.paxos.protocol;
 import io.paxos.message.Message.Promise;
 import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import io.paxos.model.Slots;
@@ -28,7 +29,7 @@ final class PromiseTally {
     private final Ballot ballot;
     private final long attempt;
     private final long from;
-    private final Memberships memberships;
+    private final Membership voters;
     private final TreeMap<MemberId, Long> nextPage = new TreeMap<>();
     private final TreeSet<MemberId> complete = new TreeSet<>();
     private final TreeMap<Long, Proposal> highestVotes = new TreeMap<>();
@@ -38,11 +39,11 @@ final class PromiseTally {
 
     private record UnknownAt(MemberId member, SlotRange slots) {}
 
-    PromiseTally(Ballot ballot, long attempt, long from, Memberships memberships) {
+    PromiseTally(Ballot ballot, long attempt, long from, Membership voters) {
         this.ballot = ballot;
         this.attempt = attempt;
         this.from = from;
-        this.memberships = memberships;
+        this.voters = voters;
     }
 
     /** Counts a page. Returns whether it was the one expected; a duplicate or a page out of order changes nothing. */
@@ -107,7 +108,7 @@ final class PromiseTally {
             }
         }
         for (long slot : edges) {
-            if (slot > prefix && !chosen.containsKey(slot) && !memberships.isPhase1Quorum(slot, promisedFor(slot))) {
+            if (slot > prefix && !chosen.containsKey(slot) && !voters.isPhase1Quorum(promisedFor(slot))) {
                 return false;
             }
         }
@@ -126,8 +127,8 @@ final class PromiseTally {
                 slot++;
             }
             boolean undecided = each.slots().contains(slot)
-                    && memberships.isPhase1Quorum(slot, reportedFor(slot))
-                    && !memberships.isPhase1Quorum(slot, promisedFor(slot));
+                    && voters.isPhase1Quorum(voters.votersAmong(complete))
+                    && !voters.isPhase1Quorum(promisedFor(slot));
             if (undecided && (lowest == 0 || slot < lowest)) {
                 lowest = slot;
             }
@@ -135,19 +136,11 @@ final class PromiseTally {
         return lowest;
     }
 
-    private VoterSet reportedFor(long slot) {
-        VoterSet set = VoterSet.EMPTY;
-        for (MemberId member : complete) {
-            set = memberships.add(slot, set, member);
-        }
-        return set;
-    }
-
     private VoterSet promisedFor(long slot) {
-        VoterSet set = reportedFor(slot);
+        VoterSet set = voters.votersAmong(complete);
         for (UnknownAt each : unknown) {
             if (each.slots().contains(slot)) {
-                set = set.without(memberships.add(slot, VoterSet.EMPTY, each.member()));
+                set = set.without(voters.add(VoterSet.EMPTY, each.member()));
             }
         }
         return set;

@@ -8,10 +8,12 @@ import io.paxos.message.Message.Promise;
 import io.paxos.message.Message.Rejected;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
+import io.paxos.model.Command;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>During a {@link LeadershipTransfer}, the leader takes no commands and opens no slots. Any higher promise then ends
  * its leadership, because it must not compete with its successor.
+ *
+ * <p>A ballot is valid for one set of voters ({@link BallotScope}). When a membership change takes effect, the leader runs
+ * phase 1 again with the new voters. If it is not one of them, it transfers leadership.
  *
  * <p><b>A stranded promise.</b> B promised ballot 9 to a candidate that crashed, and follows leader A at ballot 7. B
  * acknowledges A's heartbeats but rejects A's accepts. Without B's vote, the cluster may never choose a value again. So
@@ -55,6 +60,7 @@ final class Proposer {
     private final PendingCommands pending;
     private final MemberHealth health;
     private final Heartbeats heartbeats;
+    private final BallotScope scope;
     private final SlotWindow window;
     private final SplittableRandom random;
     private final ElectionBackoff restartBackoff;
@@ -102,8 +108,9 @@ final class Proposer {
         this.random = random;
         this.restartBackoff = new ElectionBackoff(random);
         this.heartbeats = new Heartbeats(timing, memberships);
-        this.window =
-                new SlotWindow(limits, timing, memberships, acceptor, learner, pending, replication, expiry, health);
+        this.scope = new BallotScope(memberships);
+        this.window = new SlotWindow(
+                limits, timing, memberships, scope, acceptor, learner, pending, replication, expiry, health);
     }
 
     // ---- phase 1 ---------------------------------------------------------------------------------------------
@@ -122,7 +129,8 @@ final class Proposer {
         ballot = new Ballot(round + 1, memberships.self());
         attempt = random.nextLong(1, Long.MAX_VALUE);
         long from = learner.knownChosen() + 1;
-        promises = new PromiseTally(ballot, attempt, from, memberships);
+        scope.begin(from);
+        promises = new PromiseTally(ballot, attempt, from, scope.voters());
         state = State.PREPARING;
         restartMillis = Long.MAX_VALUE;
         progressMillis = out.nowMillis();
@@ -137,7 +145,7 @@ final class Proposer {
      */
     private void prepareOthers(EffectsBuilder out) {
         PromiseTally pages = requireTally();
-        for (MemberId voter : memberships.forSlot(learner.knownChosen() + 1).voters()) {
+        for (MemberId voter : scope.voters().voters()) {
             if (!voter.equals(memberships.self()) && !pages.isComplete(voter)) {
                 out.sendAfterWrites(voter.node(), new Prepare(ballot, attempt, pages.nextPage(voter)));
             }
@@ -173,6 +181,9 @@ final class Proposer {
 
     /** Starts phase 2 once this replica has fetched all slots up to the highest commit index in the promises. */
     void leadWhenFetched(EffectsBuilder out) {
+        if ((state == State.PREPARING || state == State.FETCHING) && scope.hasEnded(learner.knownChosen())) {
+            resign(); // this attempt has asked voters that a membership change has replaced
+        }
         if (state != State.FETCHING || learner.knownChosen() < requireTally().prefix()) {
             return;
         }
@@ -185,7 +196,7 @@ final class Proposer {
         }
         TreeMap<Long, Value> values = new TreeMap<>();
         long timestamp = learner.lastTimeMillis();
-        long last = Math.max(pages.highestReported(), learner.knownChosen());
+        long last = scope.inherit(learner.knownChosen(), pages.highestReported());
         for (long slot = learner.knownChosen() + 1; slot <= last; slot++) {
             Proposal known = learner.knownFrom(slot).get(slot);
             // A promise may have reported this slot as chosen although the learner does not know it: the learner drops
@@ -280,7 +291,8 @@ final class Proposer {
         if (state == State.LEADING) {
             window.removeChosen();
             // Announce first. A member at its limit of open votes can vote again once it learns which slots are chosen.
-            boolean atOnce = draining || window.hasWork() || out.nowMillis() < announcePromptlyUntilMillis;
+            boolean atOnce =
+                    draining || hasLeftScope() || window.hasWork() || out.nowMillis() < announcePromptlyUntilMillis;
             window.announce(atOnce, out);
             if (!draining) {
                 window.fill(out);
@@ -289,6 +301,14 @@ final class Proposer {
                 restartBackoff.succeeded();
             }
         }
+        if (hasLeftScope() && !draining && health.canLead() && memberships.votesIn(learner.knownChosen() + 1)) {
+            begin(out);
+        }
+    }
+
+    /** Proposes a membership command in the next free slot, unless an earlier one is still open. */
+    void proposeAlone(Command command) {
+        window.proposeAlone(command);
     }
 
     // ---- time ------------------------------------------------------------------------------------------------
@@ -329,7 +349,7 @@ final class Proposer {
             resign();
         } else if (out.nowMillis() >= restartMillis) {
             begin(out);
-        } else if (heartbeats.hasLostQuorum(slotForQuorumChecks(), out.nowMillis())) {
+        } else if (heartbeats.hasLostQuorum(scope.firstSlot(), out.nowMillis())) {
             resign();
         } else {
             sendHeartbeatIfDue(out);
@@ -337,15 +357,11 @@ final class Proposer {
     }
 
     private void sendHeartbeatIfDue(EffectsBuilder out) {
-        long slot = slotForQuorumChecks();
+        long slot = scope.firstSlot();
         if (heartbeats.sendIfDue(slot, learner.knownChosen(), out)) {
             boolean quorum = heartbeats.hasQuorum(slot, timing.electionTimeoutMinMillis(), out.nowMillis());
             followed.onHeartbeat(ballot, quorum, out.nowMillis());
         }
-    }
-
-    private long slotForQuorumChecks() {
-        return state == State.LEADING ? window.nextSlot() : learner.knownChosen() + 1;
     }
 
     /** Ends the attempt, because the local acceptor has promised another member's higher ballot. */
@@ -387,7 +403,7 @@ final class Proposer {
     /** Returns the best next leader, or null. See {@link Heartbeats#successor}. */
     @Nullable
     MemberId successor(@Nullable NodeId wanted, long withinMillis, long nowMillis) {
-        return heartbeats.successor(slotForQuorumChecks(), wanted, withinMillis, nowMillis);
+        return heartbeats.successor(learner.knownChosen() + 1, wanted, withinMillis, nowMillis);
     }
 
     /** Returns the highest ballot that any member is known to have promised. */
@@ -413,7 +429,16 @@ final class Proposer {
 
     /** Whether the open slots of earlier leaders and one new slot of this ballot are known chosen. */
     boolean isRecovered() {
-        return state == State.LEADING && window.isRecovered();
+        return state == State.LEADING && window.isRecovered() && !hasLeftScope();
+    }
+
+    /** Whether this replica leads, but its ballot is not valid in the next slot. */
+    boolean hasLeftScope() {
+        return state == State.LEADING && scope.hasEnded(learner.knownChosen());
+    }
+
+    List<MemberProgress> voterProgress(long nowMillis) {
+        return isElected() ? heartbeats.progress(nowMillis) : List.of();
     }
 
     boolean isPreparing() {

@@ -149,9 +149,7 @@ final class ReadRounds {
         NodeId origin = answer.origin();
         if (origin.equals(memberships.self().node())) {
             out.notice(new Notice.ReadPointReady(answer.nonce(), answer.point(), 0));
-        } else if (!origin.equals(from.node())
-                && (memberships.others().contains(origin)
-                        || memberships.learners().contains(origin))) {
+        } else if (!origin.equals(from.node()) && memberships.isPeer(origin)) {
             out.sendNow(origin, answer);
         }
     }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.protocol;
 
+import io.paxos.message.ChangeObstacle;
 import io.paxos.message.Message;
+import io.paxos.message.Message.ChangeAnswer;
+import io.paxos.message.Message.ChangeRequest;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableState;
@@ -9,7 +12,9 @@ import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
+import io.paxos.protocol.Event.ChangeRequested;
 import io.paxos.protocol.Event.CommandsSubmitted;
 import io.paxos.protocol.Event.HealthChanged;
 import io.paxos.protocol.Event.MessageArrived;
@@ -23,6 +28,7 @@ import io.paxos.protocol.Event.TimeIsNow;
 import io.paxos.protocol.Event.TransferRequested;
 import io.paxos.protocol.Event.ValuesUnknown;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,24 +36,23 @@ import org.jspecify.annotations.Nullable;
  * disk or network. The same state, events and seed produce identical effects.
  *
  * <p>A voter first takes part in the {@link FoundingAgreement}. After activation, {@link VotingReplica} runs the
- * protocol. A learner, or a node that has rejoined without a vote, runs only a {@link NonVotingReplica}.
+ * protocol. Every other node runs a {@link NonVotingReplica}. A membership change can replace one by the other.
  *
  * <p>Not thread-safe. If an invariant is violated, {@link #step} throws {@link IllegalStateException} and has no
  * effects. Every later step throws too.
  */
 public final class Replica {
 
-    private final DurableState remembered;
-    private final Timing timing;
-    private final ProtocolLimits limits;
-    private final LeaseTerms leases;
-    private final long seed;
+    private final FoundingPlan plan;
+    private final SharedState shared;
     private final FoundingAgreement founding;
-    private final MemberHealth health = new MemberHealth();
-    private final @Nullable NonVotingReplica follower;
+    private @Nullable NonVotingReplica follower;
     private @Nullable VotingReplica member;
     private long nowMillis;
     private boolean failed;
+
+    /** The slot of the last membership change that the roles were adjusted to. */
+    private long adjustedChangeSlot;
 
     /** A replica without leases. */
     public Replica(
@@ -60,15 +65,7 @@ public final class Replica {
         this(remembered, plan, foundingCandidate, timing, limits, LeaseTerms.OFF, seed);
     }
 
-    /**
-     * @param remembered the state recovered from the journal
-     * @param plan the configured founding plan
-     * @param foundingCandidate 128 new random bits, used only if this node creates the founding
-     * @param timing intervals and timeouts
-     * @param limits size limits
-     * @param leases lease durations
-     * @param seed the seed for all random choices; must differ at each start
-     */
+    /** A replica whose plan describes the founding. */
     public Replica(
             DurableState remembered,
             FoundingPlan plan,
@@ -77,23 +74,48 @@ public final class Replica {
             ProtocolLimits limits,
             LeaseTerms leases,
             long seed) {
-        this.remembered = remembered;
-        this.timing = timing;
-        this.limits = limits;
-        this.leases = leases;
-        this.seed = seed;
+        this(remembered, plan, foundingCandidate, timing, limits, leases, seed, false);
+    }
+
+    /**
+     * @param remembered the state recovered from the journal
+     * @param plan the configured founding plan
+     * @param foundingCandidate 128 new random bits, used only if this node creates the founding
+     * @param timing intervals and timeouts
+     * @param limits size limits
+     * @param leases lease durations
+     * @param seed the seed for all random choices; must differ at each start
+     * @param joining whether a new directory waits to be added to a running cluster. The plan then only names the nodes to ask
+     */
+    public Replica(
+            DurableState remembered,
+            FoundingPlan plan,
+            FoundingId foundingCandidate,
+            Timing timing,
+            ProtocolLimits limits,
+            LeaseTerms leases,
+            long seed,
+            boolean joining) {
+        this.plan = plan;
+        this.shared = new SharedState(remembered, timing, limits, leases, seed);
         this.founding = new FoundingAgreement(remembered, plan, foundingCandidate, timing);
-        this.follower = remembered.voteless() || isLearner(remembered, plan)
-                ? new NonVotingReplica(remembered, plan, timing, limits, health, seed)
-                : null;
+        if (!startsAsVoter(remembered, plan)) {
+            follower = new NonVotingReplica(shared, plan, joining, remembered.founding(), remembered.activated());
+        }
         activateIfAgreed();
     }
 
-    /** Whether this node is a learner. An adopted founding takes precedence over the plan. */
-    private static boolean isLearner(DurableState remembered, FoundingPlan plan) {
+    /** The stored history takes precedence over the founding, and the founding over the plan. */
+    private static boolean startsAsVoter(DurableState remembered, FoundingPlan plan) {
+        MembershipHistory history = remembered.history();
+        if (history != null) {
+            return history.hasVoter(remembered.self());
+        }
         Founding founding = remembered.founding();
-        NodeId node = remembered.self().node();
-        return founding == null ? plan.isLearner(node) : founding.membership().isLearner(node);
+        return !remembered.voteless()
+                && (founding == null
+                        ? !plan.isLearner(remembered.self().node())
+                        : founding.membership().isVoter(remembered.self()));
     }
 
     /**
@@ -113,15 +135,17 @@ public final class Replica {
             } else if (event instanceof PeerStarted started) {
                 onPeerStarted(started.peer(), out);
             } else if (event instanceof ValuesUnknown unknown) {
-                onValuesUnknown(unknown);
+                shared.addLost(unknown.slots());
             } else if (event instanceof SnapshotTaken taken) {
-                onSnapshotTaken(taken.floor(), out);
+                requireRole();
+                shared.onSnapshotTaken(taken.floor(), out);
             } else if (event instanceof SnapshotInstalled installed) {
-                onSnapshotInstalled(installed, out);
+                requireRole();
+                shared.onSnapshotInstalled(installed, out);
             } else if (event instanceof CommandsSubmitted submitted) {
                 onCommands(submitted, out);
             } else if (event instanceof NextExpiry expiry) {
-                onNextExpiry(expiry);
+                shared.expiry.next(expiry.agreedMillis());
             } else if (event instanceof ReadPointWanted wanted) {
                 onReadPointWanted(wanted, out);
             } else if (event instanceof PauseDetected) {
@@ -130,6 +154,8 @@ public final class Replica {
                 onHealthChanged(changed, out);
             } else if (event instanceof TransferRequested asked) {
                 onTransferRequested(asked, out);
+            } else if (event instanceof ChangeRequested requested) {
+                onChangeRequested(requested, out);
             } else {
                 onTime(out);
             }
@@ -138,6 +164,7 @@ public final class Replica {
             } else if (member != null) {
                 member.finishStep(out);
             }
+            adjustToMembership(out);
             completed = true;
             return out.toEffects();
         } finally {
@@ -155,20 +182,14 @@ public final class Replica {
 
     private void onTime(EffectsBuilder out) {
         if (follower != null) {
+            shared.grants.onTime(nowMillis);
             follower.onTime(out);
             return;
         }
         founding.onTime(out);
         if (member != null) {
+            shared.grants.onTime(nowMillis);
             member.onTime(out);
-        }
-    }
-
-    private void onValuesUnknown(ValuesUnknown unknown) {
-        if (follower != null) {
-            follower.onValuesUnknown(unknown.slots());
-        } else if (member != null) {
-            member.onValuesUnknown(unknown.slots());
         }
     }
 
@@ -180,12 +201,6 @@ public final class Replica {
                     CommandForwarder.firstOfEach(submitted.commands()), RefusalReason.NO_LEADER, out);
         } else {
             member.forwarding().onSubmitted(submitted.commands(), out);
-        }
-    }
-
-    private void onNextExpiry(NextExpiry expiry) {
-        if (member != null) { // only a voter can lead and propose ticks
-            member.onNextExpiry(expiry.agreedMillis());
         }
     }
 
@@ -210,7 +225,7 @@ public final class Replica {
     }
 
     private void onHealthChanged(HealthChanged changed, EffectsBuilder out) {
-        health.changed(changed);
+        shared.health.changed(changed);
         if (member != null) {
             member.onHealthChanged(out);
         }
@@ -224,28 +239,48 @@ public final class Replica {
         }
     }
 
-    private void onSnapshotTaken(long floor, EffectsBuilder out) {
-        if (follower != null) {
-            follower.onSnapshotTaken(floor, out);
-        } else {
-            requireMember().onSnapshotTaken(floor, out);
-        }
-    }
-
-    private void onSnapshotInstalled(SnapshotInstalled installed, EffectsBuilder out) {
-        if (follower != null) {
-            follower.onSnapshotInstalled(installed.slot(), installed.agreedTimeMillis(), out);
-        } else {
-            requireMember().onSnapshotInstalled(installed.slot(), installed.agreedTimeMillis(), out);
-        }
-    }
-
-    private VotingReplica requireMember() {
-        VotingReplica active = member;
-        if (active == null) {
+    private void requireRole() {
+        if (follower == null && member == null) {
             throw new InvariantViolation("a snapshot before the founding was activated");
         }
-        return active;
+    }
+
+    private void onChangeRequested(ChangeRequested requested, EffectsBuilder out) {
+        MemberId self = shared.memberships.self();
+        ChangeRequest request =
+                new ChangeRequest(1, self.node(), requested.nonce(), requested.force(), requested.next());
+        if (member != null) {
+            member.onMessage(self, request, out);
+        } else if (follower == null || !follower.forward(request, out)) {
+            out.notice(new Notice.ChangeDeferred(
+                    new ChangeAnswer(self.node(), requested.nonce(), ChangeObstacle.NO_LEADER, 0, NodeId.NONE, 0)));
+        }
+    }
+
+    /** Gives this replica a vote, or takes it away, if the membership history has changed. */
+    private void adjustToMembership(EffectsBuilder out) {
+        Memberships memberships = shared.memberships;
+        if (!memberships.allowsChanges() || memberships.history().lastChangeSlot() == adjustedChangeSlot) {
+            return;
+        }
+        boolean isVoter = memberships.isVoter(memberships.self());
+        if (follower != null && isVoter) {
+            if (!memberships.isWritten()) {
+                return; // the journal must record the right to vote before the first promise
+            }
+            founding.join(Objects.requireNonNull(follower.founding()));
+            follower = null;
+            activateIfAgreed();
+        } else if (member != null && !isVoter) {
+            member.retire(out);
+            member = null;
+            follower = new NonVotingReplica(shared, plan, false, founding.adopted(), true);
+            follower.finishStep(out);
+        } else if (member != null) {
+            member.onMembershipChanged(out);
+        }
+        shared.catchUp.forgetFormerMembers(memberships);
+        adjustedChangeSlot = memberships.history().lastChangeSlot();
     }
 
     private void onMessage(MemberId from, Message message, EffectsBuilder out) {
@@ -261,7 +296,8 @@ public final class Replica {
     private void activateIfAgreed() {
         Founding agreed = founding.adopted();
         if (follower == null && member == null && founding.isActive() && agreed != null) {
-            member = new VotingReplica(remembered, agreed, timing, limits, leases, health, seed);
+            shared.memberships.found(agreed.membership());
+            member = new VotingReplica(shared, agreed);
         }
     }
 
@@ -286,5 +322,15 @@ public final class Replica {
                     List.of());
         }
         return member.status(nowMillis);
+    }
+
+    /** Returns the membership history as far as this replica knows the log, or null if it has joined no founding. */
+    public @Nullable MembershipHistory history() {
+        return shared.memberships.isFounded() ? shared.memberships.history() : null;
+    }
+
+    /** Returns the progress of the other members that have reported it. Voters report only to the leader. */
+    public List<MemberProgress> memberProgress() {
+        return member == null ? List.of() : member.memberProgress(nowMillis);
     }
 }

@@ -50,12 +50,20 @@ final class RollbackDetector {
     private final Timing timing;
     private final Acceptor acceptor;
     private final Learner learner;
+    private final Memberships memberships;
+    private final boolean isNewDirectory;
     private final TreeMap<MemberId, Seen> peers = new TreeMap<>();
 
-    RollbackDetector(Timing timing, Acceptor acceptor, Learner learner) {
-        this.timing = timing;
-        this.acceptor = acceptor;
-        this.learner = learner;
+    RollbackDetector(SharedState shared) {
+        this.timing = shared.timing;
+        this.memberships = shared.memberships;
+        this.acceptor = shared.acceptor;
+        this.learner = shared.learner;
+        this.isNewDirectory = shared.isNewDirectory;
+    }
+
+    void forgetFormerVoters() {
+        peers.keySet().removeIf(member -> !memberships.isVoter(member));
     }
 
     /** Immediately sends a restarted member its last observed promise and vote. */
@@ -119,13 +127,19 @@ final class RollbackDetector {
                 && page.unknown().stream().noneMatch(range -> range.contains(slot));
     }
 
-    private static void sendRemembered(MemberId peer, Seen seen, EffectsBuilder out) {
+    private void sendRemembered(MemberId peer, Seen seen, EffectsBuilder out) {
+        if (memberships.isBeingReplaced(peer)) {
+            return; // the message could reach the node's new directory, and stop it
+        }
         seen.reportedMillis = out.nowMillis();
         out.sendNow(peer.node(), new Remembered(seen.promised, seen.slot, seen.voted));
     }
 
     /** Stops this node if a peer has seen a promise or vote that this directory lacks. */
     void onRemembered(MemberId from, Remembered seen, EffectsBuilder out) {
+        if (isNewDirectory) {
+            return; // the message can only be about an earlier directory of this node
+        }
         boolean promiseLost = seen.promised().isAbove(acceptor.promised());
         boolean voteLost = seen.slot() > learner.knownChosen()
                 && !learner.knows(seen.slot())

@@ -7,6 +7,7 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.MemberId;
+import io.paxos.model.MembershipCommands;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the leader's phase 2 for a bounded number of open slots, which may be chosen in any order. First proposes the
@@ -34,6 +36,7 @@ final class SlotWindow {
     private final ProtocolLimits limits;
     private final Timing timing;
     private final Memberships memberships;
+    private final BallotScope scope;
     private final Acceptor acceptor;
     private final Learner learner;
     private final PendingCommands pending;
@@ -50,6 +53,12 @@ final class SlotWindow {
     private long recoveryEnd;
     private long timeBaseMillis;
     private long startedMillis;
+
+    /** A membership command that waits for a slot. */
+    private @Nullable Command membershipCommand;
+
+    /** The slot of this ballot's last membership command, or 0. */
+    private long membershipSlot;
 
     /**
      * The retransmission timeout: twice the time that the last slot took, within bounds. On a slow link, resending
@@ -74,6 +83,7 @@ final class SlotWindow {
             ProtocolLimits limits,
             Timing timing,
             Memberships memberships,
+            BallotScope scope,
             Acceptor acceptor,
             Learner learner,
             PendingCommands pending,
@@ -83,6 +93,7 @@ final class SlotWindow {
         this.limits = limits;
         this.timing = timing;
         this.memberships = memberships;
+        this.scope = scope;
         this.acceptor = acceptor;
         this.learner = learner;
         this.pending = pending;
@@ -120,6 +131,8 @@ final class SlotWindow {
         recovered.clear();
         chosenInStep.clear();
         notifier.clear();
+        membershipCommand = null;
+        membershipSlot = 0;
     }
 
     private boolean hasCapacity() {
@@ -131,6 +144,13 @@ final class SlotWindow {
     /** Whether {@link #fill} would propose a recovered value or queued commands. */
     boolean hasWork() {
         return hasCapacity() && (!recovered.isEmpty() || (!pending.isEmpty() && mayPropose(nextSlot)));
+    }
+
+    /** Queues a membership command ahead of all others. Does nothing while an earlier one is queued or open. */
+    void proposeAlone(Command command) {
+        if (membershipCommand == null && membershipSlot <= learner.knownChosen()) {
+            membershipCommand = command;
+        }
     }
 
     /** Opens slots while there is capacity: recovered values first, then queued commands. */
@@ -145,10 +165,16 @@ final class SlotWindow {
                 if (value != null && !learner.knows(slot)) {
                     open(new Proposal(slot, ballot, value), out);
                 }
+            } else if (membershipCommand != null && mayPropose(nextSlot)) {
+                membershipSlot = nextSlot;
+                propose(MembershipCommands.batchOf(membershipCommand, timestamp(out)), out);
+                membershipCommand = null;
             } else if (!pending.isEmpty() && mayPropose(nextSlot)) {
                 propose(pending.takeBatch(), out);
             } else if (expiry.isDue(timestamp(out)) && mayPropose(nextSlot)) {
                 propose(List.of(Command.tick()), out);
+            } else if (nextSlot < memberships.history().effectiveFrom() && mayPropose(nextSlot)) {
+                propose(List.of(Command.noOp()), out); // lets a membership change take effect in an idle cluster
             } else {
                 return;
             }
@@ -156,9 +182,12 @@ final class SlotWindow {
     }
 
     private void propose(List<Command> commands, EffectsBuilder out) {
-        long timestamp = timestamp(out);
-        expiry.proposed(timestamp);
-        open(new Proposal(nextSlot, ballot, new Batch(0, timestamp, 0, commands).encode()), out);
+        propose(new Batch(0, timestamp(out), 0, commands), out);
+    }
+
+    private void propose(Batch batch, EffectsBuilder out) {
+        expiry.proposed(batch.agreedTimeMillis());
+        open(new Proposal(nextSlot, ballot, batch.encode()), out);
         nextSlot++;
     }
 
@@ -167,9 +196,9 @@ final class SlotWindow {
         return timeBaseMillis + (out.nowMillis() - startedMillis);
     }
 
-    /** Whether the slot is at most {@code alpha} slots after the known-chosen prefix (Raft: commit index). */
+    /** Whether the voters of this ballot govern the slot. That is known only for the {@code alpha} slots after the known-chosen prefix (Raft: commit index). */
     private boolean mayPropose(long slot) {
-        return slot <= learner.knownChosen() + memberships.forSlot(slot).alpha();
+        return slot <= learner.knownChosen() + scope.voters().alpha() && scope.covers(slot);
     }
 
     private void open(Proposal proposal, EffectsBuilder out) {
@@ -192,8 +221,8 @@ final class SlotWindow {
                 inFlight.subMap(slots.first(), true, slots.last(), true).values());
         for (OpenSlot openSlot : voted) {
             long slot = openSlot.proposal.slot();
-            openSlot.votes = memberships.add(slot, openSlot.votes, from);
-            if (memberships.isPhase2Quorum(slot, openSlot.votes)) {
+            openSlot.votes = scope.voters().add(openSlot.votes, from);
+            if (scope.voters().isPhase2Quorum(openSlot.votes)) {
                 inFlight.remove(slot);
                 bytesInFlight -= openSlot.proposal.value().length();
                 recordDuration(out.nowMillis() - openSlot.openedMillis);
@@ -239,9 +268,8 @@ final class SlotWindow {
                 continue;
             }
             openSlot.sentMillis = out.nowMillis();
-            long slot = openSlot.proposal.slot();
-            for (MemberId voter : memberships.forSlot(slot).voters()) {
-                int index = memberships.forSlot(slot).indexOf(voter);
+            for (MemberId voter : scope.voters().voters()) {
+                int index = scope.voters().indexOf(voter);
                 if (openSlot.votes.contains(index)) {
                     continue;
                 }
@@ -257,11 +285,6 @@ final class SlotWindow {
                 return;
             }
         }
-    }
-
-    /** First slot that is free for a new batch. */
-    long nextSlot() {
-        return nextSlot;
     }
 
     int openSlots() {

@@ -4,13 +4,17 @@ package io.paxos.protocol;
 import io.paxos.message.Message;
 import io.paxos.message.Message.Accept;
 import io.paxos.message.Message.Accepted;
+import io.paxos.message.Message.Admission;
 import io.paxos.message.Message.Canvass;
 import io.paxos.message.Message.CanvassReply;
 import io.paxos.message.Message.CatchUpPage;
 import io.paxos.message.Message.CatchUpRequest;
+import io.paxos.message.Message.ChangeAnswer;
+import io.paxos.message.Message.ChangeRequest;
 import io.paxos.message.Message.ChosenNotice;
 import io.paxos.message.Message.ChosenValues;
 import io.paxos.message.Message.ClientRefused;
+import io.paxos.message.Message.DurableProgress;
 import io.paxos.message.Message.FollowAnswer;
 import io.paxos.message.Message.FollowRequest;
 import io.paxos.message.Message.Forward;
@@ -21,6 +25,7 @@ import io.paxos.message.Message.LeadershipOffer;
 import io.paxos.message.Message.Learned;
 import io.paxos.message.Message.LeaseSurrender;
 import io.paxos.message.Message.Prepare;
+import io.paxos.message.Message.ProgressRequest;
 import io.paxos.message.Message.Promise;
 import io.paxos.message.Message.ReadPointAnswer;
 import io.paxos.message.Message.ReadPointRequest;
@@ -29,13 +34,12 @@ import io.paxos.message.Message.ReadRoundAnswer;
 import io.paxos.message.Message.Rejected;
 import io.paxos.message.Message.Remembered;
 import io.paxos.model.Ballot;
-import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.SlotRange;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The proposer stops if the local acceptor has promised a higher ballot.
  *   <li>An elected proposer that has fetched all missing values starts phase 2.
+ *   <li>The leader completes a membership change if it can.
  *   <li>The leader announces chosen slots and fills its window.
  *   <li>A leader that transfers leadership sends its offer once the window is empty.
  *   <li>The next read round begins.
@@ -56,6 +61,7 @@ import org.jspecify.annotations.Nullable;
 final class VotingReplica {
 
     private final Founding founding;
+    private final SharedState shared;
     private final Timing timing;
     private final MemberHealth health;
     private final Memberships memberships;
@@ -66,7 +72,6 @@ final class VotingReplica {
     private final CatchUp catchUp;
     private final LostValueRepair repair;
     private final PendingCommands pending;
-    private final SessionExpiry expiry = new SessionExpiry();
     private final Proposer proposer;
     private final Election election;
     private final LeadershipTransfer transfer;
@@ -76,29 +81,26 @@ final class VotingReplica {
     private final RollbackDetector rollbackDetector;
     private final LearnerReplication replication;
     private final Invariants invariants;
-    private Ballot reportedLeader = Ballot.NONE;
-    private boolean reportedLeadsHere;
+    private final Reconfiguration reconfiguration;
 
-    VotingReplica(
-            DurableState remembered,
-            Founding founding,
-            Timing timing,
-            ProtocolLimits limits,
-            LeaseTerms leases,
-            MemberHealth health,
-            long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
+    /** The other voters and the learners, as of the last membership change. */
+    private List<NodeId> peers;
+
+    VotingReplica(SharedState shared, Founding founding) {
         this.founding = founding;
-        this.timing = timing;
-        this.health = health;
-        memberships = new Memberships(remembered.self(), founding.membership());
-        votes = new OpenVotes(remembered.votes());
-        learner = new Learner(remembered, votes, limits.openVotesMax(), health);
-        followed = new FollowedLeader(timing);
-        LostValues lostValues = new LostValues();
-        acceptor = new Acceptor(remembered, limits, votes, learner, followed, health, lostValues);
-        rollbackDetector = new RollbackDetector(timing, acceptor, learner);
-        catchUp = new CatchUp(timing, limits, remembered.self(), learner, random.split());
+        this.shared = shared;
+        timing = shared.timing;
+        health = shared.health;
+        memberships = shared.memberships;
+        votes = shared.votes;
+        learner = shared.learner;
+        followed = shared.followed;
+        acceptor = shared.acceptor;
+        catchUp = shared.catchUp;
+        grants = shared.grants;
+        ProtocolLimits limits = shared.limits;
+        peers = currentPeers();
+        rollbackDetector = new RollbackDetector(shared);
         pending = new PendingCommands(limits);
         replication = new LearnerReplication(timing, limits, memberships);
         proposer = new Proposer(
@@ -111,17 +113,16 @@ final class VotingReplica {
                 catchUp,
                 pending,
                 replication,
-                expiry,
+                shared.expiry,
                 health,
-                random.split());
-        grants = new LeaseGrants(leases);
-        readRounds = new ReadRounds(timing, leases, memberships, acceptor, learner, followed, proposer, grants);
+                shared.random.split());
+        readRounds = new ReadRounds(timing, shared.leases, memberships, acceptor, learner, followed, proposer, grants);
         election = new Election(
-                timing, memberships, learner, acceptor, followed, proposer, health, grants, random.split());
-        transfer = new LeadershipTransfer(
-                timing, health, lostValues, learner, followed, catchUp, proposer, readRounds, grants, random.split());
+                timing, memberships, learner, acceptor, followed, proposer, health, grants, shared.random.split());
+        transfer = new LeadershipTransfer(shared, proposer, readRounds);
         forwarder = new CommandForwarder(memberships, proposer, pending, followed, learner);
-        repair = new LostValueRepair(remembered, timing, limits, learner, catchUp, health, lostValues, random.split());
+        repair = new LostValueRepair(shared);
+        reconfiguration = new Reconfiguration(shared, proposer);
         invariants = new Invariants(limits, acceptor, learner, votes, proposer, pending);
     }
 
@@ -134,17 +135,11 @@ final class VotingReplica {
     }
 
     void onTime(EffectsBuilder out) {
-        grants.onTime(out.nowMillis());
         repair.onTime(out);
         transfer.onTime(out); // before the proposer, so a resigning leader sends no further heartbeat
         proposer.onTime(out);
         election.onTime(out);
         readRounds.onTime(out);
-    }
-
-    /** Sets the agreed time of the next session expiry. */
-    void onNextExpiry(long agreedMillis) {
-        expiry.next(agreedMillis);
     }
 
     void onPeerStarted(MemberId peer, EffectsBuilder out) {
@@ -162,31 +157,37 @@ final class VotingReplica {
     }
 
     /**
-     * Handles a message from a non-voter. Any non-voter may request chosen values and read points, and forward
-     * commands. A learner may also report its progress and serve chosen values. Other messages are ignored, so a
-     * non-voter cannot affect quorums, election timers or rollback detection.
+     * Handles the messages that any node of the founding may send: data, progress, and requests. They cannot affect
+     * quorums, election timers or rollback detection. Returns false for any other message.
      */
-    private void onNonVoterMessage(MemberId from, Message message, EffectsBuilder out) {
-        if (message instanceof FollowRequest) {
-            out.sendNow(from.node(), new FollowAnswer(founding, forwarder.leader(out), learner.knownChosen()));
-        } else if (message instanceof CatchUpRequest request) {
-            catchUp.onRequest(from, request, out);
-        } else if (message instanceof Forward forward) {
+    private boolean onMessageOfAnyNode(MemberId from, Message message, EffectsBuilder out) {
+        if (message instanceof Forward forward) {
             forwarder.onForward(from, forward, out);
         } else if (message instanceof ReadPointRequest request) {
             readRounds.onRequest(from, request, out);
-        } else if (memberships.isLearner(from)) {
-            onLearnerMessage(from, message, out);
-        }
-    }
-
-    private void onLearnerMessage(MemberId from, Message message, EffectsBuilder out) {
-        if (message instanceof Learned learned) {
-            replication.onProgress(from.node(), learned.knownChosen(), out.nowMillis());
-            catchUp.onPeerPrefix(from, learned.knownChosen());
+        } else if (message instanceof FollowRequest request) {
+            out.sendNow(from.node(), shared.answerTo(from, request, founding, forwarder.leader(out)));
+        } else if (message instanceof CatchUpRequest request) {
+            catchUp.onRequest(from, request, out);
         } else if (message instanceof CatchUpPage page) {
             onPage(from, page, out);
+        } else if (message instanceof Learned learned) {
+            replication.onProgress(from.node(), learned.knownChosen(), out.nowMillis());
+            catchUp.onPeerPrefix(from, learned.knownChosen());
+        } else if (message instanceof ProgressRequest request) {
+            shared.onProgressRequest(from, request, out);
+        } else if (message instanceof DurableProgress progress) {
+            catchUp.onPeerPrefix(from, progress.knownChosen());
+            reconfiguration.onProgress(from, progress, out);
+        } else if (message instanceof ChangeRequest request) {
+            reconfiguration.onRequest(from.node(), request, out);
+        } else if (message instanceof ChangeAnswer answer) {
+            reconfiguration.onAnswer(answer, out);
+        } else {
+            // These are meant for a node without a vote. They can arrive just after a promotion.
+            return message instanceof FollowAnswer || message instanceof Admission || message instanceof ChosenValues;
         }
+        return true;
     }
 
     private void onPage(MemberId from, CatchUpPage page, EffectsBuilder out) {
@@ -197,21 +198,20 @@ final class VotingReplica {
 
     /** Routes a message to its role. */
     void onMessage(MemberId from, Message message, EffectsBuilder out) {
-        if (memberships.mayFollow(from)) {
-            onNonVoterMessage(from, message, out);
-            return;
+        if (memberships.isVoter(from)) {
+            if (from.equals(memberships.self()) || rollbackDetector.admits(from, message, out)) {
+                onVoterMessage(from, message, out);
+            }
+        } else if (message instanceof Heartbeat heartbeat) {
+            shared.exchangePrefixes(from, heartbeat.knownChosen(), out);
+        } else if (message instanceof Canvass canvass) {
+            shared.exchangePrefixes(from, canvass.knownChosen(), out);
+        } else {
+            onMessageOfAnyNode(from, message, out);
         }
-        if (message instanceof FollowRequest request && request.adopted().isNone() && !memberships.isVoter(from)) {
-            // The sender is not a member. The answer contains the membership, so the sender can report why it cannot
-            // join.
-            out.sendNow(from.node(), new FollowAnswer(founding, Ballot.NONE, 0));
-            return;
-        }
-        boolean counts = memberships.isVoter(from)
-                && (from.equals(memberships.self()) || rollbackDetector.admits(from, message, out));
-        if (!counts) {
-            return;
-        }
+    }
+
+    private void onVoterMessage(MemberId from, Message message, EffectsBuilder out) {
         if (message instanceof Prepare prepare) {
             onPrepare(from, prepare, out);
         } else if (message instanceof Accept accept) {
@@ -246,10 +246,6 @@ final class VotingReplica {
         } else if (message instanceof CatchUpRequest request) {
             repair.onRequest(request, out);
             catchUp.onRequest(from, request, out);
-        } else if (message instanceof CatchUpPage page) {
-            onPage(from, page, out);
-        } else if (message instanceof Forward forward) {
-            forwarder.onForward(from, forward, out);
         } else if (message instanceof ForwardRefused refused) {
             catchUp.onPeerPrefix(from, refused.knownChosen());
             forwarder.onRefused(from, refused, out);
@@ -258,32 +254,9 @@ final class VotingReplica {
             CommandForwarder.onRefused(refused, out);
         } else if (message instanceof Remembered seen) {
             rollbackDetector.onRemembered(from, seen, out);
-        } else if (!onReadMessage(from, message, out) && !isNonVoterMessage(message)) {
+        } else if (!onReadMessage(from, message, out) && !onMessageOfAnyNode(from, message, out)) {
             throw new InvariantViolation("no role for " + message);
         }
-    }
-
-    /** Whether the message belongs to the exchange with non-voters. Between two voters it is ignored. */
-    private static boolean isNonVoterMessage(Message message) {
-        return message instanceof FollowRequest
-                || message instanceof FollowAnswer
-                || message instanceof ChosenValues
-                || message instanceof Learned;
-    }
-
-    /** Records chosen values that the journal can no longer read. */
-    void onValuesUnknown(SlotRange slots) {
-        repair.addLost(slots);
-    }
-
-    void onSnapshotTaken(long floor, EffectsBuilder out) {
-        learner.trim(floor, out);
-        repair.trimmed(floor);
-    }
-
-    void onSnapshotInstalled(long slot, long agreedTimeMillis, EffectsBuilder out) {
-        learner.install(slot, agreedTimeMillis, out);
-        repair.trimmed(slot);
     }
 
     /** Handles a message about reads or leases. Returns false for any other message. */
@@ -292,8 +265,6 @@ final class VotingReplica {
             readRounds.onRound(from, round, out);
         } else if (message instanceof ReadRoundAnswer answer) {
             readRounds.onAnswer(from, answer, out);
-        } else if (message instanceof ReadPointRequest request) {
-            readRounds.onRequest(from, request, out);
         } else if (message instanceof ReadPointAnswer answer) {
             readRounds.onPoint(from, answer, out);
         } else if (message instanceof LeaseSurrender surrender) {
@@ -358,23 +329,50 @@ final class VotingReplica {
             proposer.preempted();
         }
         proposer.leadWhenFetched(out);
+        reconfiguration.completeIfStored(out);
         proposer.propose(out);
         transfer.finishStep(out);
         readRounds.finishStep(out);
         catchUp.requestIfNeeded(out);
         repair.requestIfNeeded(out);
         learner.mark(out, timing.retransmitMillis());
-        reportLeader(out);
+        shared.reportLeader(
+                proposer.isElected() ? proposer.ballot() : followed.ballot(), proposer.takesCommands(), out);
         invariants.check();
     }
 
-    private void reportLeader(EffectsBuilder out) {
-        Ballot leader = proposer.isElected() ? proposer.ballot() : followed.ballot();
-        if (!leader.equals(reportedLeader) || proposer.takesCommands() != reportedLeadsHere) {
-            reportedLeader = leader;
-            reportedLeadsHere = proposer.takesCommands();
-            out.notice(new Notice.LeaderChanged(leader, reportedLeadsHere));
+    /** Adjusts to a new membership history. The leader informs removed nodes, which get no further heartbeats. */
+    void onMembershipChanged(EffectsBuilder out) {
+        replication.setLearners(memberships.learners());
+        rollbackDetector.forgetFormerVoters();
+        for (NodeId node : peers) {
+            if (proposer.isElected() && !memberships.isPeer(node)) {
+                out.sendNow(node, new Learned(learner.knownChosen()));
+            }
         }
+        peers = currentPeers();
+    }
+
+    private List<NodeId> currentPeers() {
+        return Stream.concat(memberships.others().stream(), memberships.learners().stream())
+                .toList();
+    }
+
+    /** Ends any leadership, because this replica has lost its vote. */
+    void retire(EffectsBuilder out) {
+        proposer.stepDown();
+        transfer.finishStep(out);
+        shared.reportLeader(followed.ballot(), false, out);
+    }
+
+    List<MemberProgress> memberProgress(long nowMillis) {
+        List<MemberProgress> progress = new ArrayList<>(proposer.voterProgress(nowMillis));
+        for (ReplicaStatus.LearnerProgress each : replication.progress(nowMillis)) {
+            if (each.silentMillis() >= 0) {
+                progress.add(new MemberProgress(each.node(), each.knownChosen(), each.silentMillis()));
+            }
+        }
+        return progress;
     }
 
     ReplicaStatus status(long nowMillis) {
@@ -383,7 +381,7 @@ final class VotingReplica {
                 founding.id(),
                 List.of(),
                 acceptor.promised(),
-                reportedLeader,
+                shared.reportedLeader(),
                 learner.knownChosen(),
                 Math.max(votes.highest(), learner.knownChosen()),
                 proposer.openSlots(),

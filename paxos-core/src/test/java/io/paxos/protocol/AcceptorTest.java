@@ -57,7 +57,7 @@ class AcceptorTest {
         Bench(Given.Memory memory, ProtocolLimits limits) {
             DurableState state = memory.state();
             OpenVotes votes = new OpenVotes(state.votes());
-            learner = new Learner(state, votes, limits.openVotesMax(), new MemberHealth());
+            learner = new Learner(state, new Memberships(state), votes, limits.openVotesMax(), new MemberHealth());
             acceptor = new Acceptor(state, limits, votes, learner, followed, new MemberHealth(), new LostValues());
         }
 

@@ -47,7 +47,7 @@ class InvariantsTest {
             MemberHealth health = new MemberHealth();
             FollowedLeader followed = new FollowedLeader(Timing.DEFAULT);
             votes = new OpenVotes(state.votes());
-            learner = new Learner(state, votes, 16, health);
+            learner = new Learner(state, new Memberships(state), votes, 16, health);
             acceptor = new Acceptor(state, ProtocolLimits.DEFAULT, votes, learner, followed, health, new LostValues());
             CatchUp catchUp = new CatchUp(Timing.DEFAULT, ProtocolLimits.DEFAULT, A, learner, random);
             proposer = new Proposer(

@@ -49,7 +49,7 @@ class PromiseTallyTest {
     private static final Ballot MINE = ballot(9, A);
 
     private static PromiseTally tally(Membership membership, long from) {
-        return new PromiseTally(MINE, ATTEMPT, from, new Memberships(A, membership));
+        return new PromiseTally(MINE, ATTEMPT, from, membership);
     }
 
     private static Promise page(SlotRange covered, long knownChosen, List<Proposal> votes) {

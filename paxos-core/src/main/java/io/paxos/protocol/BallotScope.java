@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.model.Membership;
+import io.paxos.model.Slots;
+
+/**
+ * The slots in which a leader may use its ballot. One ballot serves one set of voters: those that its phase 1 asked.
+ * Where other voters take over, the leader needs a new phase 1.
+ *
+ * <p>Suppose a change from A, B, C to D, E, F takes effect in slot 14. B is elected with C's promise, and finds the
+ * change among the reported votes. D and E may have chosen a value in slot 14, which neither B nor C has seen. So B must
+ * not propose there.
+ */
+final class BallotScope {
+    /**
+     * Maximum number of slots that one ballot inherits. An acceptor that missed a change can report a vote far ahead of
+     * its log, and the leader would run out of memory if it prepared a no-op for each slot in between.
+     */
+    static final long INHERITED_SLOTS_MAX = 2L * Membership.ALPHA_MAX;
+
+    private final Memberships memberships;
+    private Membership voters;
+    private long firstSlot = 1;
+    private long lastSlot = Slots.MAX;
+
+    BallotScope(Memberships memberships) {
+        this.memberships = memberships;
+        this.voters = memberships.forSlot(firstSlot);
+    }
+
+    /** Starts the scope of a new ballot, whose phase 1 asks the voters of this slot. */
+    void begin(long slot) {
+        InvariantViolation.require(memberships.votesIn(slot), "a candidate has no vote in its first slot", slot);
+        voters = memberships.forSlot(slot);
+        firstSlot = slot;
+        lastSlot = Slots.MAX;
+    }
+
+    /** Returns the last slot to inherit. If phase 1 reported too many slots, the scope ends there. */
+    long inherit(long knownChosen, long highestReported) {
+        if (highestReported - knownChosen > INHERITED_SLOTS_MAX) {
+            lastSlot = knownChosen + INHERITED_SLOTS_MAX;
+        }
+        return Math.min(lastSlot, Math.max(highestReported, knownChosen));
+    }
+
+    /** Returns the membership whose promises and votes count at this ballot. */
+    Membership voters() {
+        return voters;
+    }
+
+    long firstSlot() {
+        return firstSlot;
+    }
+
+    /** Whether the ballot is valid in the slot, which must be at most α slots after the known-chosen prefix. */
+    boolean covers(long slot) {
+        return slot <= lastSlot && memberships.forSlot(slot).votesLike(voters);
+    }
+
+    /**
+     * Whether the ballot can choose no further value. The first slot is checked too, because a leader that catches up
+     * can pass a change and its reversal in one step.
+     */
+    boolean hasEnded(long knownChosen) {
+        return !covers(knownChosen + 1) || !covers(firstSlot);
+    }
+}

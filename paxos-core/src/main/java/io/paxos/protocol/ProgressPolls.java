@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.message.Message.DurableProgress;
+import io.paxos.message.Message.ProgressRequest;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.VoterSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The leader's view of what the members hold on disk. It polls them once per heartbeat interval, but only while a
+ * membership change is requested or in progress. A report expires after an election timeout.
+ */
+final class ProgressPolls {
+    private record Report(DurableProgress progress, long receivedMillis) {}
+
+    private final Timing timing;
+    private final Memberships memberships;
+    private final TreeMap<MemberId, Report> reports = new TreeMap<>();
+
+    /** The leader's known-chosen prefix at each poll of the last election timeout, by time. */
+    private final TreeMap<Long, Long> prefixes = new TreeMap<>();
+
+    private long startedMillis;
+
+    ProgressPolls(Timing timing, Memberships memberships) {
+        this.timing = timing;
+        this.memberships = memberships;
+    }
+
+    /** Drops expired reports, and polls all members if a poll is due. Must precede the queries of a step. */
+    void poll(long knownChosen, EffectsBuilder out) {
+        long now = out.nowMillis();
+        prefixes.headMap(now - timing.electionTimeoutMinMillis()).clear();
+        if (prefixes.isEmpty()) {
+            startedMillis = now;
+            reports.clear();
+        } else if (now - prefixes.lastKey() < timing.heartbeatMillis()) {
+            return;
+        }
+        reports.values().removeIf(report -> now - report.receivedMillis() >= timing.electionTimeoutMinMillis());
+        prefixes.put(now, knownChosen);
+        ProgressRequest request = new ProgressRequest(knownChosen);
+        memberships.others().forEach(node -> out.sendNow(node, request));
+        memberships.learners().forEach(node -> out.sendNow(node, request));
+        out.sendAfterWrites(memberships.self().node(), request);
+    }
+
+    /** Keeps the latest report of each member's node. */
+    void onReport(MemberId from, DurableProgress progress, long nowMillis) {
+        if (memberships.isPeer(from.node()) || from.equals(memberships.self())) {
+            reports.keySet().removeIf(member -> member.node().equals(from.node()));
+            reports.put(from, new Report(progress, nowMillis));
+        }
+    }
+
+    /** Whether the members have had an election timeout to answer. */
+    boolean hasWaited(long nowMillis) {
+        return nowMillis - startedMillis >= timing.electionTimeoutMinMillis();
+    }
+
+    /** Returns a prefix that includes all slots that the leader knew one election timeout ago. */
+    long recentPrefix() {
+        return prefixes.firstEntry().getValue();
+    }
+
+    /** Returns the member's durable prefix, or -1 if it has not answered. */
+    long prefixOf(MemberId member) {
+        Report report = reports.get(member);
+        return report == null ? -1 : report.progress().knownChosen();
+    }
+
+    /** Returns the voters of the membership whose report meets the condition. */
+    VoterSet votersWith(Membership membership, Predicate<DurableProgress> condition) {
+        VoterSet set = VoterSet.EMPTY;
+        for (var each : reports.entrySet()) {
+            if (condition.test(each.getValue().progress())) {
+                set = membership.add(set, each.getKey());
+            }
+        }
+        return set;
+    }
+
+    /** Returns the member with the shortest durable prefix. A member that has not answered comes first. */
+    MemberId slowest(List<MemberId> members) {
+        return members.stream().min(Comparator.comparingLong(this::prefixOf)).orElseThrow();
+    }
+}

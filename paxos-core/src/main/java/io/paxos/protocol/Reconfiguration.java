@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.message.ChangeObstacle;
+import io.paxos.message.Message.ChangeAnswer;
+import io.paxos.message.Message.ChangeRequest;
+import io.paxos.message.Message.DurableProgress;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipCommands;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.model.VoterSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes requests for membership changes to the leader, and runs the leader's part of a change.
+ *
+ * <pre>
+ *   level 0 ── a request passes the checks: propose FEATURE_LEVEL ──▶ complete
+ *   complete ── a request passes the checks: propose MEMBERSHIP ────▶ in progress, unless only learners change
+ *   in progress ── a phase-2 quorum of the new voters stores all slots of the previous voters:
+ *                  propose MEMBERSHIP_COMPLETE ─────────────────────▶ complete
+ * </pre>
+ *
+ * <p>The {@link MembershipHistory} holds this state, so any leader can finish a change. Requests are not stored. The
+ * leader checks each repetition when it arrives.
+ */
+final class Reconfiguration {
+    private final Memberships memberships;
+    private final Learner learner;
+    private final FollowedLeader followed;
+    private final Proposer proposer;
+    private final ProgressPolls polls;
+
+    Reconfiguration(SharedState shared, Proposer proposer) {
+        this.memberships = shared.memberships;
+        this.learner = shared.learner;
+        this.followed = shared.followed;
+        this.proposer = proposer;
+        this.polls = new ProgressPolls(shared.timing, memberships);
+    }
+
+    /** Handles a request of this node or of another one. */
+    void onRequest(NodeId from, ChangeRequest request, EffectsBuilder out) {
+        boolean knowsLeader = proposer.isIdle() && !followed.ballot().isNone();
+        if (proposer.isRecovered() && proposer.takesCommands()) {
+            decide(from, request, out);
+        } else if (knowsLeader && from.equals(memberships.self().node())) {
+            out.sendNow(followed.via(), request);
+        } else if (knowsLeader && request.relays() > 0 && followed.hasDirectContact()) {
+            out.sendNow(
+                    followed.via(),
+                    new ChangeRequest(0, request.origin(), request.nonce(), request.force(), request.next()));
+        } else {
+            send(from, answer(request, ChangeObstacle.NO_LEADER, MemberId.NONE), out);
+        }
+    }
+
+    /** Delivers the leader's answer to the driver, or relays it to the requesting node. */
+    void onAnswer(ChangeAnswer answer, EffectsBuilder out) {
+        send(answer.origin(), answer, out);
+    }
+
+    void onProgress(MemberId from, DurableProgress progress, EffectsBuilder out) {
+        if (proposer.isElected()) {
+            polls.onReport(from, progress, out.nowMillis());
+        }
+    }
+
+    private void decide(NodeId from, ChangeRequest request, EffectsBuilder out) {
+        polls.poll(learner.knownChosen(), out);
+        ChangeAnswer obstacle = obstacleTo(request);
+        if (obstacle != null) {
+            if (polls.hasWaited(out.nowMillis())) { // until then, a missing report proves nothing
+                send(from, obstacle, out);
+            }
+        } else if (!memberships.allowsChanges()) {
+            proposer.proposeAlone(MembershipCommands.featureLevel(MembershipHistory.FEATURE_LEVEL));
+        } else if (excludesOldLeaders()) {
+            proposer.proposeAlone(MembershipCommands.change(request.next()));
+        }
+    }
+
+    private @Nullable ChangeAnswer obstacleTo(ChangeRequest request) {
+        Membership current = memberships.history().current();
+        Membership next = request.next();
+        if (!memberships.history().isComplete()) {
+            return answer(request, ChangeObstacle.CHANGE_IN_PROGRESS, polls.slowest(current.voters()));
+        }
+        if (!next.succeeds(current)) {
+            return answer(request, ChangeObstacle.OTHER_VERSION, MemberId.NONE);
+        }
+        if (request.force() || next.votesLike(current)) {
+            return null;
+        }
+        for (MemberId voter : next.voters()) {
+            if (!current.isVoter(voter) && polls.prefixOf(voter) < polls.recentPrefix()) {
+                boolean answers = polls.prefixOf(voter) >= 0;
+                return answer(request, answers ? ChangeObstacle.NOT_CAUGHT_UP : ChangeObstacle.UNREACHABLE, voter);
+            }
+        }
+        VoterSet reachable = polls.votersWith(next, progress -> true);
+        return next.isPhase1Quorum(reachable) && next.isPhase2Quorum(reachable)
+                ? null
+                : answer(request, ChangeObstacle.NO_QUORUM, polls.slowest(next.voters()));
+    }
+
+    /**
+     * Whether a release without membership changes can never be elected above this ballot. Such a leader would count the
+     * founding voters in all slots. A voter that has stored the feature level ignores its prepares, and every phase-1
+     * quorum contains a voter of the phase-2 quorum that is checked here.
+     */
+    private boolean excludesOldLeaders() {
+        Membership current = memberships.history().current();
+        return current.isPhase2Quorum(polls.votersWith(
+                current,
+                progress -> progress.featureLevel() >= MembershipHistory.FEATURE_LEVEL
+                        && !progress.promised().isAbove(proposer.ballot())));
+    }
+
+    /**
+     * Proposes the completion of a change once the previous voters are not needed. Every later candidate then receives a
+     * promise from a voter that stores their slots, and fetches these slots from it.
+     */
+    void completeIfStored(EffectsBuilder out) {
+        MembershipHistory history = memberships.history();
+        long lastOldSlot = history.effectiveFrom() - 1;
+        if (history.isComplete() || !proposer.isRecovered() || learner.knownChosen() < lastOldSlot) {
+            return;
+        }
+        polls.poll(learner.knownChosen(), out);
+        Membership current = history.current();
+        VoterSet stored = polls.votersWith(current, progress -> progress.knownChosen() >= lastOldSlot);
+        if (current.isPhase2Quorum(stored)) {
+            proposer.proposeAlone(MembershipCommands.complete(current.version()));
+        }
+    }
+
+    private ChangeAnswer answer(ChangeRequest request, ChangeObstacle reason, MemberId cause) {
+        long prefix = polls.prefixOf(cause);
+        long lag = prefix < 0 ? 0 : Math.max(0, learner.knownChosen() - prefix);
+        long version = memberships.history().current().version();
+        return new ChangeAnswer(request.origin(), request.nonce(), reason, version, cause.node(), lag);
+    }
+
+    private void send(NodeId to, ChangeAnswer answer, EffectsBuilder out) {
+        if (to.equals(memberships.self().node())) {
+            out.notice(new Notice.ChangeDeferred(answer));
+        } else {
+            out.sendNow(to, answer);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.protocol;
+
+import io.paxos.message.Message;
+import io.paxos.message.Message.Admission;
+import io.paxos.message.Message.DurableProgress;
+import io.paxos.message.Message.FollowAnswer;
+import io.paxos.message.Message.FollowRequest;
+import io.paxos.message.Message.Learned;
+import io.paxos.message.Message.ProgressRequest;
+import io.paxos.model.Ballot;
+import io.paxos.model.DurableState;
+import io.paxos.model.Founding;
+import io.paxos.model.MemberId;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.SlotRange;
+import java.util.SplittableRandom;
+
+/**
+ * The parts of a replica that outlive its role. A membership change replaces a {@link NonVotingReplica} by a
+ * {@link VotingReplica}, or the reverse. The promise, the votes and a granted lease stay binding across that switch.
+ */
+final class SharedState {
+    final Timing timing;
+    final ProtocolLimits limits;
+    final LeaseTerms leases;
+    final SplittableRandom random;
+    final MemberHealth health = new MemberHealth();
+    final LostValues lostValues = new LostValues();
+    final SessionExpiry expiry = new SessionExpiry();
+    final Memberships memberships;
+    final OpenVotes votes;
+    final Learner learner;
+    final FollowedLeader followed;
+    final Acceptor acceptor;
+    final CatchUp catchUp;
+    final LeaseGrants grants;
+
+    /** Whether this process has formatted the data directory to join a running cluster. */
+    final boolean isNewDirectory;
+
+    private Ballot reportedLeader = Ballot.NONE;
+    private boolean reportedLeadsHere;
+
+    SharedState(DurableState remembered, Timing timing, ProtocolLimits limits, LeaseTerms leases, long seed) {
+        this.timing = timing;
+        this.limits = limits;
+        this.leases = leases;
+        random = new SplittableRandom(seed);
+        memberships = new Memberships(remembered);
+        votes = new OpenVotes(remembered.votes());
+        learner = new Learner(remembered, memberships, votes, limits.openVotesMax(), health);
+        followed = new FollowedLeader(timing);
+        acceptor = new Acceptor(remembered, limits, votes, learner, followed, health, lostValues);
+        catchUp = new CatchUp(timing, limits, remembered.self(), learner, random.split());
+        grants = new LeaseGrants(leases);
+        isNewDirectory = remembered.voteless() && remembered.boot() == 1;
+        remembered.unknown().forEach(this::addLost);
+    }
+
+    /**
+     * Records the lost slots that are known to be chosen. Later slots need no repair, because normal catch-up or new
+     * votes fill them.
+     */
+    void addLost(SlotRange slots) {
+        long last = Math.min(slots.last(), learner.knownChosen());
+        if (last >= slots.first()) {
+            lostValues.add(new SlotRange(slots.first(), last));
+        }
+    }
+
+    void onSnapshotTaken(long floor, EffectsBuilder out) {
+        learner.trim(floor, out);
+        lostValues.removeUpTo(floor);
+    }
+
+    void onSnapshotInstalled(Event.SnapshotInstalled installed, EffectsBuilder out) {
+        MembershipHistory history = installed.history();
+        if (history != null) {
+            memberships.adoptIfNewer(history, out);
+        }
+        learner.install(installed.slot(), installed.agreedTimeMillis(), out);
+        lostValues.removeUpTo(installed.slot());
+    }
+
+    void onProgressRequest(MemberId from, ProgressRequest request, EffectsBuilder out) {
+        catchUp.onPeerPrefix(from, request.knownChosen());
+        if (!health.mayVote()) {
+            return; // the disk is full, so a change must not rely on this member
+        }
+        learner.writeMark(out);
+        long stored = lostValues.servablePrefix(1, learner.knownChosen());
+        int level = memberships.history().featureLevel();
+        out.sendAfterWrites(from.node(), new DurableProgress(stored, level, acceptor.promised(), 0, 0));
+    }
+
+    /**
+     * Handles a heartbeat or a canvass between two nodes that disagree about the voters. The node with the shorter
+     * prefix has missed a membership change, and learns here whom to fetch it from.
+     */
+    void exchangePrefixes(MemberId from, long knownChosen, EffectsBuilder out) {
+        catchUp.onPeerPrefix(from, knownChosen);
+        if (memberships.allowsChanges() && knownChosen < learner.knownChosen()) {
+            out.sendNow(from.node(), new Learned(learner.knownChosen()));
+        }
+    }
+
+    /** Answers the poll of a node without a vote. */
+    Message answerTo(MemberId from, FollowRequest request, Founding founding, Ballot leader) {
+        boolean isNew = request.adopted().isNone();
+        boolean isMember = memberships.isPeer(from.node());
+        if (isMember && isNew && memberships.allowsChanges()) {
+            return new Admission(founding);
+        }
+        // Any other node gets only the founding, so that it can report why it cannot join.
+        return isMember || request.adopted().equals(founding.id())
+                ? new FollowAnswer(founding, leader, learner.knownChosen())
+                : new FollowAnswer(founding, Ballot.NONE, 0);
+    }
+
+    /** Notifies the driver if the leader differs from the one reported last. */
+    void reportLeader(Ballot leader, boolean leadsHere, EffectsBuilder out) {
+        if (!leader.equals(reportedLeader) || leadsHere != reportedLeadsHere) {
+            reportedLeader = leader;
+            reportedLeadsHere = leadsHere;
+            out.notice(new Notice.LeaderChanged(leader, leadsHere));
+        }
+    }
+
+    Ballot reportedLeader() {
+        return reportedLeader;
+    }
+}
