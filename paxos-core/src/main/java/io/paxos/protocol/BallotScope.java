@@ -2,7 +2,6 @@
 package io.paxos.protocol;
 
 import io.paxos.model.Membership;
-import io.paxos.model.Slots;
 
 /**
  * The slots in which a leader may use its ballot. One ballot serves one set of voters: those that its phase 1 asked.
@@ -22,7 +21,7 @@ final class BallotScope {
     private final Memberships memberships;
     private Membership voters;
     private long firstSlot = 1;
-    private long lastSlot = Slots.MAX;
+    private long lastSlot = Long.MAX_VALUE;
 
     BallotScope(Memberships memberships) {
         this.memberships = memberships;
@@ -34,7 +33,7 @@ final class BallotScope {
         InvariantViolation.require(memberships.votesIn(slot), "a candidate has no vote in its first slot", slot);
         voters = memberships.forSlot(slot);
         firstSlot = slot;
-        lastSlot = Slots.MAX;
+        lastSlot = Long.MAX_VALUE;
     }
 
     /** Returns the last slot to inherit. If phase 1 reported too many slots, the scope ends there. */

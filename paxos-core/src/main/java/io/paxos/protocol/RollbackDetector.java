@@ -4,6 +4,7 @@ package io.paxos.protocol;
 import io.paxos.message.Message;
 import io.paxos.message.Message.Accepted;
 import io.paxos.message.Message.CanvassReply;
+import io.paxos.message.Message.DurableProgress;
 import io.paxos.message.Message.HeartbeatAck;
 import io.paxos.message.Message.Promise;
 import io.paxos.message.Message.Rejected;
@@ -113,6 +114,8 @@ final class RollbackDetector {
             return page.ballot();
         } else if (message instanceof Rejected rejected) {
             return rejected.promised();
+        } else if (message instanceof DurableProgress progress) {
+            return progress.promised();
         }
         return message instanceof CanvassReply reply ? reply.promised() : null;
     }

@@ -206,9 +206,20 @@ final class VotingReplica {
             shared.exchangePrefixes(from, heartbeat.knownChosen(), out);
         } else if (message instanceof Canvass canvass) {
             shared.exchangePrefixes(from, canvass.knownChosen(), out);
-        } else {
+        } else if (memberships.allowsChanges() || memberships.isPeer(from.node()) || isOpenToUnknownNodes(message)) {
             onMessageOfAnyNode(from, message, out);
         }
+    }
+
+    /**
+     * Whether a replica that knows of no membership change takes the message from a node that is no member. It serves such a node no data. But it accepts data, because it may have missed the change that added the node.
+     */
+    private static boolean isOpenToUnknownNodes(Message message) {
+        return message instanceof CatchUpPage
+                || message instanceof Learned
+                || message instanceof ProgressRequest
+                || (message instanceof FollowRequest request
+                        && request.adopted().isNone());
     }
 
     private void onVoterMessage(MemberId from, Message message, EffectsBuilder out) {

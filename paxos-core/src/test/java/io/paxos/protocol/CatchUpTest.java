@@ -102,12 +102,11 @@ class CatchUpTest {
     }
 
     @Test
-    void aPageOfAnotherRequestOrAStrangerOrTheSameAgainChangesNothing() {
+    void aPageOfAnotherRequestOrADuplicateChangesNothing() {
         long nonce = nonceIn(a.hear(B, new ChosenNotice(OLD, slot(1), 1)));
         CatchUpPage page = new CatchUpPage(nonce, 1, List.of(x(1)), 0, 1);
         wanted().of(a.hear(B, new CatchUpPage(nonce + 1, 1, List.of(x(1)), 0, 1)));
         wanted().of(a.hear(B, new CatchUpPage(0, 1, List.of(x(1)), 0, 1)));
-        wanted().of(a.hear(STRANGER, page));
         assertEquals(1, a.hear(B, page).chosen().size());
         wanted().of(a.hear(B, page));
     }

@@ -12,6 +12,7 @@ import io.paxos.model.FoundingPlan;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The members, ballots, values and memories that step tests begin with. */
+/** The members, ballots, values and durable states that step tests begin with. */
 final class Given {
 
     static final MemberId A = member(1);
@@ -126,6 +127,7 @@ final class Given {
         private final TreeMap<Long, Proposal> chosen = new TreeMap<>();
         private List<SlotRange> unknown = List.of();
         private boolean voteless;
+        private @Nullable MembershipHistory history;
 
         private Memory(MemberId self, Membership membership) {
             this.self = self;
@@ -202,6 +204,9 @@ final class Given {
                 founding = adopted.founding();
             } else if (write instanceof DurableRecord.FoundingActivated) {
                 activated = true;
+            } else if (write instanceof DurableRecord.MembershipUpdated updated) {
+                history = updated.history();
+                voteless &= !history.hasVoter(self);
             } else {
                 throw new IllegalArgumentException("the core does not write " + write);
             }
@@ -221,7 +226,8 @@ final class Given {
                     List.copyOf(votes.values()),
                     List.copyOf(chosen.values()),
                     unknown,
-                    voteless);
+                    voteless,
+                    history);
         }
     }
 

@@ -106,8 +106,8 @@ class MembershipLearnerTest {
     void thePlanOfAnotherMembershipStopsIt() {
         Founding without = new Founding(FOUNDING, Given.members(3));
         wanted().notice(new Notice.MustStop("this node is not a member: n1 reports that the cluster was founded with"
-                        + " another plan: voters [n1, n2, n3], quorums majority, alpha 64. Members cannot be added"
-                        + " after the first start. Stop this node, or found a new cluster on empty directories"))
+                        + " another plan: voters [n1, n2, n3], quorums majority, alpha 64. Start it with an empty"
+                        + " directory and join, and then add it with a membership change"))
                 .of(ofPlan().hear(A, new FollowAnswer(without, SEVEN, 0)));
     }
 
@@ -142,12 +142,10 @@ class MembershipLearnerTest {
     }
 
     @Test
-    void itBelievesNobodyWhoDoesNotVote() {
-        Stepper d = learning();
+    void itAcceptsValuesFromALeaderThatItDoesNotKnowAsAVoterYet() {
         ChosenValues values = new ChosenValues(List.of(proposal(1, SEVEN, "x")), 1);
-        wanted().of(d.hear(E, values));
-        wanted().of(d.hear(STRANGER, values));
-        wanted().of(d.hear(E, new Heartbeat(ballot(9, E), 1, true, 3)));
+        assertEquals(values.chosen(), learning().hear(E, values).chosen());
+        assertEquals(values.chosen(), learning().hear(STRANGER, values).chosen());
     }
 
     @Test
@@ -203,7 +201,7 @@ class MembershipLearnerTest {
                 new LeadershipOffer(eight, 5, 0),
                 new Remembered(eight, 3, eight),
                 new FollowRequest(FOUNDING),
-                new Learned(3),
+                new Learned(0),
                 new Message.FoundingGreeting(FOUNDING, PLAN.checksum()),
                 new Forward(1, List.of(command(1, "x"))))) {
             wanted().of(d.hear(B, each));

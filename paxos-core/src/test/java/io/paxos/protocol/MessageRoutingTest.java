@@ -30,7 +30,7 @@ class MessageRoutingTest {
                 core: FollowAnswer Canvass CanvassReply Prepare Promise Accept Accepted Rejected Heartbeat
                 core: HeartbeatAck ChosenNotice LeadershipOffer CatchUpRequest CatchUpPage ChosenValues Learned
                 core: ReadRound ReadRoundAnswer ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused
-                core: ClientRefused Remembered
+                core: ClientRefused Remembered Admission ProgressRequest DurableProgress ChangeRequest ChangeAnswer
                 """);
     }
 
@@ -47,12 +47,13 @@ class MessageRoutingTest {
     @Test
     void everyMessageThatRevealsAPromiseIsRemembered() {
         MessageTable.assertClassified(MessageRoutingTest::memory, """
-                remembered: Accepted HeartbeatAck Promise Rejected CanvassReply
+                remembered: Accepted HeartbeatAck Promise Rejected CanvassReply DurableProgress
                 no promise: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal
                 no promise: FollowRequest FollowAnswer Canvass Prepare Accept Heartbeat ChosenNotice LeadershipOffer
                 no promise: CatchUpRequest CatchUpPage SnapshotRequest SnapshotPiece ChosenValues Learned ReadRound
                 no promise: ReadRoundAnswer ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused
                 no promise: ClientRefused AppliedDigest StateHashes Remembered
+                no promise: Admission ProgressRequest ChangeRequest ChangeAnswer
                 """);
     }
 
@@ -71,6 +72,8 @@ class MessageRoutingTest {
     void aVoterAnswersOnlyRequestsOfANodeWithoutAVote() {
         MessageTable.assertClassified(message -> reaction(voter(), REPLACED_B, message), """
                 reacts: FoundingGreeting FoundingActivation FollowRequest CatchUpRequest Forward
+                reacts: ProgressRequest ChangeRequest ChangeAnswer
+                silent: Admission DurableProgress
                 silent: FoundingOffer FoundingAdopted FoundingRefusal FollowAnswer Canvass CanvassReply Prepare
                 silent: Promise Accept Accepted Rejected Heartbeat HeartbeatAck ChosenNotice LeadershipOffer
                 silent: CatchUpPage SnapshotRequest SnapshotPiece ChosenValues Learned ReadRound ReadRoundAnswer
@@ -85,11 +88,11 @@ class MessageRoutingTest {
         Membership membership = new Membership(1, List.of(A, B), List.of(Given.D.node()), Given.MAJORITY, Given.ALPHA);
         MessageTable.assertClassified(
                 message -> reaction(Stepper.of(Given.memory(Given.D, membership)), B, message), """
-                reacts: Heartbeat ChosenNotice CatchUpRequest ChosenValues ClientRefused
-                silent: CatchUpPage
+                reacts: Heartbeat ChosenNotice CatchUpRequest ChosenValues ClientRefused Learned ProgressRequest
+                silent: CatchUpPage Admission DurableProgress ChangeRequest ChangeAnswer
                 silent: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal
                 silent: FollowRequest FollowAnswer Canvass CanvassReply Prepare Promise Accept Accepted Rejected
-                silent: HeartbeatAck LeadershipOffer SnapshotRequest SnapshotPiece Learned ReadRound ReadRoundAnswer
+                silent: HeartbeatAck LeadershipOffer SnapshotRequest SnapshotPiece ReadRound ReadRoundAnswer
                 silent: ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused AppliedDigest
                 silent: StateHashes Remembered
                 """);

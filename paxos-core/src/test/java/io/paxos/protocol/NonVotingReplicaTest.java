@@ -164,8 +164,7 @@ class NonVotingReplicaTest {
         CatchUpRequest request = requestIn(c.hear(A, answer(SEVEN, 2)));
         Proposal first = proposal(1, SEVEN, "x");
         Proposal second = proposal(2, SEVEN, "y");
-        wanted().of(c.hear(STRANGER, new CatchUpPage(request.nonce(), 1, List.of(first), 0, 2)));
-        wanted().of(c.hear(NEW_C, new CatchUpPage(request.nonce(), 1, List.of(first), 0, 2)));
+        wanted().of(c.hear(A, new CatchUpPage(request.nonce() + 1, 1, List.of(first), 0, 2)));
         wanted().write(
                         new DurableRecord.Chosen(first),
                         new DurableRecord.Chosen(second),
@@ -180,7 +179,6 @@ class NonVotingReplicaTest {
         for (Message news : List.of(new Heartbeat(SEVEN, 1, true, 2), new ChosenNotice(SEVEN, slot(2), 2))) {
             Stepper c = start(following());
             c.at(0);
-            wanted().of(c.hear(STRANGER, news));
             assertEquals(new SlotRange(1, 2), requestIn(c.hear(A, news)).slots());
             assertEquals(0, c.replica.status().knownChosen(), "nothing is believed");
         }
@@ -289,7 +287,8 @@ class NonVotingReplicaTest {
         wanted().now(NEW_C, answer(SEVEN, 4)).of(b.hear(NEW_C, new FollowRequest(FOUNDING)));
         wanted().of(b.hear(STRANGER, new FollowRequest(FOUNDING)));
         wanted().now(STRANGER, answer(Ballot.NONE, 0)).of(b.hear(STRANGER, new FollowRequest(FoundingId.NONE)));
-        wanted().of(b.hear(C, new FollowRequest(FOUNDING)));
+        wanted().now(C, answer(SEVEN, 4))
+                .of(b.hear(C, new FollowRequest(FOUNDING))); // it may have missed its promotion
         wanted().of(new Stepper(fresh(B).state(), PLAN, ProtocolLimits.DEFAULT, Stepper.SEED)
                 .hear(NEW_C, new FollowRequest(FoundingId.NONE)));
     }

@@ -68,14 +68,10 @@ final class AcceptorMutants {
                                 "io.paxos.protocol.FoundingAgreementTest#aWipedMemberIsRefusedByTheActivated",
                                 "the wiped member lacks the founding, so it ignores the confirmation"),
                 Mutant.of("vote-without-membership", "S18", "messages of a non-voter count like those of a voter")
-                        .in(
-                                "protocol/VotingReplica",
-                                "if (memberships.mayFollow(from)) {\n            onNonVoterMessage(from, message, out);\n            return;\n        }",
-                                "")
-                        .in("protocol/VotingReplica", "memberships.isVoter(from) && ", "")
+                        .in("protocol/VotingReplica", "if (memberships.isVoter(from)) {", "if (!from.isNone()) {")
                         .caughtBy(
                                 "io.paxos.protocol.NonVotingReplicaTest#nothingElseThatItSaysMovesAMember",
-                                "a non-voter sends no such messages, and the driver would drop them"),
+                                "a non-voter sends no such messages while the members are fixed"),
                 Mutant.of(
                                 "activation-of-a-follower-lost",
                                 "S18",
@@ -92,8 +88,8 @@ final class AcceptorMutants {
                 Mutant.of("vote-kept-by-rejoining", "S18", "a rejoining node continues as a voter")
                         .in(
                                 "protocol/Replica",
-                                "this.follower = remembered.voteless()",
-                                "this.follower = remembered.boot() < 0")
+                                "if (!startsAsVoter(remembered, plan)) {",
+                                "if (plan.isLearner(remembered.self().node())) {")
                         .thatStalls(),
                 Mutant.of("votes-where-it-knows", "P1", "an acceptor votes in a slot whose chosen value it knows")
                         .in(

@@ -8,7 +8,6 @@ final class LearnerMutants {
 
     private static final String MEMBER = "protocol/VotingReplica";
     private static final String FOLLOWER = "protocol/NonVotingReplica";
-    private static final String MEMBERSHIPS = "protocol/Memberships";
     private static final String PUSHES = "protocol/LearnerReplication";
     private static final String WINDOW = "protocol/SlotWindow";
     private static final String ON_PROGRESS =
@@ -30,14 +29,14 @@ final class LearnerMutants {
                         .in(MEMBER, ON_PROGRESS, ON_PROGRESS + """
 
                                 if (proposer.isElected()) {
-                                    SlotRange all = new SlotRange(1, io.paxos.model.Slots.MAX);
+                                    var all = new io.paxos.model.SlotRange(1, io.paxos.model.Slots.MAX);
                                     proposer.onAccepted(from, new Accepted(proposer.ballot(), all, proposer.ballot(), 0), out);
                                 }
                                 """)
-                        .in(MEMBERSHIPS, "return forSlot(slot).add(set, member);", """
-                                return isLearner(member)
-                                        ? set.with(founding.voters().size() + founding.learners().indexOf(member.node()))
-                                        : forSlot(slot).add(set, member);
+                        .in("model/Membership", "return index < 0 ? set : set.with(index);", """
+                                return isLearner(member.node())
+                                        ? set.with(voters.size() + learners.indexOf(member.node()))
+                                        : index < 0 ? set : set.with(index);
                                 """),
                 Mutant.of("learner-promises", "M5", "a learner is asked for a promise, and gives it")
                         .in("protocol/Proposer", "PromiseTally pages = requireTally(); for (MemberId voter :", """
@@ -49,7 +48,7 @@ final class LearnerMutants {
                                 """)
                         .in(FOLLOWER, "} else if (message instanceof CatchUpPage page) {", """
                                 } else if (message instanceof Message.Prepare prepare) {
-                                    SlotRange covered = new SlotRange(prepare.from(), io.paxos.model.Slots.MAX);
+                                    var covered = new io.paxos.model.SlotRange(prepare.from(), io.paxos.model.Slots.MAX);
                                     out.sendAfterWrites(from.node(), new Message.Promise(
                                             prepare.ballot(), prepare.attempt(), covered, 0, learner.knownChosen(),
                                             List.of(), List.of(), List.of()));
@@ -66,8 +65,8 @@ final class LearnerMutants {
                                 "out.sendAfterWrites(from.node(), new Learned(learner.knownChosen()));",
                                 "out.sendNow(from.node(), new Learned(learner.knownChosen()));"),
                 Mutant.of("learner-waited-for", "M5", "a lagging learner stops the leader from opening slots")
-                        .in(WINDOW, "return slot <= learner.knownChosen() + memberships.forSlot(slot).alpha();", """
-                                return slot <= learner.knownChosen() + memberships.forSlot(slot).alpha()
+                        .in(WINDOW, "&& scope.covers(slot);", """
+                                && scope.covers(slot)
                                         && replication.progress(0).stream().allMatch(each -> slot <= each.knownChosen() + 8);
                                 """)
                         .caughtBy(

@@ -48,9 +48,9 @@ final class ProposerMutants {
                 Mutant.of("vote-of-another-ballot", "P2", "late votes at another ballot are counted")
                         .in(WINDOW, "if (!accepted.ballot().equals(ballot)) {", "if (accepted.ballot().isNone()) {"),
                 Mutant.of("acceptor-counted-twice", "P2", "a duplicate vote counts as two voters")
-                        .in(WINDOW, "openSlot.votes = memberships.add(slot, openSlot.votes, from);", """
+                        .in(WINDOW, "openSlot.votes = scope.voters().add(openSlot.votes, from);", """
                                 VoterSet before = openSlot.votes;
-                                openSlot.votes = memberships.add(slot, before, from);
+                                openSlot.votes = scope.voters().add(before, from);
                                 if (openSlot.votes.equals(before)) {
                                     openSlot.votes = new VoterSet(before.bits() | before.bits() + 1);
                                 }
@@ -76,11 +76,11 @@ final class ProposerMutants {
                 Mutant.of("alpha-ignored", "M2", "a leader opens slots more than alpha above the known-chosen prefix")
                         .in(
                                 WINDOW,
-                                "return slot <= learner.knownChosen() + memberships.forSlot(slot).alpha();",
-                                "return true;")
+                                "return slot <= learner.knownChosen() + scope.voters().alpha() && scope.covers(slot);",
+                                "return scope.covers(slot);")
                         .caughtBy(
                                 "io.paxos.protocol.SlotWindowTest#noSlotIsOpenedAlphaAboveTheKnownPrefix",
-                                "this is harmless while the membership is fixed"),
+                                "it does harm only during a membership change"),
                 Mutant.of(
                                 "acknowledged-under-another-promise",
                                 "P11",
@@ -123,8 +123,8 @@ final class ProposerMutants {
                 Mutant.of("votes-before-activation-is-durable", "S1", "a member votes before its activation is forced")
                         .in(
                                 "protocol/FoundingAgreement",
-                                "        activated = true;\n",
-                                "        activated = true;\n        active = true;\n")
+                                "out.write(new DurableRecord.FoundingActivated(founding.id()));",
+                                "out.write(new DurableRecord.FoundingActivated(founding.id())); active = true;")
                         .caughtBy(
                                 "io.paxos.protocol.FoundingAgreementTest#anActivationIsWrittenAndCountsBehindItsForceWhoeverRelaysIt",
                                 "the driver holds back every answer until all earlier writes are forced, this one too"));

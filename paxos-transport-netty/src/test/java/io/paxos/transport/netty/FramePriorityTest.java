@@ -68,12 +68,7 @@ class FramePriorityTest {
                         Message.ClientRefused.class,
                         Message.AppliedDigest.class,
                         Message.StateHashes.class,
-                        Message.Remembered.class,
-                        Message.Admission.class,
-                        Message.ProgressRequest.class,
-                        Message.DurableProgress.class,
-                        Message.ChangeRequest.class,
-                        Message.ChangeAnswer.class));
+                        Message.Remembered.class));
         assertEquals(
                 Set.of(Message.class.getPermittedSubclasses()),
                 expected.values().stream().flatMap(Set::stream).collect(Collectors.toSet()),

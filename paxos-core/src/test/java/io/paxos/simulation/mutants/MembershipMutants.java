@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.mutants;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Bugs in the protocol of membership changes. */
+final class MembershipMutants {
+    private static final String HISTORY_TEST = "io.paxos.model.MembershipHistoryTest#";
+    private static final String SCENARIOS = "io.paxos.protocol.ChangeScenariosTest#";
+    private static final String STEPS = "io.paxos.protocol.ChangeStepsTest#";
+    private static final String SCRIPTED = "the recorded seeds run with fixed members";
+
+    private MembershipMutants() {}
+
+    static List<Mutant> all() {
+        return Stream.of(wrongVoters(), earlyChanges(), wrongRoles())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Mutant> wrongVoters() {
+        return List.of(
+                Mutant.of(
+                                "recovered-above-change",
+                                "M1",
+                                "a leader proposes inherited values in slots of voters that it has not asked")
+                        .in(
+                                "protocol/SlotWindow",
+                                "&& scope.covers(slot);",
+                                "&& (slot < recoveryEnd || scope.covers(slot));")
+                        .caughtBy(STEPS + "aNewLeaderInheritsNoSlotOfVotersThatItHasNotAsked", SCRIPTED),
+                Mutant.of("change-governs-next-slot", "M1", "new voters govern the slot after the change")
+                        .in("model/MembershipHistory", "slot + current.alpha(), current)", "slot + 1, current)")
+                        .caughtBy(SCENARIOS + "allVotersAreReplacedWithoutAnElectionTimeout", SCRIPTED),
+                Mutant.of("old-quorum-counts", "M1", "the old voters keep choosing values")
+                        .in("protocol/BallotScope", "&& memberships.forSlot(slot).votesLike(voters);", ";")
+                        .caughtBy(SCENARIOS + "allVotersAreReplacedWithoutAnElectionTimeout", SCRIPTED),
+                Mutant.of(
+                                "prefix-before-membership",
+                                "M1",
+                                "the prefix is written before the membership that it covers")
+                        .in(
+                                "protocol/Memberships",
+                                "unwritten = false;",
+                                "unwritten = false; out.write(new DurableRecord.KnownChosen(history().lastChangeSlot()));")
+                        .caughtBy(STEPS + "theHistoryIsWrittenBeforeThePrefixThatCoversIt", SCRIPTED),
+                Mutant.of(
+                                "snapshot-compared-by-version",
+                                "M1",
+                                "an installed history counts only if its version is higher")
+                        .in(
+                                "protocol/SharedState",
+                                "if (history != null) {",
+                                "if (history != null && !history.current().equals(memberships.history().current())) {")
+                        .caughtBy(STEPS + "aSnapshotBringsACompletionAlthoughTheVersionIsTheSame", SCRIPTED),
+                Mutant.of("pre-vote-bits-kept", "M1", "support from old voters counts as support from new ones")
+                        .in(
+                                "protocol/Election",
+                                "memberships.forSlot(slot).votersAmong",
+                                "memberships.forSlot(1).votersAmong")
+                        .caughtBy(STEPS + "supportOfAnOldVoterDoesNotCountOnceTheNewVotersGovern", SCRIPTED),
+                Mutant.of("read-confirmed-by-old-voters", "M1", "read rounds ask the founding voters")
+                        .in(
+                                "protocol/VotingReplica",
+                                "shared.leases, memberships,",
+                                "shared.leases, new Memberships(memberships.self(), founding.membership()),")
+                        .caughtBy(SCENARIOS + "onlyTheNewVotersConfirmReads", SCRIPTED),
+                Mutant.of("recovered-once", "M1", "a leader answers reads after the last slot of its voters")
+                        .in("protocol/Proposer", "window.isRecovered() && !hasLeftScope();", "window.isRecovered();")
+                        .caughtBy(SCENARIOS + "aLeaderThatHasLostItsVoteAnswersNoRead", SCRIPTED),
+                Mutant.of("lease-of-old-voters", "M1", "a lease outlasts the slots of the voters that granted it")
+                        .in("protocol/Proposer", "window.isRecovered() && !hasLeftScope();", "window.isRecovered();")
+                        .in("protocol/ReadRounds", "&& isQuorum(learner.knownChosen() + 1, round.granted);", ";")
+                        .caughtBy(SCENARIOS + "aLeaseOfTheOldVotersEndsWithTheirLastSlot", SCRIPTED));
+    }
+
+    private static List<Mutant> earlyChanges() {
+        return List.of(
+                Mutant.of("version-not-compared", "M3", "a change of any version takes effect")
+                        .in("model/Membership", "version == other.version + 1 &&", "")
+                        .caughtBy(HISTORY_TEST + "aChangeNeedsTheFeatureLevelTheNextVersionAndTheSameAlpha", SCRIPTED),
+                Mutant.of("second-change-before-complete", "M3", "a change takes effect while another is in progress")
+                        .in("model/MembershipHistory", "|| !isComplete() ||", "||")
+                        .caughtBy(HISTORY_TEST + "aSecondChangeHasNoEffectWhileOneIsInProgress", SCRIPTED),
+                Mutant.of(
+                                "judged-again-after-restart",
+                                "M3",
+                                "an ignored change takes effect when the log is passed again")
+                        .in("model/MembershipHistory", "if (slot <= lastChangeSlot) {", "if (slot < 0) {")
+                        .caughtBy(HISTORY_TEST + "anIgnoredChangeStaysIgnoredWhenTheLogIsPassedAgain", SCRIPTED),
+                Mutant.of("complete-after-one", "M4", "the report of one new voter completes a change")
+                        .in("protocol/Reconfiguration", "current.isPhase2Quorum(stored)", "stored.size() > 0")
+                        .caughtBy(
+                                SCENARIOS + "aChangeIsCompleteOnlyWhenAQuorumOfTheNewVotersStoresTheOldSlots",
+                                SCRIPTED),
+                Mutant.of("complete-despite-holes", "M4", "a progress report includes lost values")
+                        .in(
+                                "protocol/SharedState",
+                                "lostValues.servablePrefix(1, learner.knownChosen())",
+                                "learner.knownChosen()")
+                        .caughtBy(STEPS + "reportedProgressEndsBeforeALostValue", SCRIPTED),
+                Mutant.of("progress-before-fsync", "M4", "a progress report includes a prefix that is not durable")
+                        .in("protocol/SharedState", "learner.writeMark(out);", "")
+                        .caughtBy(STEPS + "progressIsReportedAfterThePrefixIsForced", SCRIPTED),
+                Mutant.of("promoted-without-catching-up", "M4", "a lagging learner becomes a voter")
+                        .in("protocol/Reconfiguration", "< polls.recentPrefix()", "< 0")
+                        .caughtBy(SCENARIOS + "aLaggingLearnerIsPromotedOnlyWhenItHasCaughtUp", SCRIPTED),
+                Mutant.of("promoted-by-node-alone", "M4", "the checks for a new voter ignore its incarnation")
+                        .in(
+                                "protocol/Reconfiguration",
+                                "!current.isVoter(voter)",
+                                "!memberships.history().voterNodes().contains(voter.node())")
+                        .caughtBy(SCENARIOS + "theReportOfOneDirectoryDoesNotCountForAnother", SCRIPTED),
+                Mutant.of(
+                                "level-raised-too-early",
+                                "M8",
+                                "the first change does not wait until a quorum stores the feature level")
+                        .in("protocol/Reconfiguration", "} else if (excludesOldLeaders()) {", "} else {")
+                        .caughtBy(SCENARIOS + "theFirstChangeWaitsUntilAQuorumHasStoredTheFeatureLevel", SCRIPTED));
+    }
+
+    private static List<Mutant> wrongRoles() {
+        return List.of(
+                Mutant.of("removed-leader-leads-on", "M6", "a leader without a vote starts phase 1 with the new voters")
+                        .in("protocol/Proposer", "&& memberships.votesIn(learner.knownChosen() + 1)", "")
+                        .caughtBy(SCENARIOS + "allVotersAreReplacedWithoutAnElectionTimeout", SCRIPTED),
+                Mutant.of("removed-member-stands", "M6", "a member without a vote in the next slot canvasses")
+                        .in(
+                                "protocol/Election",
+                                "if (!memberships.votesIn(learner.knownChosen() + 1)) {",
+                                "if (nonce < 0) {")
+                        .caughtBy(SCENARIOS + "aForcedChangeStopsTheClusterUntilTheNewVotersStart", SCRIPTED),
+                Mutant.of("removed-member-promised", "M6", "a voter promises the ballot of a removed member")
+                        .in(
+                                "protocol/VotingReplica",
+                                "if (memberships.isVoter(from)) {",
+                                "if (memberships.isVoter(from) || founding.membership().isVoter(from)) {")
+                        .caughtBy(SCENARIOS + "aMemberThatWasRemovedWhileItWasDownDisturbsNoLeader", SCRIPTED),
+                Mutant.of("removed-too-early", "M6", "a node that was added again stops at its earlier removal")
+                        .in("protocol/RemovalTracker", "excluded && (removed || isConfirmed);", "excluded;")
+                        .caughtBy(STEPS + "aNodeThatWasAddedAgainPassesItsOwnRemoval", SCRIPTED),
+                Mutant.of("votes-before-it-is-durable", "M5", "a node becomes a voter before its journal records that")
+                        .in("protocol/Memberships", "return !unwritten;", "return true;")
+                        .caughtBy(STEPS + "aNewVoterPromisesOnlyAfterItHasWrittenItsRightToVote", SCRIPTED),
+                Mutant.of("data-of-new-leader-dropped", "M7", "a voter accepts data only from members that it knows")
+                        .in("protocol/VotingReplica", "return message instanceof CatchUpPage ||", "return")
+                        .caughtBy(SCENARIOS + "aVoterThatWasDownLearnsTheChangeFromANodeThatItDoesNotKnow", SCRIPTED),
+                Mutant.of("no-fill", "M7", "an idle leader does not fill the slots of the old voters")
+                        .in("protocol/SlotWindow", "nextSlot < memberships.history().effectiveFrom()", "nextSlot < 0")
+                        .caughtBy(SCENARIOS + "aLeaderThatKeepsItsVoteKeepsLeading", SCRIPTED),
+                Mutant.of("quorum-of-next-proposal", "M7", "a leader checks its quorum with the new voters too early")
+                        .in(
+                                "protocol/BallotScope",
+                                "return firstSlot;",
+                                "return memberships.history().effectiveFrom();")
+                        .caughtBy(
+                                SCENARIOS + "aLeaderThatReachesOnlyTheNewVotersResignsWhileOldSlotsAreOpen", SCRIPTED));
+    }
+}
