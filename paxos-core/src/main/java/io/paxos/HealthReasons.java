@@ -68,8 +68,8 @@ final class HealthReasons {
             }
             return "this directory was wiped or replaced: " + status.refusedBy().get()
                     + " reports that this node is not part of"
-                    + " its founding, so its votes do not count; start it with rejoin to follow without a vote, then run"
-                    + " `member replace " + status.node() + "`";
+                    + " its founding, so its votes do not count; start it with rejoin to follow without a vote,"
+                    + " then run `member replace " + status.node() + "`";
         }
         if (status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE
                 && !status.waitingFor().isEmpty()) {

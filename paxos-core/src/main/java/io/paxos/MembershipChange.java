@@ -126,8 +126,8 @@ public final class MembershipChange {
     }
 
     /**
-     * Sets the address at which the members reach a node that this change edits. A member that only moves needs no change,
-     * because it announces its new address itself.
+     * Sets the address at which the members reach a node that this change edits. A member that only moves needs no
+     * change, because it announces its new address itself.
      *
      * @param address in the form that the transport expects, such as {@code 10.0.0.4:7101}
      */
@@ -143,8 +143,8 @@ public final class MembershipChange {
     }
 
     /**
-     * Skips the checks that new voters have caught up and that a quorum of them is reachable. The cluster then stops until
-     * such a quorum runs. The current voters must still choose the change.
+     * Skips the checks that new voters have caught up and that a quorum of them is reachable. The cluster then stops
+     * until such a quorum runs. The current voters must still choose the change.
      */
     public MembershipChange force() {
         return new MembershipChange(baseVersion, edits, addresses, quorums, true);
@@ -160,7 +160,8 @@ public final class MembershipChange {
     ChangeRequest toRequest(Transport transport) {
         if (baseVersion == 0) {
             throw new IllegalArgumentException(
-                    "the change is based on version 0, which means that no membership was known; use the status of a member");
+                    "the change is based on version 0, which means that no membership was known;"
+                            + " use the status of a member");
         }
         addresses.forEach((node, address) -> {
             NodeAddress.requireValid(address);

@@ -116,7 +116,10 @@ public final class NodeBuilder {
         return node(NodeId.parse(node));
     }
 
-    /** Sets the voters for the cluster's first start (the founding). The list must be the same on every founding member. Afterwards the log defines the members: see {@link PaxosNode#changeMembership}. */
+    /**
+     * Sets the voters for the cluster's first start (the founding). The list must be the same on every founding member.
+     * Afterwards the log defines the members: see {@link PaxosNode#changeMembership}.
+     */
     public NodeBuilder voters(List<NodeId> voters) {
         this.voters = List.copyOf(voters);
         return this;
@@ -229,8 +232,8 @@ public final class NodeBuilder {
     /**
      * Lets a new node wait until {@link PaxosNode#changeMembership} adds it to a running cluster. Default: false.
      *
-     * <p>The node formats an empty directory, and never founds a cluster. {@link #voters(List)} only names the members to
-     * ask. The setting has no effect once the node is a member, so it may stay.
+     * <p>The node formats an empty directory, and never founds a cluster. {@link #voters(List)} only names the members
+     * to ask. The setting has no effect once the node is a member, so it may stay.
      */
     public NodeBuilder join(boolean join) {
         this.join = join;
@@ -238,9 +241,9 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets the address at which this node serves remote clients, such as {@code 10.0.0.4:7001}. From the first membership
-     * change on, the log carries it to the other members for their redirects. Default: the address that the server passes to
-     * {@link ClientGateway#advertiseClientAddress}.
+     * Sets the address at which this node serves remote clients, such as {@code 10.0.0.4:7001}. From the first
+     * membership change on, the log carries it to the other members for their redirects. Default: the address that the
+     * server passes to {@link ClientGateway#advertiseClientAddress}.
      */
     public NodeBuilder clientAddress(String address) {
         this.clientAddress = address;

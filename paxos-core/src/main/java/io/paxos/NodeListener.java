@@ -54,8 +54,8 @@ public interface NodeListener {
     default void failed(String reason, @Nullable Throwable cause) {}
 
     /**
-     * Reports that a membership change was chosen or has become complete. If several follow each other quickly, the node
-     * may report only the last. A node that catches up may report memberships of the past.
+     * Reports that a membership change was chosen or has become complete. If several follow each other quickly, the
+     * node may report only the last. A node that catches up may report memberships of the past.
      */
     default void membershipChanged(MembershipStatus membership) {}
 

@@ -58,7 +58,10 @@ final class NodeStarter {
         MemberChecks checks = MemberChecks.of(configuration);
         Founding founding = recovered.founding();
         String obstacle = checks.firstStartObstacle(configuration.join(), configuration.rejoin());
-        if (founding == null && obstacle != null) {
+        boolean mustRenounce = founding != null
+                && configuration.rejoin()
+                && founding.membership().isVoter(recovered.self());
+        if (obstacle != null && (founding == null || mustRenounce)) {
             throw new IllegalArgumentException(obstacle);
         }
         if (recovered.history() != null || (founding != null && configuration.join())) {
@@ -149,6 +152,9 @@ final class NodeStarter {
 
     /** Marks the directory as having no vote. With {@code join}, a founding voter keeps its vote. */
     private static void renounceVote(FileStorage storage, NodeConfiguration configuration) throws IOException {
+        if (MemberChecks.of(configuration).firstStartObstacle(configuration.join(), configuration.rejoin()) != null) {
+            return; // A start that checkMembers may refuse must leave the vote untouched.
+        }
         try {
             SegmentedJournal.renounceVote(storage, configuration.cluster(), configuration.node());
         } catch (JournalException refused) {

@@ -71,9 +71,9 @@ public record ReadLevel(Kind kind, long slot, long ageMillisMax) {
     }
 
     /**
-     * Returns a level that sees every write that was acknowledged at least {@code age} before the read began. It works on
-     * any member, and the clocks of the nodes need not agree. One confirmation by the leader serves all reads until it is
-     * too old. A node without a recent confirmation reads linearizably.
+     * Returns a level that sees every write that was acknowledged at least {@code age} before the read began. It works
+     * on any member, and the clocks of the nodes need not agree. One confirmation by the leader serves all reads until
+     * it is too old. A node without a recent confirmation reads linearizably.
      *
      * @param age 0 to 1 day, rounded down to milliseconds. An age of 0 gives {@link #LINEARIZABLE}
      */

@@ -11,7 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Ballot;
+import io.paxos.model.ClusterId;
 import io.paxos.model.Incarnation;
+import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,7 +127,7 @@ class RejoinTest {
             String reason = refused.health().reasons().get(0);
             assertTrue(
                     reason.matches(
-                            "this directory was wiped or replaced: n[12] reports that this node is not part of its founding, so its votes do not count; start it with rejoin to follow without a vote"),
+                            "this directory was wiped or replaced: n[12] reports that this node is not part of its founding, so its votes do not count; start it with rejoin to follow without a vote, then run `member replace n3`"),
                     reason);
             cluster.stop(3);
 
@@ -167,6 +169,20 @@ class RejoinTest {
             assertEquals(
                     List.of("follows without a vote, and no member has answered yet; asking [n1, n2]"),
                     follower.health().reasons());
+        }
+    }
+
+    @Test
+    void aRefusedStartLeavesTheVoteOfAFormattedDirectory() {
+        try (LocalCluster cluster = new LocalCluster(directory, 1)) {
+            PaxosNode.format(directory.resolve("n1"), new ClusterId("test"), new NodeId(1));
+            assertThrows(
+                    IllegalArgumentException.class,
+                    new HookedMachine().builder(cluster, 1).rejoin(true)::start);
+            assertThrows(
+                    IllegalArgumentException.class,
+                    new HookedMachine().builder(cluster, 1).join(true)::start);
+            cluster.start(1, new HookedMachine().builder(cluster, 1)).awaitReady(PATIENCE);
         }
     }
 }

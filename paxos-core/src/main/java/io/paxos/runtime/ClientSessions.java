@@ -174,7 +174,7 @@ public final class ClientSessions {
     public void advertise(NodeAddress update) {
         inbox.put(driver -> {
             advertised = advertised.updatedBy(update);
-            driver.advertise(advertised);
+            driver.advertise(WildcardHosts.resolve(advertised));
         });
     }
 

@@ -158,7 +158,7 @@ final class EventReporter {
         } else if (notice instanceof Notice.FoundingActivated activated) {
             LOG.info("{}: founding {} is activated; this node votes from now on", node, activated.id());
         } else if (notice instanceof Notice.FollowsWithoutVote follows) {
-            membership.onFollowsWithoutVote(follows.id());
+            LOG.info("{}: joins founding {} and catches up without a vote", node, follows.id());
         } else if (notice instanceof Notice.FollowsAsLearner learns) {
             LOG.info("{}: is a learner of founding {}: applies chosen values and has no vote", node, learns.id());
         } else if (notice instanceof Notice.ValueRepaired repaired) {

@@ -4,8 +4,9 @@ package io.paxos.runtime;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.MembersView;
 import io.paxos.model.DurableState;
-import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.protocol.ReplicaStatus;
 import org.slf4j.Logger;
@@ -23,6 +24,7 @@ final class MembershipReporter {
     private long version;
     private boolean complete;
     private boolean removed;
+    private boolean warnedAboutVote;
     private long nextReminderMillis;
 
     MembershipReporter(DurableState recovered, boolean joining, CallbackExecutor callbacks) {
@@ -42,6 +44,7 @@ final class MembershipReporter {
         } else if (joining && takeReminder(nowMillis)) {
             LOG.info("{}: waits to be added. Run `member add {}` on a member", node, node);
         }
+        checkLostVote(status);
         boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED;
         if (nowRemoved && !removed) {
             LOG.warn("{}: this node was removed from the cluster. Stop it and delete its directory", node);
@@ -50,17 +53,24 @@ final class MembershipReporter {
         removed = nowRemoved;
     }
 
-    void onFollowsWithoutVote(FoundingId founding) {
-        if (joining) {
-            LOG.info("{}: joins founding {} and catches up without a vote", node, founding);
-        } else {
-            LOG.warn(
-                    "{}: follows founding {} without a vote: this directory replaces a lost one."
-                            + " Run `member replace {}` to give it the vote",
-                    node,
-                    founding,
-                    node);
+    /** Waits until the node has caught up, because an earlier membership may not list it yet. */
+    private void checkLostVote(DriverStatus status) {
+        Membership current = status.cluster().membership();
+        if (warnedAboutVote
+                || current == null
+                || !status.ready()
+                || !hasOtherDirectory(current, status.self())
+                || status.replica().role() != ReplicaStatus.Role.FOLLOWER_WITHOUT_VOTE
+                || status.applied() < status.replica().highestReported()) {
+            return;
         }
+        warnedAboutVote = true;
+        LOG.warn(
+                "{}: follows founding {} without a vote: this directory replaces a lost one."
+                        + " Run `member replace {}` to give it the vote",
+                node,
+                status.replica().founding(),
+                node);
     }
 
     private void checkChange(MembershipHistory history, DriverStatus status, long nowMillis) {
@@ -92,5 +102,10 @@ final class MembershipReporter {
             nextReminderMillis = nowMillis + REPEAT_MILLIS;
         }
         return due;
+    }
+
+    private static boolean hasOtherDirectory(Membership membership, MemberId self) {
+        return !membership.isVoter(self)
+                && membership.voters().stream().anyMatch(voter -> voter.node().equals(self.node()));
     }
 }

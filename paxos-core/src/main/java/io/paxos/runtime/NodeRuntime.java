@@ -113,14 +113,7 @@ public final class NodeRuntime {
         DiskReader diskReader = new DiskReader(components.journal(), snapshotWorker, inbox, stop);
 
         SecureRandom random = new SecureRandom();
-        Replica replica = new Replica(
-                recovered,
-                components.plan(),
-                new FoundingId(random.nextLong(), random.nextLong()),
-                components.options().timing(),
-                components.options().limits(),
-                components.options().leases(),
-                random.nextLong());
+        Replica replica = newReplica(random);
         this.transfers =
                 new TransferRequests(callbacks, components.options().timing().electionTimeoutMaxMillis());
         reporter = new EventReporter(
@@ -163,6 +156,17 @@ public final class NodeRuntime {
                     instruments.stalls().check();
                     freeSpace.refresh(diskReader);
                 }));
+    }
+
+    private Replica newReplica(SecureRandom random) {
+        return new Replica(
+                recovered,
+                components.plan(),
+                new FoundingId(random.nextLong(), random.nextLong()),
+                components.options().timing(),
+                components.options().limits(),
+                components.options().leases(),
+                random.nextLong());
     }
 
     /**

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.runtime;
+
+import io.paxos.apply.NodeAddress;
+import java.util.Set;
+
+/** Keeps addresses such as {@code 0.0.0.0:7001} out of the log, because no client can connect to them. */
+final class WildcardHosts {
+
+    private static final Set<String> WILDCARDS = Set.of("0.0.0.0:", "[::]:", "[0:0:0:0:0:0:0:0]:");
+
+    private WildcardHosts() {}
+
+    /** Replaces a wildcard host for clients with the host for members. Without that host, drops the client address. */
+    static NodeAddress resolve(NodeAddress address) {
+        String clientHost = hostWithColon(address.client());
+        if (!WILDCARDS.contains(clientHost)) {
+            return address;
+        }
+        String host = hostWithColon(address.member());
+        String client = host + address.client().substring(clientHost.length());
+        return new NodeAddress(
+                address.member(), host.isEmpty() || client.length() > NodeAddress.LENGTH_MAX ? "" : client);
+    }
+
+    private static String hostWithColon(String address) {
+        return address.substring(0, address.lastIndexOf(':') + 1);
+    }
+}
