@@ -166,7 +166,8 @@ public final class NodeRuntime {
                 components.options().timing(),
                 components.options().limits(),
                 components.options().leases(),
-                random.nextLong());
+                random.nextLong(),
+                components.joining());
     }
 
     /**
