@@ -127,7 +127,7 @@ final class BenchNode implements Callable<Integer> {
     }
 
     private PaxosNode start(NodeId self, ClusterOption members, NettyTransport transport) {
-        return protocol.applyTo(PaxosNode.builder(), members.voters().size())
+        return protocol.applyTo(PaxosNode.builder())
                 .cluster(CLUSTER)
                 .node(self)
                 .voters(members.voters())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners) {
 
+    /** Maximum number of voters, and of learners, of a new cluster. */
     static final int MEMBERS_MAX = 7;
 
     /**
@@ -57,11 +59,7 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
     public ClusterOption {
         addresses = new TreeMap<>(addresses);
         learners = new TreeSet<>(learners);
-        int voters = addresses.size() - learners.size();
-        if (voters < 1 || voters > MEMBERS_MAX || learners.size() > MEMBERS_MAX) {
-            throw new IllegalArgumentException("cluster: " + voters + " members are outside the allowed range 1.."
-                    + MEMBERS_MAX + ", or " + learners.size() + " learners outside 0.." + MEMBERS_MAX);
-        }
+        requireSize(addresses.size() - learners.size(), learners.size(), Membership.VOTERS_MAX);
         if (addresses.values().stream().distinct().count() < addresses.size()) {
             throw new IllegalArgumentException("cluster: two members have the same address in " + addresses);
         }
@@ -105,6 +103,18 @@ public record ClusterOption(Map<NodeId, Address> addresses, Set<NodeId> learners
             }
         });
         return new ClusterOption(all, added.addresses.keySet());
+    }
+
+    /** Checks the limits of a new cluster. Membership changes may exceed them. */
+    void requireFoundingSize() {
+        requireSize(voters().size(), learners.size(), MEMBERS_MAX);
+    }
+
+    private static void requireSize(int voters, int learners, int max) {
+        if (voters < 1 || voters > max || learners > max) {
+            throw new IllegalArgumentException("cluster: " + voters + " members are outside the allowed range 1.." + max
+                    + ", or " + learners + " learners outside 0.." + max);
+        }
     }
 
     /** Returns the ids of the voters in ascending order. */

@@ -4,12 +4,14 @@ package io.paxos.examples.kv;
 import static io.paxos.examples.kv.OptionParser.keyword;
 import static io.paxos.examples.kv.OptionParser.text;
 
+import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.OptionParser.TimeFormat;
 import io.paxos.examples.kv.resp.Decimal;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,8 +45,14 @@ final class CommandTable {
         /** Transfers leadership to the target, or to any node if it is null. */
         record TransferLeadership(@Nullable NodeId target) implements Action {}
 
-        /** Chooses between local and linearizable reads for the connection. */
-        record ReadsLocal(boolean local) implements Action {}
+        /** Sets the level of the connection's reads. */
+        record SetReadLevel(ReadLevel level) implements Action {}
+
+        /** Lists the members. */
+        record ListMembers() implements Action {}
+
+        /** Requests a membership change. */
+        record ChangeMembers(MemberRequest request) implements Action {}
 
         /** Replies at once, and then closes the connection if {@code close} is set. */
         @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -103,6 +111,7 @@ final class CommandTable {
     }
 
     private static final int UNLIMITED = Integer.MAX_VALUE;
+    private static final long AGE_MILLIS_MAX = 86_400_000;
     private static final byte[] OK = RespReply.status("OK");
     private static final byte[] SYNTAX_ERROR = InvalidArgumentException.syntax().reply();
     private static final Action ONCE_NEEDS_A_WRITE =
@@ -139,8 +148,9 @@ final class CommandTable {
         define("CONFIG", 1, UNLIMITED, a -> new Action.Describe(client -> handshake.config(texts(a), client)));
         define("COMMAND", 0, UNLIMITED, a -> immediateReply(handshake.command(texts(a), entries.size())));
         define("INFO", 0, UNLIMITED, a -> new Action.Describe(handshake::info));
-        define("READONLY", 0, 0, a -> new Action.ReadsLocal(true));
-        define("READWRITE", 0, 0, a -> new Action.ReadsLocal(false));
+        define("READONLY", 0, 2, CommandTable::readOnly);
+        define("READWRITE", 0, 0, a -> new Action.SetReadLevel(ReadLevel.LINEARIZABLE));
+        define("MEMBER", 1, UNLIMITED, CommandTable::member);
         define("FAILOVER", 0, 2, CommandTable::transferLeadership);
         define("BGSAVE", 0, 1, a -> new Action.Local(client -> saves.begin()));
         define("LASTSAVE", 0, 0, a -> new Action.Describe(client -> saves.last()));
@@ -281,6 +291,35 @@ final class CommandTable {
         } catch (IllegalArgumentException e) {
             return immediateReply(
                     RespReply.error("ERR '" + shortened(arguments.get(1)) + "' is not a node id such as n1"));
+        }
+    }
+
+    /** Translates {@code READONLY [MAXAGE milliseconds]}. */
+    private static Action readOnly(List<byte[]> arguments) throws InvalidArgumentException {
+        if (arguments.isEmpty()) {
+            return new Action.SetReadLevel(ReadLevel.LOCAL);
+        }
+        if (arguments.size() == 1) {
+            return new Action.Reject(wrongArity("READONLY"));
+        }
+        if (!keyword(arguments.get(0)).equals("MAXAGE")) {
+            throw InvalidArgumentException.syntax();
+        }
+        long millis = OptionParser.integer(arguments.get(1));
+        if (millis < 1 || millis > AGE_MILLIS_MAX) {
+            throw new InvalidArgumentException("ERR MAXAGE is outside the allowed range 1.." + AGE_MILLIS_MAX + " ms");
+        }
+        return new Action.SetReadLevel(ReadLevel.notOlderThan(Duration.ofMillis(millis)));
+    }
+
+    private static Action member(List<byte[]> arguments) {
+        if (keyword(arguments.get(0)).equals("LIST")) {
+            return arguments.size() == 1 ? new Action.ListMembers() : new Action.Reject(wrongArity("MEMBER|LIST"));
+        }
+        try {
+            return new Action.ChangeMembers(MemberRequest.parse(texts(arguments)));
+        } catch (IllegalArgumentException invalid) {
+            return new Action.Reject("ERR INVALID " + invalid.getMessage());
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -66,7 +67,7 @@ final class DemoCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Number of nodes, 1..7 (default: ${DEFAULT-VALUE}).")
+            description = "Number of nodes, 1..7 (default: those with data in DIR, or else ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
@@ -92,19 +93,12 @@ final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         require("--nodes", nodes, 1, ClusterOption.MEMBERS_MAX);
-        require("--base-port", basePort, 1, 65_535 - PEER_PORT_OFFSET - nodes + 1);
-        try {
-            protocol.validate(nodes);
-        } catch (IllegalArgumentException invalid) {
-            throw new ParameterException(spec.commandLine(), invalid.getMessage());
-        }
-        ClusterOption cluster = cluster();
         DemoDirectory home = DemoDirectory.open(dir);
         try {
-            home.requireNodes(cluster.voters());
-            for (int i = 0; i < nodes; i++) {
-                requireFree(basePort + i);
-                requireFree(basePort + PEER_PORT_OFFSET + i);
+            ClusterOption cluster = cluster(chooseNodes(home));
+            for (NodeId id : cluster.voters()) {
+                requireFree(portOf(id));
+                requireFree(portOf(id) + PEER_PORT_OFFSET);
             }
             run(home.path(), members(cluster, home.path()));
         } finally {
@@ -154,10 +148,35 @@ final class DemoCommand implements Callable<Integer> {
         return stopping.await(member.wasKilled() ? 0 : SIGNAL_DELAY_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
 
-    private ClusterOption cluster() {
+    /** Returns the nodes to start, and checks the options that depend on them. */
+    private List<NodeId> chooseNodes(DemoDirectory home) throws OperatorException {
+        List<NodeId> ids = home.nodesWithData();
+        if (ids.isEmpty() || spec.commandLine().getParseResult().hasMatchedOption("--nodes")) {
+            ids = IntStream.rangeClosed(1, nodes).mapToObj(NodeId::new).toList();
+            home.requireNodes(ids);
+        }
+        nodes = ids.size();
+        require(
+                "--base-port",
+                basePort,
+                1,
+                65_535 - PEER_PORT_OFFSET - ids.get(nodes - 1).number() + 1);
+        try {
+            protocol.validate(nodes);
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(spec.commandLine(), invalid.getMessage());
+        }
+        return ids;
+    }
+
+    private int portOf(NodeId id) {
+        return basePort + id.number() - 1;
+    }
+
+    private ClusterOption cluster(List<NodeId> ids) {
         Map<NodeId, ClusterOption.Address> addresses = new TreeMap<>();
-        for (int i = 0; i < nodes; i++) {
-            addresses.put(new NodeId(i + 1), new ClusterOption.Address("127.0.0.1", basePort + PEER_PORT_OFFSET + i));
+        for (NodeId id : ids) {
+            addresses.put(id, new ClusterOption.Address("127.0.0.1", portOf(id) + PEER_PORT_OFFSET));
         }
         return new ClusterOption(addresses, Set.of());
     }
@@ -167,7 +186,7 @@ final class DemoCommand implements Callable<Integer> {
         List<DemoNode> members = new ArrayList<>();
         for (NodeId id : cluster.voters()) {
             TlsFiles files = ca == null ? null : ca.issue(home.resolve(CERTIFICATES), DemoNode.CLUSTER_NAME, id);
-            members.add(DemoNode.of(id.toString(), cluster, protocol, home, basePort + members.size(), files));
+            members.add(DemoNode.of(id.toString(), cluster, protocol, home, portOf(id), files));
         }
         return members;
     }
@@ -182,13 +201,13 @@ final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    /** Waits until every node answers a read. Returns the leader, or null if the demo stops first. */
+    /** Waits until every member answers a read. Returns the leader, or null if the demo stops first. */
     private @Nullable String awaitLeader(List<DemoNode> members) throws InterruptedException, OperatorException {
         long seconds = READY_SECONDS + 2 * protocol.electionTimeoutMax().toSeconds();
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         String leader = "";
         for (DemoNode member : members) {
-            while (!RespProbe.ask(member.clientPort(), "DBSIZE").startsWith(":")) {
+            while (!RespProbe.ask(member.clientPort(), "DBSIZE").startsWith(":") && !member.isRemoved()) {
                 DemoNode dead = exited.poll(50, TimeUnit.MILLISECONDS);
                 if (dead != null) {
                     if (stopsWithDemo(dead)) {
@@ -201,7 +220,9 @@ final class DemoCommand implements Callable<Integer> {
                             member.id() + " does not answer after " + seconds + " s; its log is " + member.log());
                 }
             }
-            leader = RespProbe.field(RespProbe.ask(member.clientPort(), "INFO"), "leader");
+            if (!member.isRemoved()) {
+                leader = RespProbe.field(RespProbe.ask(member.clientPort(), "INFO"), "leader");
+            }
         }
         return leader;
     }
@@ -215,18 +236,22 @@ final class DemoCommand implements Callable<Integer> {
         }
         print("%n");
         for (DemoNode member : members) {
-            String role = member.id().equals(leader) ? "   leader" : "";
+            String role = member.id().equals(leader) ? "   leader" : member.isRemoved() ? "   removed" : "";
             print("  %s  pid %-8d redis-cli -p %d%s%n", member.id(), member.pid(), member.clientPort(), role);
         }
-        print("%nTry, in another terminal:%n");
         // The suggested commands use followers, so that they still work after the leader is killed.
         List<DemoNode> order = new ArrayList<>(members);
+        order.removeIf(DemoNode::isRemoved);
+        if (order.isEmpty()) {
+            return;
+        }
         order.sort(Comparator.comparing((DemoNode member) -> member.id().equals(leader)));
+        print("%nTry, in another terminal:%n");
         int first = order.get(0).clientPort();
         int second = order.get(Math.min(1, order.size() - 1)).clientPort();
         print("  redis-cli -p %d set greeting hello%n", first);
         print("  redis-cli -p %d get greeting%n", second);
-        if (protocol.survivesOneFailure(nodes)) {
+        if (protocol.survivesOneFailure(nodes) && order.size() > 2) {
             long pid = order.get(order.size() - 1).pid();
             print("  %-36s # the leader; the others elect a new one%n", "kill -9 " + pid);
             print("  redis-cli -p %d get greeting%n", first);

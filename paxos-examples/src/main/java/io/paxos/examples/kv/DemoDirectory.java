@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.storage.WorkingDirectory;
 import java.io.IOException;
@@ -65,15 +66,27 @@ final class DemoDirectory {
         return path;
     }
 
-    /**
-     * Checks that any existing data belongs to exactly the requested nodes. The voters of a cluster cannot change after
-     * its first start.
-     */
-    void requireNodes(List<NodeId> expected) throws OperatorException {
-        List<NodeId> present = IntStream.rangeClosed(1, ClusterOption.MEMBERS_MAX)
+    /** Returns the nodes that an earlier demo or a membership change has left here with data. */
+    List<NodeId> nodesWithData() throws OperatorException {
+        List<NodeId> nodes = new ArrayList<>();
+        for (NodeId node : presentNodes()) {
+            if (!KvServer.isEmptyOrAbsent(path.resolve(node.toString()))) {
+                nodes.add(node);
+            }
+        }
+        return nodes;
+    }
+
+    private List<NodeId> presentNodes() {
+        return IntStream.rangeClosed(1, Membership.VOTERS_MAX)
                 .mapToObj(NodeId::new)
                 .filter(node -> Files.exists(path.resolve(node.toString())))
                 .toList();
+    }
+
+    /** Checks that any existing data belongs to exactly the requested nodes. */
+    void requireNodes(List<NodeId> expected) throws OperatorException {
+        List<NodeId> present = presentNodes();
         if (!present.isEmpty() && !present.equals(expected)) {
             throw new OperatorException("--dir: " + path + " holds the data of " + present + ", not of " + expected
                     + "; use the original number of nodes, or choose another directory");

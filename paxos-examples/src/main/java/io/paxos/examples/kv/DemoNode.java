@@ -130,6 +130,10 @@ final class DemoNode {
         return current;
     }
 
+    boolean isRemoved() {
+        return RespProbe.field(RespProbe.ask(clientPort, "INFO"), "role").equals("removed");
+    }
+
     boolean wasKilled() {
         return started().exitValue() == SIGKILL_EXIT_CODE;
     }

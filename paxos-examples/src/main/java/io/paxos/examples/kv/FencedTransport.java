@@ -4,8 +4,12 @@ package io.paxos.examples.kv;
 import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
+import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -71,6 +75,41 @@ final class FencedTransport implements Transport {
     @Override
     public boolean lendsThreads() {
         return delegate.lendsThreads();
+    }
+
+    @Override
+    public void members(List<Peer> peers) {
+        delegate.members(peers);
+    }
+
+    @Override
+    public void joining() {
+        delegate.joining();
+    }
+
+    @Override
+    public Optional<String> advertisedAddress() {
+        return delegate.advertisedAddress();
+    }
+
+    @Override
+    public void checkAddress(String address) {
+        delegate.checkAddress(address);
+    }
+
+    @Override
+    public Map<String, Long> counterValues() {
+        return delegate.counterValues();
+    }
+
+    @Override
+    public boolean requiresTls() {
+        return delegate.requiresTls();
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return delegate.certificateExpiry();
     }
 
     @Override

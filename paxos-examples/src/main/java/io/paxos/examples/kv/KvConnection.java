@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.paxos.ReadLevel;
 import io.paxos.examples.kv.CommandTable.Action;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
@@ -75,8 +76,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     private boolean readingPaused;
     private boolean closing;
 
-    /** Whether reads are local. {@code READONLY} sets it, and {@code READWRITE} clears it. */
-    private boolean readsLocal;
+    /** {@code READONLY} lowers this level, and {@code READWRITE} restores it. */
+    private ReadLevel readLevel = ReadLevel.LINEARIZABLE;
 
     /** Creates the handler of one connection. */
     KvConnection(CommandTable table, KvLog log) {
@@ -120,14 +121,14 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             reply.answer(local.reply().apply(client));
         } else if (action instanceof Action.Describe describe) {
             reply.answer(describe.reply().apply(client));
-        } else if (action instanceof Action.ReadsLocal reads) {
-            readsLocal = reads.local();
+        } else if (action instanceof Action.SetReadLevel reads) {
+            readLevel = reads.level();
             reply.answer(OK);
         } else {
             reply.requestBytes = bytesOf(action);
             requestBytes += reply.requestBytes;
-            boolean local = readsLocal;
-            reply.request = () -> startRequest(action, local, reply);
+            ReadLevel level = readLevel;
+            reply.request = () -> startRequest(action, level, reply);
             lanes.add(laneOf(action), reply.request);
             startReady();
         }
@@ -156,8 +157,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     /**
      * Returns the key of the request's lane. Only requests with equal keys are in flight together.
      *
-     * <p>Two kinds of request get a unique key, and thus run alone. One is {@code WATCH}, because a later {@code EXEC}
-     * needs its result. The other is a write that the log may delay, because a later write could overtake it.
+     * <p>Some requests get a unique key, and thus run alone. Later requests depend on the result of {@code WATCH} or of
+     * a membership change. A later write could overtake a write that the log delays.
      */
     private Object laneOf(Action action) {
         if (action instanceof Action.Read) {
@@ -165,23 +166,23 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         }
         KvCommand command = commandOf(action);
         Operation operation = command == null ? Operation.TRANSACTION : command.operation();
-        if (operation == Operation.WATCH || log.mayDelay(operation)) {
+        if (operation == Operation.WATCH || action instanceof Action.ChangeMembers || log.mayDelay(operation)) {
             return new Object();
         }
         return action instanceof Action.Once once ? new OnceLane(once.command().client()) : WRITES;
     }
 
-    private void startRequest(Action action, boolean local, PendingReply reply) {
+    private void startRequest(Action action, ReadLevel level, PendingReply reply) {
         try {
-            sendToNode(action, local, reply).whenComplete(reply::complete);
+            sendToNode(action, level, reply).whenComplete(reply::complete);
         } catch (Throwable thrown) { // includes errors, because a missing reply would block all later ones
             reply.complete(null, thrown);
         }
     }
 
-    private CompletableFuture<byte[]> sendToNode(Action action, boolean local, PendingReply reply) {
+    private CompletableFuture<byte[]> sendToNode(Action action, ReadLevel level, PendingReply reply) {
         if (action instanceof Action.Read read) {
-            return log.read(read.command(), local, reply);
+            return log.read(read.command(), level, reply);
         } else if (action instanceof Action.Submit submit) {
             return log.submit(submit.command());
         } else if (action instanceof Action.Once once) {
@@ -192,6 +193,10 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
             return log.submit(commit.command().get());
         } else if (action instanceof Action.TransferLeadership transfer) {
             return log.transferLeadership(transfer.target());
+        } else if (action instanceof Action.ListMembers) {
+            return log.withMembers(MemberService::list);
+        } else if (action instanceof Action.ChangeMembers change) {
+            return log.withMembers(members -> members.change(change.request(), reply.channel));
         }
         throw new IllegalStateException("not an action for the node: " + action);
     }

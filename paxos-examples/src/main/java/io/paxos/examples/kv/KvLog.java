@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.NodeId;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +29,9 @@ interface KvLog {
     /**
      * Executes a read without a log entry.
      *
-     * @param local whether the read may miss writes that this node has not applied yet
      * @param gate runs on the apply thread, and returns the result of the future
      */
-    CompletableFuture<byte[]> read(KvCommand command, boolean local, ReadGate gate);
+    CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate);
 
     /** Decides on the apply thread whether a read runs. The node may call it more than once. */
     @FunctionalInterface
@@ -54,4 +55,9 @@ interface KvLog {
      * @param target the successor, or null to let the node choose
      */
     CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target);
+
+    /** Runs a {@code MEMBER} command, or replies {@code LOADING} if the node does not serve them yet. */
+    default CompletableFuture<byte[]> withMembers(Function<MemberService, CompletableFuture<byte[]>> command) {
+        return CompletableFuture.completedFuture(LogErrors.LOADING);
+    }
 }

@@ -9,6 +9,7 @@ import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -37,6 +38,8 @@ final class KvServer implements AutoCloseable {
      * @param data the node's directory; it is formatted if it is empty or absent
      * @param directWrites whether the log may bypass the page cache
      * @param rejoin whether the directory replaces a lost one, so that the node follows without a vote
+     * @param join whether the node waits to be added to a running cluster
+     * @param advertise the member address to announce; null for the entry in {@code cluster}
      * @param host the address for clients
      * @param port the Redis port; 0 selects a free one
      * @param clientPort the port for {@code PaxosClient}; 0 disables it
@@ -53,6 +56,9 @@ final class KvServer implements AutoCloseable {
             Path data,
             boolean directWrites,
             boolean rejoin,
+            boolean join,
+            ClusterOption.@Nullable Address advertise,
+            MemberAccess memberAccess,
             String host,
             int port,
             int clientPort,
@@ -98,8 +104,7 @@ final class KvServer implements AutoCloseable {
      */
     static KvServer start(Settings settings, TlsOptions tls) throws IOException, OperatorException {
         boolean needsFormatting = isEmptyOrAbsent(settings.data());
-        NettyTransport transport =
-                tls.build(NettyTransport.builder().peers(settings.cluster().toString()));
+        NettyTransport transport = tls.build(transportOf(settings));
         KvServer server = new KvServer(settings, transport);
         try {
             server.listen();
@@ -120,6 +125,23 @@ final class KvServer implements AutoCloseable {
         return server;
     }
 
+    private static NettyTransportBuilder transportOf(Settings settings) throws OperatorException {
+        try {
+            NettyTransportBuilder builder =
+                    NettyTransport.builder().peers(settings.cluster().toString());
+            ClusterOption.Address advertised = settings.advertise();
+            if (advertised != null) {
+                builder.advertise(advertised.host(), advertised.port());
+                if (!settings.cluster().addresses().containsKey(settings.id())) {
+                    builder.bind(advertised.host(), advertised.port());
+                }
+            }
+            return builder;
+        } catch (IllegalArgumentException invalid) {
+            throw new OperatorException(String.valueOf(invalid.getMessage()));
+        }
+    }
+
     private void listen() throws IOException {
         InfoPage page = new InfoPage(settings, node::get, log, stateMachine::storeBytes, transport);
         CommandTable table = new CommandTable(
@@ -134,7 +156,7 @@ final class KvServer implements AutoCloseable {
 
     private PaxosNode startNode() {
         PaxosNode started = settings.protocol()
-                .applyTo(PaxosNode.builder(), settings.cluster().voters().size())
+                .applyTo(PaxosNode.builder())
                 .cluster(settings.name())
                 .node(settings.id())
                 .voters(settings.cluster().voters())
@@ -143,6 +165,7 @@ final class KvServer implements AutoCloseable {
                 .directWrites(settings.directWrites())
                 .formatIfEmpty(true)
                 .rejoin(settings.rejoin())
+                .join(settings.join())
                 .transport(new FencedTransport(transport, stateMachine.keyspace()))
                 .stateMachine(stateMachine)
                 .snapshotEveryBytes(settings.snapshots().everyBytes())
@@ -166,6 +189,7 @@ final class KvServer implements AutoCloseable {
                 settings.onceTimeout(),
                 settings.timeout());
         once = sessions;
+        log.serveMembers(new MemberService(started, settings));
         log.started(started, sessions, transport, settings.cluster());
         if (settings.clientPort() != 0) {
             NettyClientEndpoint opened = NettyClientEndpoint.on(settings.host(), settings.clientPort())
@@ -225,7 +249,7 @@ final class KvServer implements AutoCloseable {
         }
     }
 
-    private static boolean isEmptyOrAbsent(Path directory) throws OperatorException {
+    static boolean isEmptyOrAbsent(Path directory) throws OperatorException {
         if (!Files.exists(directory)) {
             return true;
         }

@@ -2,6 +2,8 @@
 package io.paxos.examples.kv;
 
 import io.paxos.PaxosException;
+import io.paxos.examples.backup.BackupCommand;
+import io.paxos.examples.backup.RestoreCommand;
 import io.paxos.examples.bench.BenchCommand;
 import io.paxos.examples.journal.JournalCommand;
 import io.paxos.examples.lock.LockCli;
@@ -33,6 +35,9 @@ public final class Main implements Runnable {
     private static final List<Class<?>> COMMANDS = List.of(
             DemoCommand.class,
             ServerCommand.class,
+            MemberCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
             SimulateCommand.class,
             JournalCommand.class,
             LockCli.class,

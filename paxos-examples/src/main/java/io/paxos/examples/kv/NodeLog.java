@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,9 +44,11 @@ final class NodeLog implements KvLog, AutoCloseable {
     private final StoreBound bound;
     private final LongAdder linearizableReads = new LongAdder();
     private final LongAdder localReads = new LongAdder();
+    private final LongAdder boundedReads = new LongAdder();
     private final LongAdder failedReads = new LongAdder();
 
     private volatile @Nullable Running running;
+    private volatile @Nullable MemberService members;
     private volatile boolean loaded;
 
     NodeLog(KvStateMachine stateMachine, StoreBound bound) {
@@ -68,6 +71,17 @@ final class NodeLog implements KvLog, AutoCloseable {
         Running started = new Running(node, once, upgrade, expiry, node.status().knownChosen());
         running = started;
         var unused = timer.scheduleWithFixedDelay(() -> poll(started), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Begins to serve {@code MEMBER} commands. */
+    void serveMembers(MemberService service) {
+        members = service;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> withMembers(Function<MemberService, CompletableFuture<byte[]>> command) {
+        MemberService service = members;
+        return service == null ? KvLog.super.withMembers(command) : command.apply(service);
     }
 
     private static void poll(Running running) {
@@ -123,15 +137,16 @@ final class NodeLog implements KvLog, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<byte[]> read(KvCommand command, boolean local, ReadGate gate) {
+    public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
         Running current = running;
         if (current == null) {
             return CompletableFuture.completedFuture(LogErrors.LOADING);
         }
-        LongAdder counter = local ? localReads : linearizableReads;
+        boolean linearizable = level.equals(ReadLevel.LINEARIZABLE);
+        LongAdder counter = linearizable ? linearizableReads : level.ageMillisMax() > 0 ? boundedReads : localReads;
         return current.node
                 .read(
-                        local ? ReadLevel.LOCAL : ReadLevel.LINEARIZABLE,
+                        level,
                         () -> gate.read(
                                 () -> stateMachine.read(command, current.expiry.estimateMillis(System.nanoTime()))))
                 .handle((read, failure) -> {
@@ -140,7 +155,7 @@ final class NodeLog implements KvLog, AutoCloseable {
                         failedReads.increment();
                         return explainLoading(LogErrors.replyToRead(failure));
                     }
-                    if (!local && !loaded) {
+                    if (linearizable && !loaded) {
                         loaded = true; // the node's status may lag behind this read
                     }
                     byte[] reply = read.value();
@@ -197,7 +212,12 @@ final class NodeLog implements KvLog, AutoCloseable {
         return localReads.sum();
     }
 
-    /** Returns the number of failed reads of both kinds. */
+    /** Returns the number of reads with a maximum age, failed ones included. */
+    long boundedReads() {
+        return boundedReads.sum();
+    }
+
+    /** Returns the number of failed reads of all levels. */
     long failedReads() {
         return failedReads.sum();
     }

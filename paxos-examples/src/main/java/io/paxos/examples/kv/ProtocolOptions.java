@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -63,11 +64,21 @@ public final class ProtocolOptions {
         timing(Timing.DEFAULT);
     }
 
+    /** Checks the options of a joining node, which need not know the number of voters. */
+    void validateForJoin() {
+        checkedQuorums(system -> {});
+        timing(Timing.DEFAULT);
+    }
+
     /** Returns the quorums for this number of voters. */
     public QuorumSystem quorums(int voters) {
+        return checkedQuorums(system -> system.requireFits(voters));
+    }
+
+    private QuorumSystem checkedQuorums(Consumer<QuorumSystem> check) {
         try {
             QuorumSystem system = quorums == null ? new QuorumSystem.Majority() : parseQuorums(quorums);
-            system.requireFits(voters);
+            check.accept(system);
             return system;
         } catch (IllegalArgumentException invalid) {
             throw new IllegalArgumentException("--quorums: " + invalid.getMessage(), invalid);
@@ -127,9 +138,9 @@ public final class ProtocolOptions {
     }
 
     /** Sets the quorums and the timing of a node, and returns its builder. */
-    public NodeBuilder applyTo(NodeBuilder builder, int voters) {
+    public NodeBuilder applyTo(NodeBuilder builder) {
         Timing timing = timing(Timing.DEFAULT);
-        return builder.quorums(quorums(voters))
+        return builder.quorums(checkedQuorums(system -> {}))
                 .heartbeat(Duration.ofMillis(timing.heartbeatMillis()))
                 .electionTimeout(Duration.ofMillis(timing.electionTimeoutMinMillis()), electionTimeoutMax())
                 .retransmit(Duration.ofMillis(timing.retransmitMillis()));

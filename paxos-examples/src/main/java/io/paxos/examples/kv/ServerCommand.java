@@ -8,6 +8,7 @@ import io.paxos.session.SessionOpening;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ final class ServerCommand implements Callable<Integer> {
             required = true,
             paramLabel = "ID",
             converter = NodeIdConverter.class,
-            description = "The id of this node, such as n1. It must appear in --cluster or --learners.")
+            description = "The id of this node, such as n1.")
     private NodeId id = NodeId.NONE;
 
     @Option(
@@ -53,7 +54,7 @@ final class ServerCommand implements Callable<Integer> {
             paramLabel = "MEMBERS",
             converter = MembersConverter.class,
             description = "The voters and their member addresses: n1=host:port,n2=host:port,... Use the same list on"
-                    + " every node.")
+                    + " every node of a new cluster. Later, the list only helps to find the members.")
     private ClusterOption cluster = ClusterOption.parse("n1=localhost:1");
 
     @Option(
@@ -81,8 +82,28 @@ final class ServerCommand implements Callable<Integer> {
     @Option(
             names = "--rejoin",
             description = "Replace a lost data directory. The node formats the empty or absent directory and follows"
-                    + " without a vote. Later starts do not need this option.")
+                    + " without a vote, until 'member replace'. Later starts do not need this option.")
     private boolean rejoin;
+
+    @Option(
+            names = "--join",
+            description = "Join the running cluster that --cluster names. The node waits for 'member add'.")
+    private boolean join;
+
+    @Option(
+            names = "--advertise",
+            paramLabel = "HOST:PORT",
+            converter = MemberAddressConverter.class,
+            description = "The member address to announce (default: this node's entry in --cluster). The node listens"
+                    + " at its entry, or at this address if it has none.")
+    private ClusterOption.@Nullable Address advertise;
+
+    @Option(
+            names = "--member-commands",
+            paramLabel = "FROM",
+            converter = MemberAccess.AccessConverter.class,
+            description = "The Redis clients that may change the members: off, local or any (default: local).")
+    private MemberAccess memberAccess = MemberAccess.LOCAL;
 
     @Option(names = "--port", required = true, paramLabel = "PORT", description = "Port for Redis clients.")
     private int port;
@@ -202,11 +223,6 @@ final class ServerCommand implements Callable<Integer> {
         checkRanges();
         StoreBound store = storeBytesMax == null ? StoreBound.ofThisHeap() : new StoreBound(storeBytesMax);
         require("--store-bytes-max", store.bytesMax(), 1, BYTES_LIMIT);
-        try {
-            protocol.validate(cluster.voters().size());
-        } catch (IllegalArgumentException invalid) {
-            throw new ParameterException(spec.commandLine(), invalid.getMessage());
-        }
         ClusterOption all = withLearners();
         checkMembers(all);
         KvServer.Settings settings = new KvServer.Settings(
@@ -217,6 +233,9 @@ final class ServerCommand implements Callable<Integer> {
                 data,
                 !bufferedWrites,
                 rejoin,
+                join,
+                advertise,
+                memberAccess,
                 host,
                 port,
                 clientPort,
@@ -246,13 +265,37 @@ final class ServerCommand implements Callable<Integer> {
         require("--snapshot-retained", snapshotRetained, 0, BYTES_LIMIT);
     }
 
-    private void checkMembers(ClusterOption all) {
-        ClusterOption.Address self = all.addresses().get(id);
+    private void checkProtocol(ClusterOption all, boolean founding) {
+        try {
+            if (founding) {
+                all.requireFoundingSize();
+            }
+            if (join) {
+                protocol.validateForJoin();
+            } else {
+                protocol.validate(all.voters().size());
+            }
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(spec.commandLine(), invalid.getMessage());
+        }
+    }
+
+    private void checkMembers(ClusterOption all) throws OperatorException {
+        boolean mustBeListed = !join && KvServer.isEmptyOrAbsent(data);
+        checkProtocol(all, mustBeListed && !rejoin);
+        ClusterOption.Address self = all.addresses().getOrDefault(id, mustBeListed ? null : advertise);
         if (self == null) {
             throw invalidOption(
                     "--id",
                     id + " is not among the cluster's " + cluster.voters()
-                            + (all.learners().isEmpty() ? "" : " nor its learners " + all.learners()));
+                            + (all.learners().isEmpty() ? "" : " nor its learners " + all.learners())
+                            + (mustBeListed
+                                    ? "; to join a running cluster, use --join and --advertise"
+                                    : "; set its member address with --advertise"));
+        }
+        if ((join || rejoin) && all.voters().equals(List.of(id)) && KvServer.isEmptyOrAbsent(data)) {
+            throw invalidOption(
+                    join ? "--join" : "--rejoin", "--cluster must name another member, which provides the log");
         }
         if (rejoin && all.learners().contains(id)) {
             throw invalidOption("--rejoin", id + " is a learner and has no vote to lose; omit this option");
@@ -324,6 +367,13 @@ final class ServerCommand implements Callable<Integer> {
         @Override
         ClusterId parse(String text) {
             return new ClusterId(text);
+        }
+    }
+
+    static final class MemberAddressConverter extends Converter<ClusterOption.Address> {
+        @Override
+        ClusterOption.Address parse(String text) {
+            return ClusterOption.Address.parse(text);
         }
     }
 }

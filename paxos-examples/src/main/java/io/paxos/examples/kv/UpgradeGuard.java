@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.MemberStatus;
+import io.paxos.MembershipStatus;
 import io.paxos.PaxosNode;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.examples.kv.resp.RespReply;
@@ -66,22 +68,24 @@ final class UpgradeGuard {
 
     /** Marks the store as extended if that is safe. The future completes with an error reply, or empty on success. */
     CompletableFuture<Optional<byte[]>> enable() {
-        List<NodeId> outdated = findOutdated();
+        MembershipStatus membership = node.status().membership();
+        List<NodeId> members = nodesOf(membership);
+        List<NodeId> outdated = findOutdated(members);
         if (!outdated.isEmpty()) {
             return CompletableFuture.completedFuture(refusal("ERR not applied: " + outdated
                     + " run an older release without this command. Upgrade them first. If they are lost, restart "
                     + self));
         }
-        List<NodeId> unseen = cluster.addresses().keySet().stream()
-                .filter(member -> !upgraded.containsKey(member))
-                .toList();
+        List<NodeId> unseen =
+                members.stream().filter(member -> !upgraded.containsKey(member)).toList();
         if (!unseen.isEmpty() && System.nanoTime() - startedNanos < CONNECT_NANOS) {
             return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS))
                     .thenCompose(waited -> enable());
         }
         // A quorum must remain even if all unseen members turn out to be old and are isolated.
-        if (cluster.voters().stream().filter(upgraded::containsKey).count()
-                <= cluster.voters().size() / 2) {
+        List<NodeId> voters = membership.version() == 0 ? cluster.voters() : membership.voters();
+        long seen = voters.stream().filter(upgraded::containsKey).count();
+        if (!ProtocolOptions.hasBothQuorums(membership.quorums(), seen, voters.size())) {
             return CompletableFuture.completedFuture(refusal("TRYAGAIN not applied: " + unseen + " are unreachable"));
         }
         return node.submit(KvCommand.of(Operation.TICK).encode())
@@ -94,9 +98,17 @@ final class UpgradeGuard {
         return Optional.of(RespReply.error(error));
     }
 
-    private List<NodeId> findOutdated() {
+    /** Returns the current members, or the configured ones until the node knows its cluster. */
+    private List<NodeId> nodesOf(MembershipStatus membership) {
+        return membership.version() == 0
+                ? List.copyOf(cluster.addresses().keySet())
+                : membership.members().stream().map(MemberStatus::node).toList();
+    }
+
+    private List<NodeId> findOutdated(List<NodeId> members) {
+        upgraded.keySet().removeIf(known -> !known.equals(self) && !members.contains(known));
         List<NodeId> outdated = new ArrayList<>();
-        for (NodeId member : cluster.addresses().keySet()) {
+        for (NodeId member : members) {
             if (!member.equals(self) && transport.isReachable(member)) {
                 int version = transport.frameVersion(member);
                 if (transport.isReachable(member)) { // the connection may have closed meanwhile
@@ -112,7 +124,7 @@ final class UpgradeGuard {
 
     /** Records the releases of the members, reports isolated ones, and takes the snapshot when it is due. */
     void poll(long nowNanos) {
-        List<NodeId> outdated = findOutdated();
+        List<NodeId> outdated = findOutdated(nodesOf(node.status().membership()));
         if (!machine.keyspace().isExtended()) {
             return;
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.ReadLevel;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.model.NodeId;
 import java.io.IOException;
@@ -152,8 +153,8 @@ class CommandTableTest {
 
     @Test
     void switchesAndHandOversAreToldFromCommands() {
-        assertEquals(new CommandTable.Action.ReadsLocal(true), table.interpret(words("READONLY")));
-        assertEquals(new CommandTable.Action.ReadsLocal(false), table.interpret(words("readwrite")));
+        assertEquals(new CommandTable.Action.SetReadLevel(ReadLevel.LOCAL), table.interpret(words("READONLY")));
+        assertEquals(new CommandTable.Action.SetReadLevel(ReadLevel.LINEARIZABLE), table.interpret(words("readwrite")));
         assertEquals(new CommandTable.Action.TransferLeadership(null), table.interpret(words("FAILOVER")));
         assertEquals(
                 new CommandTable.Action.TransferLeadership(new NodeId(3)), table.interpret(words("FAILOVER to n3")));

@@ -159,6 +159,31 @@ final class KvCluster implements AutoCloseable {
         IntStream.range(0, NODES).forEach(this::awaitReady);
     }
 
+    /** Returns the address at which the other members reach the node. */
+    String memberAddress(int node) {
+        return "127.0.0.1:" + peerPorts[node];
+    }
+
+    /** Gives the node another member port for its next start. */
+    void move(int node) {
+        peerPorts[node] = Ports.free();
+    }
+
+    /** Returns the options for a node that is not a founding voter, followed by the given ones. */
+    List<String> joinOptions(int node, String... more) {
+        return Stream.concat(Stream.of("--join", "--advertise", memberAddress(node)), Stream.of(more))
+                .toList();
+    }
+
+    /** Runs {@code paxos-kv member} in this JVM, against one node. Spaces separate the arguments. */
+    CommandRun member(int node, String arguments) {
+        return CommandRun.of(("member " + arguments + " --server 127.0.0.1:" + port(node)).split(" ", -1));
+    }
+
+    void awaitRole(int node, String role) {
+        await("role " + role + " of n" + (node + 1), () -> info(node, "role").equals(role));
+    }
+
     /** Deletes the files of a stopped node. */
     void wipe(int node) throws IOException {
         try (Stream<Path> files = Files.list(home.resolve("n" + (node + 1)))) {

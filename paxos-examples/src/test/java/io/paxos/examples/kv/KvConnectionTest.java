@@ -12,6 +12,7 @@ import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.paxos.ReadLevel;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.resp.RespRequest;
@@ -62,9 +63,9 @@ class KvConnectionTest {
         }
 
         @Override
-        public CompletableFuture<byte[]> read(KvCommand command, boolean local, ReadGate gate) {
+        public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
             return ask(
-                    local ? "local read" : "read",
+                    level.equals(ReadLevel.LOCAL) ? "local read" : "read",
                     command,
                     () -> gate.read(() -> {
                         done.incrementAndGet();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
+import io.paxos.ReadLevel;
 import io.paxos.ResultGoneException;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.NodeId;
@@ -116,6 +117,20 @@ class NodeLogTest {
     }
 
     @Test
+    void readWithAMaximumAgeNeedsNoQuorumUntilItsStateIsTooOld() throws IOException {
+        InProcessKvNode first = start(1, Duration.ofMillis(300));
+        start(2, InProcessKvNode.TIMEOUT);
+        assertEquals("+OK", start(3, InProcessKvNode.TIMEOUT).ask("SET k v"));
+        KvCluster.await("read", () -> first.ask("READONLY MAXAGE 1", "GET k").equals("+OK | $1 v"));
+        nodes.remove(2).close();
+        nodes.remove(1).close();
+        assertEquals("+OK | $1 v", first.ask("readonly maxage 600000", "GET k"));
+        assertTrue(first.ask("READONLY MAXAGE 1", "GET k").startsWith("+OK | -TRYAGAIN"));
+        assertTrue(first.ask("READONLY MAXAGE 0").startsWith("-ERR MAXAGE is outside"));
+        assertEquals(0, first.log.linearizableReads() + first.log.localReads());
+    }
+
+    @Test
     void fenceForwardsEveryMethodOfTheTransport() throws NoSuchMethodException {
         for (Method method : Transport.class.getMethods()) {
             Method implementation = FencedTransport.class.getMethod(method.getName(), method.getParameterTypes());
@@ -138,7 +153,7 @@ class NodeLogTest {
             assertTrue(log.isLoading());
             for (CompletableFuture<byte[]> reply : List.of(
                     log.submit(KvCommand.add(new byte[0], 1)),
-                    log.read(KvCommand.of(Operation.DBSIZE), false, Supplier::get),
+                    log.read(KvCommand.of(Operation.DBSIZE), ReadLevel.LINEARIZABLE, Supplier::get),
                     log.transferLeadership(null))) {
                 assertTrue(OptionParser.text(reply.join()).startsWith("-LOADING "));
             }

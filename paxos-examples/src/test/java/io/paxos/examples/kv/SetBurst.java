@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.paxos.ReadLevel;
 import io.paxos.examples.kv.resp.RespDecoder;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.model.Entry;
@@ -51,7 +52,7 @@ final class SetBurst {
         }
 
         @Override
-        public CompletableFuture<byte[]> read(KvCommand command, boolean local, ReadGate gate) {
+        public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
             throw new IllegalStateException("nobody reads");
         }
 

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.kv.resp.RespReply;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The Redis clients that may change the membership. The server has no passwords, so it checks their addresses. */
+enum MemberAccess {
+    OFF,
+    LOCAL,
+    ANY;
+
+    /** Returns whether the client of a connection with these two ends may request changes. */
+    boolean allows(@Nullable SocketAddress client, @Nullable SocketAddress server) {
+        if (this != LOCAL) {
+            return this == ANY;
+        }
+        return client instanceof InetSocketAddress from
+                && server instanceof InetSocketAddress to
+                && (from.getAddress().isLoopbackAddress() || from.getAddress().equals(to.getAddress()));
+    }
+
+    byte[] refusal() {
+        return RespReply.error(
+                this == OFF
+                        ? "NOPERM this node runs with --member-commands off"
+                        : "NOPERM send membership changes from the node's machine, or start it with --member-commands any");
+    }
+
+    static final class AccessConverter extends ServerCommand.Converter<MemberAccess> {
+        @Override
+        MemberAccess parse(String text) {
+            return Arrays.stream(values())
+                    .filter(value -> value.name().equalsIgnoreCase(text))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not off, local or any"));
+        }
+    }
+}

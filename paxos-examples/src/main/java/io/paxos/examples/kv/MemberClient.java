@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import io.paxos.examples.kv.ClusterOption.Address;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends {@code MEMBER} commands for the command line. It repeats a change with the same base version until a node
+ * reports a final outcome. Such a change takes effect at most once, through whichever node.
+ */
+final class MemberClient {
+
+    /** How a change ended for the caller. */
+    enum ChangeEnd {
+        DONE(0),
+        REFUSED(1),
+        OPEN(3);
+
+        final int exitCode;
+
+        ChangeEnd(int exitCode) {
+            this.exitCode = exitCode;
+        }
+    }
+
+    /** The end of a change, with the node's explanation. */
+    record ChangeReport(ChangeEnd end, String text) {}
+
+    private static final Pattern REFUSAL = Pattern.compile("-ERR (?:INVALID|STALE_VERSION) (.*)");
+    private static final Pattern PROGRESS = Pattern.compile("-UNKNOWN ([A-Z_]+) (.*) \\(repeat with BASE \\d+\\)");
+
+    /** Obstacles that usually stay until an operator acts. */
+    private static final Set<String> LASTING =
+            Set.of("NO_QUORUM", "UPGRADE_REQUIRED", "ALREADY_REMOVED", "STALE_VERSION");
+
+    private static final int LASTING_ATTEMPTS_MAX = 3;
+    private static final Duration WAIT_DEFAULT = Duration.ofMinutes(10);
+    private static final int ATTEMPT_MILLIS = 1_000;
+    private static final int REPLY_TIMEOUT_MILLIS = 10_000;
+    private static final long RETRY_MILLIS = 100;
+
+    /** The nodes to ask. The first one is in use. */
+    private final List<Address> servers;
+
+    MemberClient(List<Address> servers) {
+        this.servers = new ArrayList<>(servers);
+    }
+
+    /**
+     * Returns the first listing that a quorum has confirmed, or else the newest one.
+     *
+     * @throws IOException if no node provides one
+     */
+    MemberListing list() throws IOException {
+        MemberListing newest = null;
+        Address source = servers.get(0);
+        StringJoiner failures = new StringJoiner("; ");
+        for (Address server : servers) {
+            String reply = ask(server, "MEMBER LIST");
+            MemberListing listing = MemberListing.decode(reply).orElse(null);
+            if (listing == null) {
+                failures.add(describeFailure(server, reply));
+            } else if (newest == null || listing.isConfirmed() || listing.version() > newest.version()) {
+                newest = listing;
+                source = server;
+                if (listing.isConfirmed()) {
+                    break;
+                }
+            }
+        }
+        if (newest == null) {
+            throw new IOException(failures + "; --server must name the Redis port of a member");
+        }
+        Collections.rotate(servers, -servers.indexOf(source));
+        return newest;
+    }
+
+    /**
+     * Requests a change until it is done or refused, or the time is over.
+     *
+     * @param request the arguments of {@code MEMBER}, including {@code BASE}
+     * @param wait the time limit; null for ten minutes, or less if an operator must act first
+     * @param progress receives each new description of an obstacle
+     */
+    ChangeReport change(String request, @Nullable Duration wait, Consumer<String> progress)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + (wait == null ? WAIT_DEFAULT : wait).toNanos();
+        String shown = "";
+        int lasting = 0;
+        int forbidden = 0;
+        for (int attempts = 1; ; attempts++) {
+            String reply = ask(servers.get(0), "MEMBER " + request + " WAIT " + ATTEMPT_MILLIS);
+            if (reply.startsWith("+version ")) {
+                return new ChangeReport(ChangeEnd.DONE, reply.substring(1));
+            }
+            Matcher refusal = REFUSAL.matcher(reply);
+            if (refusal.matches()) {
+                return new ChangeReport(ChangeEnd.REFUSED, refusal.group(1));
+            }
+            Matcher open = PROGRESS.matcher(reply);
+            String reason = open.matches() ? open.group(1) : "";
+            String obstacle = reason.isEmpty() ? describeFailure(servers.get(0), reply) : open.group(2);
+            lasting = LASTING.contains(reason) ? lasting + 1 : 0;
+            forbidden = reply.startsWith("-NOPERM") ? forbidden + 1 : 0;
+            if (forbidden == servers.size()) {
+                // After any other reply, an earlier attempt may still take effect.
+                return new ChangeReport(forbidden == attempts ? ChangeEnd.REFUSED : ChangeEnd.OPEN, obstacle);
+            }
+            if (System.nanoTime() - deadline >= 0 || (wait == null && lasting == LASTING_ATTEMPTS_MAX)) {
+                return new ChangeReport(
+                        ChangeEnd.OPEN, obstacle + (reason.equals("NO_QUORUM") ? " (--force skips this check)" : ""));
+            }
+            if (!obstacle.equals(shown)) {
+                shown = obstacle;
+                progress.accept(obstacle);
+            }
+            if (lasting == 0 && !reason.equals("NOT_CAUGHT_UP")) {
+                Collections.rotate(servers, -1); // this node may be cut off
+            }
+            Thread.sleep(RETRY_MILLIS);
+        }
+    }
+
+    /** Returns the reply without its line end. A network failure results in an error reply. */
+    private static String ask(Address server, String command) {
+        try {
+            String reply = RespProbe.exchange(
+                    new InetSocketAddress(server.host(), server.port()), command, REPLY_TIMEOUT_MILLIS);
+            return reply.endsWith("\r\n")
+                    ? reply.replaceAll("[\\p{Cc}&&[^\r\n]]", "?").strip()
+                    : "-no Redis reply";
+        } catch (UnknownHostException e) {
+            return "-unknown host";
+        } catch (IOException e) {
+            return "-" + e.getMessage();
+        }
+    }
+
+    private static String describeFailure(Address server, String reply) {
+        if (reply.startsWith("-ERR unknown command")) {
+            return server + " runs a version without membership changes: upgrade it first";
+        }
+        return server + ": "
+                + (reply.startsWith("-")
+                        ? reply.substring(1).lines().findFirst().orElse("")
+                        : "unexpected reply");
+    }
+}
