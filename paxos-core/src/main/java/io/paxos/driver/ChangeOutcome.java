@@ -29,7 +29,7 @@ public sealed interface ChangeOutcome {
 
     /** Why a change is refused or still open. */
     enum Reason {
-        /** Another change has replaced the base version. */
+        /** Another change has replaced the base version. If the change is open, its outcome is no longer stored. */
         STALE_VERSION,
         /** This change or an earlier one is not complete. */
         CHANGE_IN_PROGRESS,

@@ -576,7 +576,8 @@ public final class Driver {
     }
 
     private ClusterView clusterView() {
-        MembersView view = outbox.founding() == null ? null : members.view(changes.progress(), List.of());
+        MembersView view =
+                outbox.founding() == null ? null : members.view(changes.progress(), replica.memberProgress());
         Membership membership = view == null ? null : view.history().current();
         List<NodeId> replaced = membership == null || leader.isKnown() ? List.of() : filter.replacedVoters(membership);
         return new ClusterView(membership, refusingMembership, replaced, view);

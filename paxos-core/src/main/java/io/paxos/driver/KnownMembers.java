@@ -214,6 +214,7 @@ final class KnownMembers {
     MembersView view(List<ChangeOutcome.Open> openChanges, List<MemberProgress> progress) {
         return history == null || table == null
                 ? null
-                : new MembersView(history, table.addresses(), openChanges, progress, reports.snapshotPercent());
+                : new MembersView(
+                        history, table.addresses(), openChanges, reports.addTo(progress), reports.snapshotPercent());
     }
 }

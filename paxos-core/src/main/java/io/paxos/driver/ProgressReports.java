@@ -4,6 +4,7 @@ package io.paxos.driver;
 import io.paxos.message.Message.DurableProgress;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.protocol.MemberProgress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -66,6 +67,23 @@ final class ProgressReports {
         Integer percent = snapshotPercent().get(node);
         return String.format(Locale.ROOT, "%s is %,d %s behind", node, lag, lag == 1 ? "slot" : "slots")
                 + (percent == null ? "" : ", snapshot " + percent + " %");
+    }
+
+    /** Completes the core's view with recent reports, because voters report to a follower only when it asks. */
+    List<MemberProgress> addTo(List<MemberProgress> known) {
+        if (reports.isEmpty()) {
+            return known;
+        }
+        Map<NodeId, MemberProgress> all = new TreeMap<>();
+        known.forEach(progress -> all.put(progress.node(), progress));
+        reports.forEach((node, report) -> {
+            long ageMillis = clock.iterationMillis() - report.atMillis;
+            MemberProgress other = all.get(node);
+            if (ageMillis <= silenceMillis && (other == null || other.silentMillis() > ageMillis)) {
+                all.put(node, new MemberProgress(node, report.progress.knownChosen(), ageMillis));
+            }
+        });
+        return List.copyOf(all.values());
     }
 
     /** Returns the progress of the reachable nodes that are fetching a snapshot. */

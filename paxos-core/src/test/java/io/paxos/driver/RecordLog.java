@@ -7,6 +7,7 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ public final class RecordLog {
     private final TreeMap<Long, Proposal> values = new TreeMap<>();
     private long knownChosen;
     private long floor;
+    /** Zero for a founding directory. Any other number identifies a directory that joins without a vote. */
+    int generation;
 
     /** Appends, and so forces: what was appended is there after a crash. */
     public void append(List<DurableRecord> more) {
@@ -40,6 +43,7 @@ public final class RecordLog {
     /** What a copy of the directory would hold. */
     public RecordLog copy() {
         RecordLog copy = new RecordLog();
+        copy.generation = generation;
         copy.append(records);
         return copy;
     }
@@ -63,6 +67,8 @@ public final class RecordLog {
     public DurableState recover(MemberId self, long boot) {
         Founding founding = null;
         boolean activated = false;
+        boolean voteless = generation > 0;
+        MembershipHistory history = null;
         Ballot promised = Ballot.NONE;
         long attempt = 0;
         TreeMap<Long, Proposal> votes = new TreeMap<>();
@@ -72,6 +78,9 @@ public final class RecordLog {
                 founding = adopted.founding();
             } else if (record instanceof DurableRecord.FoundingActivated) {
                 activated = true;
+            } else if (record instanceof DurableRecord.MembershipUpdated updated) {
+                history = updated.history();
+                voteless &= !history.hasVoter(self);
             } else if (record instanceof DurableRecord.Promised promise) {
                 promised = promise.ballot();
                 attempt = promise.attempt();
@@ -99,6 +108,8 @@ public final class RecordLog {
                 stamp,
                 List.copyOf(votes.tailMap(knownChosen, false).values()),
                 List.copyOf(chosen.tailMap(knownChosen, false).values()),
-                List.of());
+                List.of(),
+                voteless,
+                history);
     }
 }

@@ -40,10 +40,14 @@ final class TurnedCluster {
     }
 
     TurnedCluster(int size, DriverOptions options) {
+        this(size, options, 1_024);
+    }
+
+    TurnedCluster(int size, DriverOptions options, int alpha) {
         this.options = options;
         List<NodeId> voters =
                 IntStream.rangeClosed(1, size).mapToObj(NodeId::new).toList();
-        plan = new FoundingPlan(voters, new QuorumSystem.Majority(), 1_024);
+        plan = new FoundingPlan(voters, new QuorumSystem.Majority(), alpha);
         for (int number = 1; number <= size; number++) {
             nodes.add(node(number, 1, new RecordLog(), RestorePoint.NOTHING));
         }
@@ -81,6 +85,16 @@ final class TurnedCluster {
         return again;
     }
 
+    /** Starts a node on an empty directory without a vote. The number is an existing one or the next free one. */
+    TurnedNode join(int number) {
+        RecordLog empty = new RecordLog();
+        empty.generation = seeds.size();
+        if (number > nodes.size()) {
+            nodes.add(null);
+        }
+        return restart(number, 1, empty);
+    }
+
     void tick() {
         nowMillis += TICK_MILLIS;
         for (TurnedNode node : nodes) {
@@ -90,7 +104,9 @@ final class TurnedCluster {
         }
         for (TurnedNode node : nodes) {
             for (TurnedNode.Sent sent : List.copyOf(node.sent)) {
-                if (!lost.test(sent) && !down.contains(sent.to().number())) {
+                if (sent.to().number() <= nodes.size()
+                        && !lost.test(sent)
+                        && !down.contains(sent.to().number())) {
                     node(sent.to().number()).inbox.addLast(sent.frame());
                 }
             }

@@ -13,16 +13,20 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
+import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.Replica;
 import io.paxos.session.client.CommandOutcome;
+import io.paxos.transport.Peer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
@@ -63,6 +67,9 @@ final class TurnedNode implements DriverPorts {
     /** The frame version that the transport reports for a peer. */
     ToIntFunction<NodeId> frameVersions = peer -> FrameCodec.VERSION_MAX;
 
+    Predicate<NodeId> reachable = peer -> true;
+    List<Peer> peers = List.of();
+
     boolean diskStuck;
     boolean applyStuck;
     boolean markedAsCopy;
@@ -77,12 +84,19 @@ final class TurnedNode implements DriverPorts {
             SubmissionLimiter limiter,
             int release,
             long seed) {
-        this.self = new MemberId(new NodeId(number), new Incarnation(1_000 + number));
+        this.self = new MemberId(new NodeId(number), new Incarnation(1_000L * (log.generation + 1) + number));
         this.log = log;
         this.limiter = limiter;
         var remembered = log.recover(self, boot);
-        Replica replica =
-                new Replica(remembered, plan, new FoundingId(7, number), options.timing(), options.limits(), seed);
+        Replica replica = new Replica(
+                remembered,
+                plan,
+                new FoundingId(7, number),
+                options.timing(),
+                options.limits(),
+                LeaseTerms.OFF,
+                seed,
+                log.generation > 0);
         this.driver = new Driver(replica, remembered, restored, options, limiter, this, seed);
         Application application = new Application() {
             @Override
@@ -251,5 +265,20 @@ final class TurnedNode implements DriverPorts {
     @Override
     public void markAsCopy() {
         markedAsCopy = true;
+    }
+
+    @Override
+    public boolean isReachable(NodeId node) {
+        return reachable.test(node);
+    }
+
+    @Override
+    public void founded(Membership membership) {
+        apply.founded(membership);
+    }
+
+    @Override
+    public void members(List<Peer> latest) {
+        peers = latest;
     }
 }

@@ -9,6 +9,8 @@ final class DriverMutants {
     private static final String STEPS = "driver/EffectExecutor";
     private static final String RELEASE = "driver/ReleaseQueue";
     private static final String TABLE = "session/SessionTable";
+    private static final String CHANGES = "io.paxos.driver.PendingChangesTest#";
+    private static final String NO_SEED = "that test needs no seed";
 
     private DriverMutants() {}
 
@@ -25,6 +27,37 @@ final class DriverMutants {
                         .caughtBy(
                                 "io.paxos.driver.DivergenceDetectorTest#onlyTheVotersOfASlotJudgeItsHashes",
                                 "simulated members do not diverge"),
+                Mutant.of("refusal-taken-for-final", "C4", "a change that still waits is reported as refused")
+                        .in(
+                                "driver/PendingChanges",
+                                "each.progress = open;",
+                                "each.progress = open; outcome = new Refused(open.reason(), open.detail());")
+                        .caughtBy(CHANGES + "changeBetweenTheTwoStepsLeavesALearner", NO_SEED),
+                Mutant.of("done-before-complete", "M4", "a change is done as soon as it is chosen")
+                        .in("driver/PendingChanges", "current.version() > plan.finalVersion() ||", "true ||")
+                        .caughtBy(CHANGES + "forcedChangeWithoutAQuorumNamesTheMissingVoterAndIsNotDone", NO_SEED),
+                Mutant.of("other-change-taken-for-own", "C5", "any change of the version counts as success")
+                        .in("driver/PendingChanges", "!plan.isResult(result.membership())", "false")
+                        .caughtBy(CHANGES + "onlyOneOfTwoChangesOfAVersionIsDone", NO_SEED),
+                Mutant.of("digest-majority-of-founding", "C2", "the founding voters judge all hashes")
+                        .in("driver/DivergenceDetector", "members.forSlot(slot)", "members.forSlot(1)")
+                        .caughtBy("io.paxos.driver.DivergenceDetectorTest#onlyTheVotersOfASlotJudgeItsHashes", NO_SEED),
+                Mutant.of("old-version-accepted", "M8", "a version without membership changes may lead")
+                        .in("driver/FrameFilter", "= history.allowsChanges();", "= false;")
+                        .caughtBy(
+                                "io.paxos.driver.FrameFilterTest#"
+                                        + "versionWithoutMembershipChangesCannotLeadFromFeatureLevelOne",
+                                NO_SEED),
+                Mutant.of("pending-taken-for-in-force", "R6", "a snapshot loses the first slot of a change")
+                        .in(
+                                "apply/MemberTableCodec",
+                                "return new MemberTable(history,",
+                                "return new MemberTable(new MembershipHistory(1, history.lastChangeSlot(),"
+                                        + " history.current(), 1, history.previous()),")
+                        .caughtBy("io.paxos.apply.MemberTableTest#snapshotKeepsAChangeThatIsNotInForceYet", NO_SEED),
+                Mutant.of("read-age-ignores-pause", "P10", "only the driver checks the age of a read point")
+                        .in("driver/ReadScheduler", "point.expiryMillis(ageMillisMax)", "Long.MAX_VALUE")
+                        .caughtBy("io.paxos.driver.BoundedReadTest#pauseWithinAnIterationForcesANewReadPoint", NO_SEED),
                 Mutant.of("reply-before-force", "S1", "answers leave before the writes they reveal are forced")
                         .in(RELEASE, "if (first == null || first.after > forced) {", "if (first == null) {"),
                 Mutant.of(
