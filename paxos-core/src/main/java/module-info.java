@@ -16,6 +16,7 @@ module io.paxos {
     exports io.paxos;
     exports io.paxos.journal;
     exports io.paxos.message;
+    exports io.paxos.micrometer;
     exports io.paxos.model;
     exports io.paxos.session;
     exports io.paxos.simulation;

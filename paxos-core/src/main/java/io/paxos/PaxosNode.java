@@ -54,6 +54,8 @@ public final class PaxosNode implements AutoCloseable {
     private final OutcomeMapper outcomeMapper;
     private final CommandSubmitter submitter;
     private final ClientGateway gateway;
+    private final Object metricsLock = new Object();
+    private @Nullable NodeMetrics metrics;
 
     private PaxosNode(NodeConfiguration configuration, NodeRuntime runtime) {
         this.configuration = configuration;
@@ -422,6 +424,28 @@ public final class PaxosNode implements AutoCloseable {
     public Runnable observe(NodeTimings timings) {
         Objects.requireNonNull(timings, "timings");
         return runtime.instruments().observers().add(new TimingsAdapter(timings, this::counts));
+    }
+
+    /** Returns the node's metrics. The first call starts the measurements for {@link NodeMetrics#figures}. */
+    public NodeMetrics metrics() {
+        synchronized (metricsLock) {
+            if (metrics == null) {
+                metrics = new NodeMetrics(this);
+            }
+            return metrics;
+        }
+    }
+
+    /**
+     * Offers the metrics as read-only attributes of the MBean {@code io.paxos:type=Node,cluster=…,node=…}.
+     *
+     * @return an action that removes the MBean; the node runs it when it stops
+     * @throws IllegalStateException if an MBean with this name is already registered
+     */
+    public Runnable registerMBean() {
+        Runnable unregister = NodeMBean.register(this);
+        runtime.atEnd(unregister);
+        return unregister;
     }
 
     /** Returns the counters of the transport by name. */

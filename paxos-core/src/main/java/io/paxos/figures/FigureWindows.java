@@ -60,7 +60,7 @@ public final class FigureWindows {
         return message instanceof Message.Rejected;
     }
 
-    /** Counts operations that start. Each must end with {@link #succeeded} or {@link #failed}. */
+    /** Counts operations that start. They are in progress until they succeed, fail or are withdrawn. */
     public void began(long atMicros, long operations) {
         windowAt(atMicros, operations).begun += operations;
     }
@@ -76,6 +76,11 @@ public final class FigureWindows {
     /** Counts operations that were refused, or whose outcome is unknown. */
     public void failed(long atMicros, long operations) {
         windowAt(atMicros, -operations).failed += operations;
+    }
+
+    /** Ends operations that count neither as a success nor as a failure. */
+    public void withdrawn(long atMicros, long operations) {
+        windowAt(atMicros, -operations);
     }
 
     /** Counts proposals. */

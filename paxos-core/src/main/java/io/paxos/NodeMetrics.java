@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Metric.bytes;
+import static io.paxos.Metric.counter;
+import static io.paxos.Metric.flag;
+import static io.paxos.Metric.gauge;
+import static io.paxos.Metric.seconds;
+
+import io.paxos.driver.DropReason;
+import io.paxos.figures.FigureValues;
+import io.paxos.model.NodeId;
+import io.paxos.runtime.WallClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The gauges and counters of a node. This class and {@link TimerMetric} define everything that Micrometer and JMX
+ * show. Use them to connect another monitoring system. All values stay readable if the node hangs or stops.
+ * Thread-safe.
+ */
+public final class NodeMetrics {
+    private final PaxosNode node;
+    private final RecentFigures recent;
+
+    NodeMetrics(PaxosNode node) {
+        this.node = node;
+        this.recent = new RecentFigures(node.counts(), node.runtime().instruments()::uptimeNanos);
+        var unused = node.observe(recent);
+    }
+
+    /** Returns all gauges and counters. The list changes when a member joins or leaves. */
+    public List<Metric> all() {
+        return Stream.of(health(), log(), commands(), storage(), members(), network(), figures())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /**
+     * Returns latency, rejection rate, throughput and availability, by the rules of the simulator. They cover the
+     * commands that were submitted through this node in the last minute.
+     */
+    public List<Metric> figures() {
+        String latency = "Milliseconds from submission to success, in the last minute";
+        return List.of(
+                gauge("paxos.consensus.latency.ms", latency, () -> recent().consensusLatencyMillisP50())
+                        .withTag("percentile", "p50"),
+                gauge("paxos.consensus.latency.ms", latency, () -> recent().consensusLatencyMillisP99())
+                        .withTag("percentile", "p99"),
+                gauge(
+                        "paxos.proposal.rejection.rate",
+                        "Rejections per proposal, in the last minute",
+                        () -> recent().proposalRejectionRate()),
+                gauge(
+                        "paxos.throughput.rps",
+                        "Successful commands per second, in the last minute",
+                        () -> recent().throughputPerSecond()),
+                gauge(
+                        "paxos.availability.pct",
+                        "Share of 100 ms windows in which waiting clients were served, in the last minute",
+                        () -> recent().availabilityPercent()));
+    }
+
+    private List<Metric> health() {
+        return List.of(
+                flag("paxos.live", "1 if the node runs", () -> node.health().isLive()),
+                flag("paxos.ready", "1 if a command is likely to succeed", () -> node.health()
+                        .isReady()),
+                flag("paxos.leader", "1 if the node leads", this::isLeader),
+                counter("paxos.elections", "Elections whose winner the node has learned", () -> counts().elections()),
+                seconds(
+                        "paxos.apply.stalled",
+                        "Time for which the state machine has not returned",
+                        () -> status().applyStalledMillis()),
+                seconds(
+                        "paxos.heartbeat.gap",
+                        "Longest gap between heartbeats in the last 10 seconds",
+                        () -> status().heartbeatGapMillis()));
+    }
+
+    private List<Metric> log() {
+        return List.of(
+                gauge("paxos.slots.chosen", "The commit index", () -> status().knownChosen()),
+                gauge("paxos.slots.applied", "The last applied slot", () -> status().applied()),
+                gauge("paxos.slots.lag", "Chosen slots that are missing on this node", () -> status().lagSlots()),
+                gauge("paxos.unknown.slots", "Slots that this node has lost to damage", this::unknownSlots));
+    }
+
+    private List<Metric> commands() {
+        String ended = "Commands submitted through this node, by outcome";
+        return List.of(
+                counter("paxos.commands", ended, () -> counts().commandsDone()).withTag("outcome", "done"),
+                counter("paxos.commands", ended, () -> counts().commandsRefused())
+                        .withTag("outcome", "refused"),
+                counter("paxos.commands", ended, () -> counts().commandsUnknown())
+                        .withTag("outcome", "unknown"),
+                counter("paxos.commands.applied", "Applied commands of all nodes", () -> counts().commandsApplied()),
+                gauge("paxos.commands.pending", "Commands that wait for an outcome", () -> counts().commandsWaiting()),
+                gauge("paxos.sessions", "Open sessions", () -> node.clients().sessionCount()));
+    }
+
+    private List<Metric> storage() {
+        return List.of(
+                flag("paxos.disk.fit", "1 if the disk is fast enough to lead", () -> status().isFitToLead()),
+                flag("paxos.disk.writable", "1 if the disk has enough space to vote", () -> status().mayVote()),
+                bytes("paxos.disk.free", "Free space for the data directory", () -> orNaN(node.diskFreeBytes())),
+                bytes("paxos.snapshot.bytes", "Size of the newest snapshot", () -> status().snapshotBytes()),
+                seconds("paxos.snapshot.age", "Age of the newest snapshot", () -> orNaN(status().snapshotAgeMillis())));
+    }
+
+    private List<Metric> members() {
+        List<Metric> metrics = new ArrayList<>();
+        metrics.add(gauge("paxos.membership.version", "Version of the membership", () -> membership()
+                .version()));
+        for (MemberStatus member : membership().members()) {
+            NodeId id = member.node();
+            metrics.add(memberGauge(
+                    "paxos.member.reachable",
+                    "1 if this node reaches the member",
+                    id,
+                    each -> each.reachable() ? 1 : 0));
+            metrics.add(memberGauge(
+                    "paxos.member.lag", "Chosen slots that the member lacks", id, each -> orNaN(each.lagSlots())));
+        }
+        return metrics;
+    }
+
+    private Metric memberGauge(String name, String description, NodeId id, Function<MemberStatus, Number> value) {
+        return gauge(name, description, () -> membership()
+                        .member(id)
+                        .map(value)
+                        .orElse(Double.NaN)
+                        .doubleValue())
+                .withTag("member", id);
+    }
+
+    private List<Metric> network() {
+        List<Metric> metrics = new ArrayList<>();
+        metrics.add(seconds(
+                "paxos.certificate.expiry", "Time until the member certificate expires", this::certificateMillis));
+        for (DropReason reason : DropReason.values()) {
+            String tag = reason.name().toLowerCase(Locale.ROOT);
+            metrics.add(counter(
+                            "paxos.frames.dropped",
+                            "Received frames that the node dropped",
+                            () -> status().droppedFrames().getOrDefault(tag, 0L))
+                    .withTag("reason", tag));
+        }
+        for (String name : node.transportCounters().keySet()) {
+            metrics.add(counter(
+                    "paxos.transport." + name,
+                    "Transport between members: " + name.replace('.', ' '),
+                    () -> node.transportCounters().getOrDefault(name, 0L)));
+        }
+        return metrics;
+    }
+
+    private boolean isLeader() {
+        NodeStatus status = status();
+        return node.health().isLive() && status.leader().equals(Optional.of(status.node()));
+    }
+
+    private double unknownSlots() {
+        return status().unknownSlots().stream()
+                .mapToDouble(range -> range.last() - range.first() + 1)
+                .sum();
+    }
+
+    private double certificateMillis() {
+        return node.configuration()
+                .transport()
+                .certificateExpiry()
+                .map(expiry -> (double) (expiry.toEpochMilli() - WallClock.epochMicros() / 1_000))
+                .orElse(Double.NaN);
+    }
+
+    private NodeStatus status() {
+        return node.status();
+    }
+
+    private NodeCounts counts() {
+        return node.counts();
+    }
+
+    private MembershipStatus membership() {
+        return status().membership();
+    }
+
+    private FigureValues recent() {
+        return recent.values(counts());
+    }
+
+    private static double orNaN(OptionalLong value) {
+        return value.isPresent() ? value.getAsLong() : Double.NaN;
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.figures.FigureValues;
+import io.paxos.figures.FigureWindows;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the measurements of a running node to {@link FigureWindows}, which keeps the last minute. The node reports
+ * successes at once. Failures and waiting commands come from the periodic samples of its counts. Thread-safe.
+ */
+final class RecentFigures implements NodeTimings {
+    private static final int WINDOWS = (int) (60_000 / FigureWindows.WINDOW_MILLIS);
+    private static final int LATENCIES_PER_WINDOW_MAX = 64;
+
+    private final FigureWindows windows = FigureWindows.bounded(WINDOWS, LATENCIES_PER_WINDOW_MAX);
+    private final LongSupplier uptimeNanos;
+    private final long originNanos;
+    private NodeCounts previous;
+    /** The commands that {@link #windows} counts as in progress. */
+    private long waiting;
+
+    private volatile @Nullable ComputedFigures cached;
+
+    private record ComputedFigures(long window, FigureValues values) {}
+
+    RecentFigures(NodeCounts first, LongSupplier uptimeNanos) {
+        this.uptimeNanos = uptimeNanos;
+        this.originNanos = first.uptimeNanos();
+        this.previous = first;
+    }
+
+    @Override
+    public synchronized void answered(long nanos, int commands) {
+        long nowNanos = uptimeNanos.getAsLong();
+        endWait(commands, micros(nowNanos - nanos));
+        windows.succeeded(micros(nowNanos), nanos / 1_000, commands);
+    }
+
+    @Override
+    public synchronized void sampled(NodeCounts counts) {
+        if (counts.uptimeNanos() < previous.uptimeNanos()) {
+            return; // Another thread has delivered a newer sample.
+        }
+        long nowMicros = micros(counts.uptimeNanos());
+        long failed = failures(counts) - failures(previous);
+        endWait(failed, nowMicros);
+        windows.failed(nowMicros, failed);
+        windows.proposed(nowMicros, counts.proposals() - previous.proposals());
+        windows.rejected(nowMicros, counts.rejections() - previous.rejections());
+        if (counts.commandsWaiting() >= waiting) {
+            windows.began(nowMicros, counts.commandsWaiting() - waiting);
+        } else {
+            // A sample is not atomic, so the previous one can include commands that had just ended.
+            windows.withdrawn(micros(previous.uptimeNanos()), waiting - counts.commandsWaiting());
+        }
+        waiting = counts.commandsWaiting();
+        previous = counts;
+    }
+
+    /** Returns the figures, which it computes at most once per window. It needs the counts in case the core hangs. */
+    FigureValues values(NodeCounts counts) {
+        long window = micros(counts.uptimeNanos()) / 1_000 / FigureWindows.WINDOW_MILLIS;
+        ComputedFigures computed = cached;
+        if (computed == null || computed.window() != window) {
+            // Compute on a copy, so that the core does not wait for the percentiles.
+            computed = new ComputedFigures(window, sampleAndCopy(counts).whole());
+            cached = computed;
+        }
+        return computed.values();
+    }
+
+    private synchronized FigureWindows sampleAndCopy(NodeCounts counts) {
+        sampled(counts);
+        return windows.copy();
+    }
+
+    /** Removes commands from the waiting ones. Those that no sample has seen count as begun at the given time. */
+    private void endWait(long commands, long beganMicros) {
+        long seen = Math.min(commands, waiting);
+        waiting -= seen;
+        if (commands > seen) {
+            windows.began(beganMicros, commands - seen);
+        }
+    }
+
+    private static long failures(NodeCounts counts) {
+        return counts.commandsRefused() + counts.commandsUnknown();
+    }
+
+    private long micros(long nanos) {
+        return Math.max(0, nanos - originNanos) / 1_000;
+    }
+}

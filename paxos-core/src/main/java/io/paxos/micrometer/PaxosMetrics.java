@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.micrometer;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.paxos.PaxosNode;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Binds the metrics of a node to Micrometer: {@code new PaxosMetrics(node).bindTo(registry)}. Every meter has the tags
+ * {@code cluster} and {@code node}. The meters of the members follow the membership.
+ *
+ * <p>The meters stay registered when the node stops, and {@code paxos.live} then reports 0. Binding a restarted node
+ * replaces the meters of its predecessor. Thread-safe.
+ */
+public final class PaxosMetrics implements MeterBinder, AutoCloseable {
+    private final PaxosNode node;
+    private final Map<MeterRegistry, RegistryBinding> bindings = new HashMap<>();
+
+    /** Creates the binder for a started node. */
+    public PaxosMetrics(PaxosNode node) {
+        this.node = Objects.requireNonNull(node, "node");
+    }
+
+    /** Registers the meters. A second call with the same registry has no effect. */
+    @Override
+    public synchronized void bindTo(MeterRegistry registry) {
+        Objects.requireNonNull(registry, "registry");
+        bindings.computeIfAbsent(registry, each -> RegistryBinding.open(node, each));
+    }
+
+    /** Removes the meters from all registries. The node continues. */
+    @Override
+    public synchronized void close() {
+        bindings.values().forEach(RegistryBinding::close);
+        bindings.clear();
+    }
+}

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.micrometer;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import io.paxos.Metric;
+import io.paxos.NodeCounts;
+import io.paxos.NodeTimings;
+import io.paxos.PaxosNode;
+import io.paxos.TimerMetric;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** The meters of one node in one registry. */
+final class RegistryBinding implements NodeTimings {
+    private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The upper bounds of the histogram buckets, in microseconds. One is 100 ms, the limit of the slow-disk alert. */
+    private static final long[] BUCKET_MICROS = {
+        100,
+        250,
+        500,
+        1_000,
+        2_500,
+        5_000,
+        10_000,
+        25_000,
+        50_000,
+        100_000,
+        250_000,
+        500_000,
+        1_000_000,
+        2_500_000,
+        10_000_000,
+        60_000_000
+    };
+
+    /** Holds the metric as well, because Micrometer refers to the source of a counter only weakly. */
+    private record BoundMetric(Metric metric, Meter meter) {}
+
+    private final PaxosNode node;
+    private final MeterRegistry registry;
+    private final Tags nodeTags;
+    private final Map<String, BoundMetric> metersByKey = new HashMap<>();
+    private final Map<TimerMetric, Timer> timers = new EnumMap<>(TimerMetric.class);
+    private final List<Runnable> observations = new ArrayList<>();
+    private long refreshedNanos;
+    private boolean closed;
+
+    private RegistryBinding(PaxosNode node, MeterRegistry registry) {
+        this.node = node;
+        this.registry = registry;
+        this.nodeTags = Tags.of(
+                "cluster", node.cluster().name(), "node", node.status().node().toString());
+    }
+
+    static RegistryBinding open(PaxosNode node, MeterRegistry registry) {
+        RegistryBinding binding = new RegistryBinding(node, registry);
+        binding.removeMetersOfPredecessor();
+        binding.registerTimers();
+        binding.refresh();
+        binding.observations.add(node.observe(TimerMetric.observer(binding::record)));
+        binding.observations.add(node.observe(binding));
+        return binding;
+    }
+
+    /** Without this step, the registry would keep reading the stopped node that had the same id. */
+    private void removeMetersOfPredecessor() {
+        Set<String> names = new HashSet<>();
+        node.metrics().all().forEach(metric -> names.add(metric.name()));
+        Stream.of(TimerMetric.values()).forEach(timer -> names.add(timer.metricName()));
+        for (Meter meter : registry.getMeters()) {
+            String name = meter.getId().getName();
+            // The new node may not know its members yet.
+            boolean ours = names.contains(name) || name.startsWith("paxos.member.");
+            if (ours && nodeTags.stream().allMatch(meter.getId().getTags()::contains)) {
+                registry.remove(meter);
+            }
+        }
+    }
+
+    private void registerTimers() {
+        Duration[] buckets = LongStream.of(BUCKET_MICROS)
+                .mapToObj(micros -> Duration.ofNanos(1_000 * micros))
+                .toArray(Duration[]::new);
+        for (TimerMetric timer : TimerMetric.values()) {
+            timers.put(
+                    timer,
+                    Timer.builder(timer.metricName())
+                            .description(timer.description())
+                            .tags(nodeTags)
+                            .serviceLevelObjectives(buckets)
+                            .register(registry));
+        }
+    }
+
+    private void record(TimerMetric timer, long nanos) {
+        Objects.requireNonNull(timers.get(timer)).record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void sampled(NodeCounts counts) {
+        if (counts.uptimeNanos() - refreshedNanos >= REFRESH_NANOS) {
+            refreshedNanos = counts.uptimeNanos();
+            refresh();
+        }
+    }
+
+    /** Adds and removes meters as members join and leave. Without such a change, it does not call the registry. */
+    private synchronized void refresh() {
+        if (closed) {
+            return;
+        }
+        Set<String> obsolete = new HashSet<>(metersByKey.keySet());
+        for (Metric metric : node.metrics().all()) {
+            if (!obsolete.remove(metric.key())) {
+                metersByKey.put(metric.key(), new BoundMetric(metric, register(metric)));
+            }
+        }
+        obsolete.forEach(key ->
+                registry.remove(Objects.requireNonNull(metersByKey.remove(key)).meter()));
+    }
+
+    private Meter register(Metric metric) {
+        Tags tags = nodeTags.and(metric.tags().entrySet().stream()
+                .map(tag -> Tag.of(tag.getKey(), tag.getValue()))
+                .toList());
+        if (metric.isCounter()) {
+            return FunctionCounter.builder(metric.name(), metric, Metric::value)
+                    .description(metric.description())
+                    .tags(tags)
+                    .register(registry);
+        }
+        return Gauge.builder(metric.name(), metric::value)
+                .description(metric.description())
+                .baseUnit(metric.unit().isEmpty() ? null : metric.unit())
+                .tags(tags)
+                .register(registry);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the meters of a restarted node are equal to these, and must stay
+    void close() {
+        observations.forEach(Runnable::run);
+        List<Meter> own = new ArrayList<>(timers.values());
+        synchronized (this) {
+            closed = true;
+            metersByKey.values().forEach(bound -> own.add(bound.meter()));
+        }
+        registry.getMeters().stream()
+                .filter(meter -> own.stream().anyMatch(each -> each == meter))
+                .forEach(registry::remove);
+    }
+}

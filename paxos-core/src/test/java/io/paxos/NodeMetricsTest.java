@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.paxos.micrometer.PaxosMetrics;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import javax.management.Attribute;
+import javax.management.AttributeNotFoundException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeMetricsTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @TempDir
+    Path home;
+
+    private final MeterRegistry registry = new SimpleMeterRegistry();
+    private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+
+    private static PaxosNode start(LocalCluster cluster) {
+        PaxosNode node = cluster.start(1, new HookedMachine().builder(cluster, 1));
+        node.awaitReady(TIMEOUT);
+        return node;
+    }
+
+    private double gauge(String name) {
+        return registry.get(name).tags("cluster", "test", "node", "n1").gauge().value();
+    }
+
+    @Test
+    void aRestartedNodeReplacesTheMetersOfItsPredecessor() {
+        try (LocalCluster cluster = new LocalCluster(home, 1)) {
+            PaxosMetrics first = new PaxosMetrics(start(cluster));
+            first.bindTo(registry);
+            cluster.stop(1);
+            assertEquals(List.of(0.0, 0.0), List.of(gauge("paxos.live"), gauge("paxos.leader")));
+
+            PaxosMetrics second = new PaxosMetrics(start(cluster));
+            second.bindTo(registry);
+            first.close();
+            cluster.node(1).submitAndWait(new byte[1], TIMEOUT);
+            assertEquals(1, gauge("paxos.live"));
+            eventually(
+                    "a commit is timed",
+                    () -> registry.get("paxos.commit").timer().count() > 0);
+
+            second.close();
+            assertEquals(List.of(), registry.getMeters());
+        }
+    }
+
+    @Test
+    void countersSurviveGarbageCollectionOfTheBinder() {
+        try (LocalCluster cluster = new LocalCluster(home, 1)) {
+            new PaxosMetrics(start(cluster)).bindTo(registry);
+            System.gc();
+            cluster.node(1).submitAndWait(new byte[1], TIMEOUT);
+
+            eventually(
+                    "the command is counted",
+                    () -> registry.get("paxos.commands")
+                                    .tag("outcome", "done")
+                                    .functionCounter()
+                                    .count()
+                            == 1);
+        }
+    }
+
+    @Test
+    void theMBeanIsReadOnlyAndEndsWithItsNode() throws Exception {
+        ObjectName name = new ObjectName("io.paxos:type=Node,cluster=test,node=n1");
+        try (LocalCluster cluster = new LocalCluster(home, 1)) {
+            Runnable unregisterFirst = start(cluster).registerMBean();
+            assertThrows(IllegalStateException.class, cluster.node(1)::registerMBean);
+            assertThrows(
+                    AttributeNotFoundException.class,
+                    () -> server.setAttribute(name, new Attribute("paxos.live", 0.0)));
+            cluster.stop(1);
+            assertFalse(server.isRegistered(name));
+
+            start(cluster).registerMBean();
+            unregisterFirst.run();
+            assertEquals(1.0, server.getAttribute(name, "paxos.live"));
+        }
+    }
+}

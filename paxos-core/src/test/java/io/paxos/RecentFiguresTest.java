@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.paxos.figures.FigureValues;
+import io.paxos.figures.FigureWindows;
+import org.junit.jupiter.api.Test;
+
+class RecentFiguresTest {
+    private long nowNanos;
+    private final RecentFigures recent = new RecentFigures(counts(0, 0, 0), () -> nowNanos);
+
+    private NodeCounts counts(long millis, long unknown, long waiting) {
+        nowNanos = millis * 1_000_000;
+        return new NodeCounts(nowNanos, 0, 0, 0, unknown, waiting, 0, 0, 0);
+    }
+
+    private void answer(long millis, long latencyMillis) {
+        nowNanos = millis * 1_000_000;
+        recent.answered(latencyMillis * 1_000_000, 1);
+    }
+
+    @Test
+    void aNodeAndTheSimulatorAgreeOnTheSameHistory() {
+        FigureWindows simulated = FigureWindows.unbounded(FigureWindows.WINDOW_MILLIS);
+        simulated.began(10_000, 2);
+        simulated.succeeded(395_000, 385_000, 1);
+        simulated.failed(550_000, 1);
+        simulated.began(790_000, 1);
+        simulated.succeeded(805_000, 15_000, 1);
+        simulated.advanceTo(1_000_000);
+
+        recent.sampled(counts(20, 0, 2));
+        answer(395, 385);
+        recent.sampled(counts(560, 1, 0));
+        answer(805, 15);
+
+        assertEquals(new FigureValues(385, 385, Double.NaN, 2, 50), simulated.whole());
+        assertEquals(simulated.whole(), recent.values(counts(1_000, 1, 0)));
+    }
+
+    @Test
+    void aSampleThatStillCountsAnAnsweredCommandCostsNoAvailability() {
+        answer(98, 1);
+        recent.sampled(counts(99, 0, 1));
+        recent.sampled(counts(119, 0, 0));
+
+        assertEquals(100, recent.values(counts(500, 0, 0)).availabilityPercent());
+    }
+
+    @Test
+    void availabilityFallsWhileTheCoreDeliversNoSamples() {
+        assertEquals(100, recent.values(counts(50, 0, 1)).availabilityPercent());
+        assertEquals(20, recent.values(counts(950, 0, 1)).availabilityPercent());
+    }
+}
