@@ -52,7 +52,7 @@ class FrameCodecTest {
         assertEquals(
                 List.of(
                         1, 2, 3, 4, 5, 6, 7, 16, 17, 32, 33, 48, 49, 50, 64, 65, 66, 67, 80, 81, 82, 83, 84, 85, 90, 91,
-                        92, 93, 94, 96, 97, 98, 104, 105, 112),
+                        92, 93, 94, 96, 97, 98, 104, 105, 112, 120, 121, 122, 123, 124),
                 Stream.of(MessageKind.values()).map(MessageKind::code).toList());
         assertEquals(1, MessageKind.codeOf(RefusalReason.NO_LEADER));
         assertEquals(2, MessageKind.codeOf(RefusalReason.OVERLOADED));
@@ -151,14 +151,15 @@ class FrameCodecTest {
     @Test
     void anotherVersionIsRefusedByName() {
         assertEquals(
-                "frame version: 3 is unknown to this version, which knows 1..2",
-                refused(damaged(bytes -> bytes.putShort(4, (short) 3), true)));
+                "frame version: 4 is unknown to this version, which knows 1..3",
+                refused(damaged(bytes -> bytes.putShort(4, (short) 4), true)));
     }
 
     @Test
-    void onlyStateHashesNeedVersionTwo() {
+    void onlyStateHashesAndMembershipChangesNeedHigherVersions() {
         for (Message message : SampleFrames.messages()) {
-            int expected = message instanceof Message.StateHashes ? 2 : 1;
+            boolean isAboutChanges = MessageKind.of(message).code() >= MessageKind.ADMISSION.code();
+            int expected = isAboutChanges ? 3 : message instanceof Message.StateHashes ? 2 : 1;
             ByteBuffer bytes = ByteBuffer.wrap(SampleFrames.encoded(message));
             assertEquals(expected, FrameCodec.versionOf(message), message::toString);
             assertEquals(expected, bytes.getShort(4), message::toString);

@@ -7,6 +7,7 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
 import java.util.List;
 import java.util.TreeMap;
@@ -19,11 +20,19 @@ import java.util.TreeMap;
  * @param marked the known-chosen mark
  * @param votes the last vote of each slot
  * @param chosen the fetched value of each slot that has one
+ * @param history the stored membership history, or null
  */
 record ReplicaDisk(
-        Ballot promised, long attempt, long marked, TreeMap<Long, Proposal> votes, TreeMap<Long, Proposal> chosen) {
+        Ballot promised,
+        long attempt,
+        long marked,
+        TreeMap<Long, Proposal> votes,
+        TreeMap<Long, Proposal> chosen,
+        MembershipHistory history) {
 
-    static final ReplicaDisk BLANK = new ReplicaDisk(Ballot.NONE, 0, 0, new TreeMap<>(), new TreeMap<>());
+    static ReplicaDisk blank(MembershipHistory history) {
+        return new ReplicaDisk(Ballot.NONE, 0, 0, new TreeMap<>(), new TreeMap<>(), history);
+    }
 
     ReplicaDisk with(List<DurableRecord> records) {
         ReplicaDisk disk = this;
@@ -35,16 +44,23 @@ record ReplicaDisk(
 
     private ReplicaDisk with(DurableRecord record) {
         if (record instanceof DurableRecord.Promised next) {
-            return new ReplicaDisk(next.ballot(), next.attempt(), marked, votes, chosen);
+            return new ReplicaDisk(next.ballot(), next.attempt(), marked, votes, chosen, history);
         } else if (record instanceof DurableRecord.Accepted accepted) {
             Ballot ballot = accepted.proposal().ballot();
             boolean raises = ballot.isAbove(promised);
             return new ReplicaDisk(
-                    raises ? ballot : promised, raises ? 0 : attempt, marked, plus(votes, accepted.proposal()), chosen);
+                    raises ? ballot : promised,
+                    raises ? 0 : attempt,
+                    marked,
+                    plus(votes, accepted.proposal()),
+                    chosen,
+                    history);
         } else if (record instanceof DurableRecord.Chosen fetched) {
-            return new ReplicaDisk(promised, attempt, marked, votes, plus(chosen, fetched.proposal()));
+            return new ReplicaDisk(promised, attempt, marked, votes, plus(chosen, fetched.proposal()), history);
         } else if (record instanceof DurableRecord.KnownChosen mark) {
-            return new ReplicaDisk(promised, attempt, mark.slot(), votes, chosen);
+            return new ReplicaDisk(promised, attempt, mark.slot(), votes, chosen, history);
+        } else if (record instanceof DurableRecord.MembershipUpdated updated) {
+            return new ReplicaDisk(promised, attempt, marked, votes, chosen, updated.history());
         }
         throw new IllegalStateException("no place for " + record);
     }
@@ -84,6 +100,8 @@ record ReplicaDisk(
                 stamp,
                 List.copyOf(votes.tailMap(marked + 1).values()),
                 List.copyOf(chosen.tailMap(marked + 1).values()),
-                List.of());
+                List.of(),
+                false,
+                history);
     }
 }

@@ -9,6 +9,7 @@ import io.paxos.message.Message.CanvassReply;
 import io.paxos.message.Message.CatchUpPage;
 import io.paxos.message.Message.CatchUpRequest;
 import io.paxos.message.Message.ChosenNotice;
+import io.paxos.message.Message.DurableProgress;
 import io.paxos.message.Message.Prepare;
 import io.paxos.message.Message.Promise;
 import io.paxos.model.Ballot;
@@ -18,6 +19,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
@@ -41,16 +43,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * The replicated log, driven through {@link Replica}, after the founding. A move of a member: it begins an attempt, its
- * disk forces the oldest step that waits, it crashes and starts again.
+ * The replicated log after the founding, driven through {@link Replica}. A member has three moves: it starts an attempt to lead, its disk forces the oldest write, or it crashes and restarts.
  *
- * <p>What is left out, so that something is left to be explored: heartbeats, canvasses, refusals and forwards are all
- * lost, and time passes for a member only when it begins an attempt. An attempt is one move: time passes until the
- * replica canvasses, the others say yes (which changes nothing durable), and it begins. A leader gets one command as
- * soon as it is elected. Accepts above the last slot are lost. The no-ops of different members have different stamps,
- * for their memories begin with different ones; else a wrong no-op could not be told from the right one.
+ * <p>To keep the state space small, heartbeats, canvasses, refusals, forwards and progress reports are lost. So are accepts above the last slot. Time passes for a member only when it starts an attempt, and all others then grant its canvass.
+ *
+ * <p>Each leader gets one command, which can be a membership change. Each member starts with its own timestamp, so that the no-ops of different members differ.
  */
 class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
@@ -72,6 +72,11 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     private static final ProtocolLimits LIMITS = new ProtocolLimits(2, 1_024, 4, 4_096, 4_096, 8, 8);
 
     private final Membership membership;
+
+    /** The membership that each leader is asked to change to, or null. */
+    private final Membership next;
+
+    private final List<MemberId> members;
     private final Founding founding;
     private final FoundingPlan plan;
     private final int proposers;
@@ -86,10 +91,21 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
      * @param slots votes are asked for in so many slots
      */
     ReplicaModel(Membership membership, int proposers, int attempts, int crashes, long slots) {
+        this(membership, null, proposers, attempts, crashes, slots);
+    }
+
+    /** A leader that keeps its vote in {@code next} uses one more ballot, which {@code attempts} does not count. */
+    ReplicaModel(Membership membership, Membership next, int proposers, int attempts, int crashes, long slots) {
         if (attempts > ATTEMPTS_MAX) {
             throw new IllegalArgumentException("attempts: " + attempts + " is above " + ATTEMPTS_MAX);
         }
         this.membership = membership;
+        this.next = next;
+        this.members = next == null
+                ? membership.voters()
+                : Stream.concat(membership.voters().stream(), next.voters().stream())
+                        .distinct()
+                        .toList();
         this.founding = new Founding(new FoundingId(1, 1), membership);
         this.plan = new FoundingPlan(
                 membership.voters().stream().map(MemberId::node).toList(), membership.quorums(), membership.alpha());
@@ -101,12 +117,13 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
     @Override
     public int members() {
-        return membership.voters().size();
+        return members.size();
     }
 
     @Override
     public ReplicaNode initial(int member) {
-        return start(member, ReplicaDisk.BLANK, 1, Word.NONE, 0)
+        MembershipHistory history = next == null ? null : new MembershipHistory(1, 0, membership, 1, null);
+        return start(member, ReplicaDisk.blank(history), 1, Word.NONE, 0)
                 .toMove("starts", Move.FREE)
                 .next();
     }
@@ -131,6 +148,11 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
         return crashes == 0;
     }
 
+    /** Whether the network delivers the notice that this slot is chosen. */
+    boolean deliversNoticeOf(long slot) {
+        return slot <= slots;
+    }
+
     /** Whether the driver lets messages wait for the disk; a test breaks it. */
     boolean holdsBack() {
         return true;
@@ -138,7 +160,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
     /** A replica made again from its history. */
     private Replica replica(int member, ReplicaDisk atStart, long boot, History history) {
-        MemberId self = membership.voters().get(member);
+        MemberId self = members.get(member);
         Replica replica = new Replica(
                 atStart.remembered(self, founding, boot, 10L * (member + 1)),
                 plan,
@@ -164,7 +186,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     @Override
     public List<Move<ReplicaNode, Packet<Message>, ReplicaFact>> moves(int member, ReplicaNode node) {
         List<Move<ReplicaNode, Packet<Message>, ReplicaFact>> moves = new ArrayList<>();
-        if (member < proposers && node.attempts < attempts) {
+        if (member < proposers && node.attempts < attempts && node.nextVoters.isVoter(members.get(member))) {
             Turn turn = new Turn(member, node, 1);
             turn.attempt();
             moves.add(turn.toMove("stands", ATTEMPTS));
@@ -238,7 +260,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
         Turn(int member, ReplicaNode before, int attempts) {
             this.member = member;
-            this.self = membership.voters().get(member);
+            this.self = members.get(member);
             this.before = before;
             this.attemptsMade = before.attempts + attempts;
             this.replica = replica(member, before.atStart, before.boot, before.history);
@@ -255,7 +277,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                 nowMillis += STEP_MILLIS;
                 step(new TimeIsNow(nowMillis));
             }
-            for (MemberId other : membership.voters()) {
+            for (MemberId other : members) {
                 if (!other.equals(self) && !prepared) {
                     step(new MessageArrived(other, new CanvassReply(canvass, true, Ballot.NONE, Ballot.NONE, 0)));
                 }
@@ -267,7 +289,22 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
         void step(Event event) {
             history = new History(history, event);
-            take(replica.step(event));
+            boolean led = replica.status().role() == ReplicaStatus.Role.LEADING;
+            Effects effects = replica.step(event);
+            boolean recovered = !led && replica.status().role() == ReplicaStatus.Role.LEADING;
+            take(effects);
+            if (next != null && recovered && next.succeeds(replica.history().current())) {
+                requestChange();
+            }
+        }
+
+        /** The first request starts the leader's poll, and the second one finds the answers. */
+        private void requestChange() {
+            step(new Event.ChangeRequested(1, next, true));
+            for (MemberId voter : membership.voters()) {
+                step(new MessageArrived(voter, new DurableProgress(0, 1, Ballot.NONE, 0, 0)));
+            }
+            step(new Event.ChangeRequested(1, next, true));
         }
 
         private void take(Effects effects) {
@@ -314,7 +351,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
         }
 
         private void heed(Notice notice) {
-            if (notice instanceof Notice.LeaderChanged change && change.leadsHere()) {
+            if (next == null && notice instanceof Notice.LeaderChanged change && change.leadsHere()) {
                 byte[] payload = ("c" + change.leader()).getBytes(StandardCharsets.US_ASCII);
                 Command command = new Command(Command.Kind.COMMAND, SessionId.ofNode(self), before.boot, 1, 0, payload);
                 step(new CommandsSubmitted(List.of(command)));
@@ -357,7 +394,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                         || (message instanceof Accepted accepted
                                 && accepted.slots().last() <= slots)
                         || (message instanceof ChosenNotice notice
-                                && notice.slots().last() <= slots)
+                                && deliversNoticeOf(notice.slots().last()))
                         || message instanceof CatchUpRequest
                         || message instanceof CatchUpPage;
                 if (travels) {
@@ -375,13 +412,13 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                 } else {
                     word = word.and(self, message, forced);
                     MemberId to = member(envelope.to());
-                    sent.add(new Sent<>(membership.indexOf(to), new Packet<>(self, to, message)));
+                    sent.add(new Sent<>(members.indexOf(to), new Packet<>(self, to, message)));
                 }
             }
         }
 
         Move<ReplicaNode, Packet<Message>, ReplicaFact> toMove(String label, int cost) {
-            ReplicaNode next = new ReplicaNode(
+            ReplicaNode after = new ReplicaNode(
                     member,
                     replica,
                     before.atStart,
@@ -393,12 +430,12 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                     stands,
                     attemptsMade,
                     nowMillis);
-            return new Move<>(label, next, sent, List.copyOf(facts), cost);
+            return new Move<>(label, after, sent, List.copyOf(facts), cost);
         }
     }
 
     private MemberId member(NodeId node) {
-        for (MemberId voter : membership.voters()) {
+        for (MemberId voter : members) {
             if (voter.node().equals(node)) {
                 return voter;
             }
@@ -413,7 +450,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
     @Override
     public String describe(int member, Packet<Message> packet, String label) {
-        String self = membership.voters().get(member).node().toString();
+        String self = members.get(member).node().toString();
         if (packet == null) {
             return self + (label.startsWith("'") ? "" : " ") + label;
         }

@@ -8,6 +8,7 @@ import io.paxos.message.Message.Prepare;
 import io.paxos.message.Message.Promise;
 import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.Proposal;
 import io.paxos.protocol.Effects.Envelope;
 import io.paxos.protocol.Event;
@@ -80,6 +81,7 @@ final class ReplicaNode {
     final long fetches;
     final ReplicaStatus.Role role;
     final long knownChosen;
+    final Membership nextVoters;
     final int attempts;
     final long nowMillis;
     private final byte[] bytes;
@@ -104,9 +106,10 @@ final class ReplicaNode {
         this.unforced = List.copyOf(unforced);
         this.word = word;
         this.stands = stands;
-        this.fetches = StateBytes.number(replica, "member", "catchUp", "requests", "nonce");
+        this.fetches = StateBytes.number(replica, "shared", "catchUp", "requests", "nonce");
         this.role = replica.status().role();
         this.knownChosen = replica.status().knownChosen();
+        this.nextVoters = replica.history().forSlot(knownChosen + 1);
         this.attempts = attempts;
         this.nowMillis = nowMillis;
         this.bytes = StateBytes.of(member, boot, replica, forced, unforced, word, stands, attempts);

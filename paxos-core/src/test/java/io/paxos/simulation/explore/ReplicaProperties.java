@@ -4,10 +4,11 @@ package io.paxos.simulation.explore;
 import io.paxos.model.Ballot;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
+import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipCommands;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
-import io.paxos.model.VoterSet;
 import io.paxos.simulation.explore.ReplicaFact.Learnt;
 import io.paxos.simulation.explore.ReplicaFact.Voted;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +63,7 @@ final class ReplicaProperties {
      */
     private String judge(Collection<ReplicaFact> facts) {
         TreeMap<SlotBallot, Value> values = new TreeMap<>(ORDER);
-        TreeMap<SlotBallot, VoterSet> voters = new TreeMap<>(ORDER);
+        TreeMap<SlotBallot, List<MemberId>> voters = new TreeMap<>(ORDER);
         TreeMap<Long, Value> chosen = new TreeMap<>();
         for (ReplicaFact fact : facts) {
             if (fact instanceof Voted voted) {
@@ -72,10 +73,7 @@ final class ReplicaProperties {
                 if (other != null && !other.equals(vote.value())) {
                     return "two values are voted for at " + key + ": " + other + " and " + vote.value();
                 }
-                voters.merge(
-                        key,
-                        membership.add(VoterSet.EMPTY, voted.member()),
-                        (a, b) -> new VoterSet(a.bits() | b.bits()));
+                voters.computeIfAbsent(key, first -> new ArrayList<>()).add(voted.member());
             }
         }
         for (Map.Entry<SlotBallot, Value> each : values.entrySet()) {
@@ -83,8 +81,9 @@ final class ReplicaProperties {
                 return "a value that nobody wanted: " + each.getValue() + " at " + each.getKey();
             }
         }
-        for (Map.Entry<SlotBallot, VoterSet> each : voters.entrySet()) {
-            if (membership.isPhase2Quorum(each.getValue())) {
+        for (Map.Entry<SlotBallot, List<MemberId>> each : voters.entrySet()) {
+            Membership governing = membershipOf(each.getKey().slot(), chosen);
+            if (governing.isPhase2Quorum(governing.votersAmong(each.getValue()))) {
                 Value value = values.get(each.getKey());
                 Value other = chosen.put(each.getKey().slot(), value);
                 if (other != null && !other.equals(value)) {
@@ -102,11 +101,22 @@ final class ReplicaProperties {
         return String.join("; ", unfounded);
     }
 
+    /** A run has at most one membership change, which governs from α slots after its own. */
+    private Membership membershipOf(long slot, NavigableMap<Long, Value> chosen) {
+        for (Value value : chosen.headMap(slot - membership.alpha(), true).values()) {
+            Command command = Batch.decode(value).commands().get(0);
+            if (command.kind() == Command.Kind.MEMBERSHIP) {
+                return MembershipCommands.membershipOf(command);
+            }
+        }
+        return membership;
+    }
+
     /** A command is its own leader's, as the payload says, or was voted for in the slot at a lower ballot. */
     private static boolean isMadeUp(SlotBallot at, Value value, NavigableMap<SlotBallot, Value> values) {
         for (Command command : Batch.decode(value).commands()) {
             boolean own = new String(command.payload(), StandardCharsets.US_ASCII).equals("c" + at.ballot());
-            if (command.kind() != Command.Kind.NO_OP && !own && !isVotedBelow(at, value, values)) {
+            if (command.kind() == Command.Kind.COMMAND && !own && !isVotedBelow(at, value, values)) {
                 return true;
             }
         }
