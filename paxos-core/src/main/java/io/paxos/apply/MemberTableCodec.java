@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * entry    node u32 | length u16 | member address, UTF-8 | length u16 | client address, UTF-8
  * </pre>
  *
- * <p>From feature level 1 on, the section precedes the session table. A library version without membership changes reads
- * the -3 as an unknown level of the session table, and refuses the snapshot.
+ * <p>From feature level 1 on, the section precedes the session table. A library version without membership changes
+ * reads the -3 as an unknown level of the session table, and refuses the snapshot.
  */
 public final class MemberTableCodec {
     private static final int MARKER = -3;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Everything that runs in log order: the session and member tables, the state machine, reads, and the capture and installation of
+ * Everything that runs in log order: the session and member tables, the state machine, reads, and
  * snapshots. Start with {@link io.paxos.apply.LogApplier}, which only the applying thread uses.
  *
  * <p>In: chosen slots without gaps, and tasks that run between two slots. Out: results, hashes and captured state.

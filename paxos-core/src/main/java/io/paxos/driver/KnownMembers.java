@@ -150,8 +150,8 @@ final class KnownMembers {
     }
 
     /**
-     * Submits this node's address if the log has another one. It does so at most once per version, because two processes
-     * with the same node id would otherwise overwrite each other indefinitely.
+     * Submits this node's address if the log has another one. It does so at most once per version, because two
+     * processes with the same node id would otherwise overwrite each other indefinitely.
      */
     void announceAddress(NodeSession session) {
         // An open session shows that the table includes everything that was chosen before this process started.

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  *        └────────────────┴───────────────┴─────────────┴──▶ another change takes a version: Refused
  * </pre>
  *
- * <p>A request stores no stage. Each attempt derives the next step from the applied {@link MemberTable}, so another node
- * can continue the same request. Only that table decides a final outcome. A leader's objection is never final, because
- * an earlier leader may have left a vote for the change.
+ * <p>A request stores no stage. Each attempt derives the next step from the applied {@link MemberTable}, so another
+ * node can continue the same request. Only that table decides a final outcome. A leader's objection is never final,
+ * because an earlier leader may have left a vote for the change.
  *
  * <p>Used only by the driver's thread.
  */

@@ -51,7 +51,7 @@ final class ProgressReports {
         return member.equals(answeredSince(member.node(), clock.iterationMillis() - silenceMillis));
     }
 
-    /** Describes the voter if it is unreachable or does not store all slots up to the given one. Otherwise returns null. */
+    /** Describes the voter if it is unreachable or lacks slots up to the given one. Otherwise returns null. */
     @Nullable
     String describeIfBefore(MemberId voter, long slot) {
         if (!isReachable(voter)) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Reads that arrive while a request is in flight share the next request. A request is retried with a new nonce until
  * one attempt is answered. Any attempt's answer is valid, because every attempt was sent after its reads arrived.
  *
- * <p>A read with a bound on its age reuses one of the {@link RecentReadPoints}, or else runs as a linearizable read. The
+ * <p>A read with a bound on its age reuses one of the {@link RecentReadPoints}, or runs as a linearizable read. The
  * applying thread checks the age again, because the process may have paused since the iteration began. Once half of the
  * bound has passed, such a read also triggers a request, so that later reads need not wait.
  *

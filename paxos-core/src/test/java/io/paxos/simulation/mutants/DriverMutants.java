@@ -31,7 +31,7 @@ final class DriverMutants {
                         .in(
                                 "driver/PendingChanges",
                                 "each.progress = open;",
-                                "each.progress = open; outcome = new Refused(open.reason(), open.detail());")
+                                "each.progress = open; outcome = new ChangeOutcome.Refused(open.reason(), \"\");")
                         .caughtBy(CHANGES + "changeBetweenTheTwoStepsLeavesALearner", NO_SEED),
                 Mutant.of("done-before-complete", "M4", "a change is done as soon as it is chosen")
                         .in("driver/PendingChanges", "current.version() > plan.finalVersion() ||", "true ||")
