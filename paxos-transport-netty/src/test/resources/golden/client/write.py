@@ -57,6 +57,8 @@ MESSAGES = {
     15: ("ping", u64(0x0011223344556677)),
     16: ("pong", u64(0x0011223344556677) + u64(123_457)),
     17: ("rejected", SESSION + u64(44) + u8(1) + text("no such account")),
+    18: ("subscribe", u64(-7) + data(b"sum")),
+    19: ("unsubscribe", u64(-7)),
 }
 
 for kind, (name, body) in MESSAGES.items():

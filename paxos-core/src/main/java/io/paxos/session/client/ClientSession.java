@@ -310,6 +310,21 @@ public final class ClientSession {
     private void openNewSession() {
         port.detach(id());
         commands.endSession(observedFrom);
+        resetSession();
+    }
+
+    /**
+     * Starts a new session, because another cluster has replaced the previous one. The new cluster may contain any part
+     * of the old session, so commands in flight end as unknown. The session needs a new home afterwards.
+     */
+    public void onClusterReplaced(String detail) {
+        commands.endSessionAsUnknown(detail);
+        resetSession();
+        lastRefusal = null;
+        onHomeLost();
+    }
+
+    private void resetSession() {
         opener = new SessionOpener(random, settings.sessionTimeoutMillis());
         retiring = false;
         closeSent = false;

@@ -109,6 +109,11 @@ final class OpenCommands {
         discardWindow("the session expired before the result arrived; the command may have taken effect");
     }
 
+    /** Ends the session without resending any command that was sent. Queued commands stay. */
+    void endSessionAsUnknown(String detail) {
+        discardWindow(detail);
+    }
+
     private void requeueFrom(long sequence) {
         while (!window.isEmpty() && window.next() > sequence) {
             PendingCommand command = window.removeLast();

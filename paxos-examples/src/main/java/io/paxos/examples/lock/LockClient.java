@@ -4,12 +4,14 @@ package io.paxos.examples.lock;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.transport.netty.client.QueryWatch;
 import io.paxos.transport.netty.client.RemoteReadException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The Java client of the lock service. Thread-safe.
@@ -137,6 +139,12 @@ public final class LockClient implements AutoCloseable {
      */
     LockAnswer currentHolder(String name) throws InterruptedException {
         return execute(LockCommand.look(name).encode());
+    }
+
+    /** Reports the holder, and then each change of the holder or of its remaining lease. */
+    QueryWatch watch(String name, Consumer<LockAnswer> listener) {
+        return client.watch(
+                LockCommand.look(name).encode(), result -> listener.accept(LockAnswer.decode(result.value())));
     }
 
     private LockAnswer execute(byte[] request) throws InterruptedException {

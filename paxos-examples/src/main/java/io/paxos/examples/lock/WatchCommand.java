@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
+import io.paxos.transport.netty.client.QueryWatch;
 import java.io.PrintWriter;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -12,12 +15,17 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code lock watch}: polls the holder of a lock, and prints each change. */
+/** {@code lock watch}: prints each change of a lock's holder, as the service pushes it. */
 @Command(
         name = "watch",
         sortOptions = false,
         description = "Prints the holder of a lock, and each change of the holder.")
 final class WatchCommand implements Callable<Integer> {
+
+    private static final int UNPRINTED_MAX = 1_024;
+
+    /** How often the command checks its own timer and connection. A check sends nothing. */
+    private static final long CHECK_MILLIS = 100;
 
     @Parameters(paramLabel = "LOCK", description = "The lock's name.")
     private String name = "";
@@ -29,7 +37,7 @@ final class WatchCommand implements Callable<Integer> {
             names = "--every-millis",
             paramLabel = "N",
             defaultValue = "200",
-            description = "Polling interval (default: ${DEFAULT-VALUE}).")
+            description = "Pause before a retry if the service cannot be read (default: ${DEFAULT-VALUE}).")
     private long everyMillis;
 
     @Option(
@@ -42,24 +50,18 @@ final class WatchCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    private FencingToken confirmedToken = FencingToken.NONE;
-    private long confirmedUntilNanos;
+    private String lastLine = "";
+    private long lines;
 
     @Override
     public Integer call() throws InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
-        String last = "";
-        long lines = 0;
         try (LockClient client = servers.connect()) {
-            while (changes == 0 || lines < changes) {
-                String now = describeHolder(client);
-                if (!now.equals(last)) {
-                    out.println(now);
-                    out.flush();
-                    last = now;
-                    lines++;
-                } else {
-                    TimeUnit.MILLISECONDS.sleep(Math.max(1, everyMillis));
+            while (!isDone()) {
+                try {
+                    follow(client);
+                } catch (LockClient.LockException unreachable) {
+                    print(name + " cannot be read: " + unreachable.getMessage());
+                    TimeUnit.MILLISECONDS.sleep(isDone() ? 0 : Math.max(1, everyMillis));
                 }
             }
             return 0;
@@ -68,30 +70,63 @@ final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    private String describeHolder(LockClient client) throws InterruptedException {
-        try {
-            LockAnswer holder = holder(client);
-            return holder.kind() == LockAnswer.Kind.HELD
-                    ? name + " is held by " + holder.owner() + " under token " + holder.token()
-                    : name + " is free";
-        } catch (LockClient.LockException unreachable) {
-            return name + " cannot be read: " + unreachable.getMessage();
+    /**
+     * Prints changes until a request fails. The cluster's clock advances only with commands, so an idle service
+     * shows an expired lease indefinitely. This method therefore sends a command at the start, and when a lease should
+     * have ended.
+     */
+    private void follow(LockClient client) throws InterruptedException {
+        if (client.holder(name).kind() == LockAnswer.Kind.HELD) {
+            client.currentHolder(name);
+        }
+        BlockingQueue<LockAnswer> pushed = new ArrayBlockingQueue<>(UNPRINTED_MAX);
+        try (QueryWatch watch = client.watch(name, answer -> addDroppingOldest(pushed, answer))) {
+            boolean held = false;
+            long leaseEndNanos = 0;
+            while (!isDone()) {
+                LockAnswer holder = pushed.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                if (holder != null) {
+                    print(describe(holder));
+                } else if (watch.ended().isDone()) {
+                    throw new LockClient.LockException(watch.ended()
+                            .handle((unused, failure) -> String.valueOf(failure))
+                            .join());
+                } else if (!watch.isConnected()) {
+                    client.holder(name); // throws with the reason if the outage lasts
+                } else if (held && System.nanoTime() - leaseEndNanos > 0) {
+                    holder = client.currentHolder(name);
+                }
+                if (holder != null) {
+                    held = holder.kind() == LockAnswer.Kind.HELD;
+                    leaseEndNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(holder.leftMillis());
+                }
+            }
         }
     }
 
-    /**
-     * Returns the current holder. The cluster's clock advances only with commands, so a query of an idle service shows
-     * an expired lease indefinitely. This method therefore repeats the read as a command when it sees a new token, and
-     * when the lease should have ended.
-     */
-    private LockAnswer holder(LockClient client) throws InterruptedException {
-        LockAnswer holder = client.holder(name);
-        boolean isConfirmed = holder.token().equals(confirmedToken) && System.nanoTime() - confirmedUntilNanos < 0;
-        if (holder.kind() == LockAnswer.Kind.HELD && !isConfirmed) {
-            holder = client.currentHolder(name);
-            confirmedToken = holder.token();
-            confirmedUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(holder.leftMillis());
+    private static void addDroppingOldest(BlockingQueue<LockAnswer> queue, LockAnswer answer) {
+        while (!queue.offer(answer)) {
+            queue.poll();
         }
-        return holder;
+    }
+
+    private String describe(LockAnswer holder) {
+        return holder.kind() == LockAnswer.Kind.HELD
+                ? name + " is held by " + holder.owner() + " under token " + holder.token()
+                : name + " is free";
+    }
+
+    private void print(String line) {
+        if (!line.equals(lastLine)) {
+            PrintWriter out = spec.commandLine().getOut();
+            out.println(line);
+            out.flush();
+            lastLine = line;
+            lines++;
+        }
+    }
+
+    private boolean isDone() {
+        return changes != 0 && lines >= changes;
     }
 }

@@ -19,6 +19,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -172,6 +175,28 @@ class LockServiceTest {
                 .equals("door is free")) {
             assertTrue(System.nanoTime() - deadline < 0, "the lease still appears to be held");
         }
+    }
+
+    @Test
+    void runningWatchPrintsAnAcquisitionAndItsExpiry() throws Exception {
+        BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+        PrintWriter out = new PrintWriter(new StringWriter()) {
+            @Override
+            public void println(String line) {
+                lines.add(line);
+            }
+        };
+        String where = "127.0.0.1:" + servers.get(0).clientPort();
+        CompletableFuture<Integer> exitCode = CompletableFuture.supplyAsync(() -> new CommandLine(new LockCli())
+                .setOut(out)
+                .execute("watch", "door", "--servers", where, "--changes", "3"));
+        assertEquals("door is free", lines.take());
+        try (LockClient owner = client("me")) {
+            Lease lease = owner.acquire("door", SHORT_LEASE, Duration.ZERO).orElseThrow();
+            assertEquals("door is held by me under token " + lease.token(), lines.take());
+        }
+        assertEquals("door is free", lines.take());
+        assertEquals(0, exitCode.get());
     }
 
     private record Run(int code, String out, String err) {}

@@ -157,8 +157,8 @@ final class OutboundLink implements PeerConnector.Listener {
     }
 
     /**
-     * Returns the lower frame version of the two directions. They differ briefly when the peer restarts with another release.
-     * Without a connection, returns the version of the latest one, or 1 before the first.
+     * Returns the lower frame version of the two directions. They differ briefly when the peer restarts with another
+     * release. Without a connection, returns the version of the latest one, or 1 before the first.
      */
     int frameVersion() {
         HandshakeInfo hello = inbound;

@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * any state --close()--> CLOSED
  * </pre>
  *
- * <p>Each round tries the {@link PeerAddresses} in turn. It looks up each host again, and tries all of its IP addresses.
- * In mode {@link TlsMode#OPTIONAL}, a rejected TLS attempt is followed by a plain one to the same address.
+ * <p>Each round tries the {@link PeerAddresses} in turn. It looks up each host again, and tries all of its IP
+ * addresses. In mode {@link TlsMode#OPTIONAL}, a rejected TLS attempt is followed by a plain one to the same address.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class PeerConnector implements OutboundConnection.Owner {

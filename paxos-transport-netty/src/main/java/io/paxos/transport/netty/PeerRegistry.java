@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A node that the {@link PeerDirectory} does not know is admitted only if its own log lists it as a member. Suppose
- * that A was down while D replaced B. D can be the only node from which A can learn of the change. An unknown node has an
- * entry only while it is connected.
+ * that A was down while D replaced B. D can be the only node from which A can learn of the change. An unknown node has
+ * an entry only while it is connected.
  *
  * <p>A connection is alive if it is open and delivered bytes within {@code deadPeerMillis}. Without this limit, the
  * half-open connection of a machine that lost power could keep out its replacement. The entries exist only in memory,

@@ -32,7 +32,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.LoggerFactory;
 
 /** Members, frames and greetings that the tests of this package share. Node n1 is the one under test. */
-final class Fixtures {
+public final class Fixtures {
     static final NodeId N1 = new NodeId(1);
     static final NodeId N2 = new NodeId(2);
     static final NodeId N3 = new NodeId(3);
@@ -157,7 +157,7 @@ final class Fixtures {
         }
     }
 
-    static void until(String what, BooleanSupplier condition) {
+    public static void until(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + DEADLINE.toNanos();
         CountDownLatch never = new CountDownLatch(1);
         while (!condition.getAsBoolean()) {

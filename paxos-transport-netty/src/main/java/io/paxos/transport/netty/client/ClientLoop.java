@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.paxos.ReadLevel;
 import io.paxos.model.NodeId;
 import io.paxos.session.client.ClientRefusals;
 import io.paxos.session.client.ClientSession;
@@ -31,6 +32,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,9 +49,6 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     private static final int BUSY_TICK_MILLIS = 10;
     private static final int IDLE_TICK_MILLIS = 50;
     private static final int RESOLVERS_MAX = 4;
-
-    /** Maximum number of leader addresses that the client learns from nodes. */
-    private static final int DISCOVERED_MAX = 16;
 
     private static final ReadAnswer CLOSED =
             new ReadAnswer(0, ReadStatus.CLOSED, 0, -1, "the client is closed".getBytes(StandardCharsets.US_ASCII));
@@ -71,6 +70,9 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     // Used only by the event loop.
     private final ClientSession session;
     private final RemoteReads reads;
+    private final RemoteWatches watches;
+    private final LeaderDiscovery discovery;
+    private final ClusterChoice cluster = new ClusterChoice();
     private final NodeSelector selector;
     private final List<NodeConnection> links = new ArrayList<>();
     private final SessionRouter router;
@@ -99,17 +101,24 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         this.selector = new NodeSelector(settings.answerMillis(), ClientSettings::randomBelow);
         this.router = new SessionRouter(settings, links, selector);
         this.session = router.session();
+        this.watches = new RemoteWatches(links, selector, completer, settings.answerMillis());
+        this.discovery = new LeaderDiscovery(settings, links, this::putLink);
     }
 
     void start() {
         loop.execute(() -> {
-            settings.addresses().forEach(this::addLink);
+            settings.addresses().forEach(address -> putLink(address, links.size()));
             tick();
         });
     }
 
-    private void addLink(Address address) {
-        links.add(new NodeConnection(links.size(), address, settings, loop, resolver, handshakes, this));
+    private void putLink(Address address, int index) {
+        NodeConnection link = new NodeConnection(index, address, settings, loop, resolver, handshakes, this);
+        if (index < links.size()) {
+            links.set(index, link).close();
+            return;
+        }
+        links.add(link);
         unsentReads.add(new ArrayList<>());
         selector.add();
         reads.addNode();
@@ -122,7 +131,10 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         return limiter;
     }
 
-    /** Queues a {@link PendingCommand}, {@link OutcomeQuery}, {@link PendingRead} or {@link ReadyWaiter}. */
+    /**
+     * Queues a {@link PendingCommand}, {@link OutcomeQuery}, {@link PendingRead} or {@link ReadyWaiter}. A {@link
+     * QueryWatch} is queued when it begins, and again when it ends.
+     */
     void submit(Object request) {
         submitted.add(request);
         if (wakeUpPending.compareAndSet(false, true)) {
@@ -164,6 +176,8 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
                 complete(read, CLOSED);
             } else if (next instanceof ReadyWaiter waiter) {
                 waiter.onClosed();
+            } else if (next instanceof QueryWatch watch && !watch.isClosed()) {
+                completer.add(watch::close);
             }
         }
     }
@@ -219,6 +233,8 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
                 reads.offer(read);
             } else if (next instanceof ReadyWaiter waiter) {
                 readyWaiters.add(waiter);
+            } else if (next instanceof QueryWatch watch) {
+                watches.update(watch);
             }
         }
     }
@@ -232,6 +248,8 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
             for (int i = 0; i < links.size(); i++) {
                 links.get(i).tick(now);
             }
+            discovery.tick(now);
+            noteLeader();
             session.tick(now);
             reads.tick(now);
             drain(); // a failed iteration may have left requests in the queue
@@ -254,6 +272,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         long now = settings.nowMillis();
         router.flush(now);
         reads.flush(now);
+        watches.flush(now);
         if (!readyWaiters.isEmpty()) {
             completeReadyWaiters(now);
         }
@@ -270,6 +289,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     private void end() {
         session.abandon();
         reads.abandon(CLOSED);
+        watches.abandon();
         readyWaiters.forEach(ReadyWaiter::onClosed);
         completer.close();
         ended = true; // from here on, other threads use the completer too
@@ -301,10 +321,41 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     // ---- events of the connections ----------------------------------------------------------------------------------
 
     @Override
+    public @Nullable String admit(int link, ClientMessage.Welcome welcome) {
+        String name = welcome.cluster();
+        if (cluster.current().isEmpty()) {
+            cluster.changeTo(name);
+        }
+        if (name.equals(cluster.current())) {
+            return null;
+        }
+        boolean configured = link < settings.addresses().size();
+        boolean connected = links.stream().anyMatch(NodeConnection::isOpen);
+        if (!configured
+                || welcome.leader().node().isNone()
+                || !cluster.mayChangeTo(name, connected, settings.nowMillis())) {
+            return "it belongs to cluster " + name + ", but this client uses cluster " + cluster.current();
+        }
+        String change = "cluster " + name + " has replaced cluster " + cluster.current();
+        LOG.warn("{}: starting a new session, because {}", settings.name(), change);
+        cluster.changeTo(name);
+        links.forEach(other -> other.disconnect(change));
+        session.onClusterReplaced(change + " before the result arrived; the command may have taken effect");
+        watches.onClusterReplaced();
+        return null;
+    }
+
+    @Override
+    public void onRedirected(LeaderHint hint) {
+        discovery.follow(hint);
+    }
+
+    @Override
     public void onOpened(int link, ClientMessage.Welcome welcome) {
         selector.opened(link, welcome.node(), welcome.leader().node());
         reads.opened(link, welcome.readsMax(), FramePacker.queryBytesMax(welcome.frameBytesMax()));
-        addAddress(welcome.leader());
+        updateLeader();
+        discovery.follow(welcome.leader());
     }
 
     @Override
@@ -313,6 +364,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         reads.closed(link, settings.nowMillis());
         unsentReads.get(link).clear();
         router.onClosed(link);
+        watches.onClosed(link);
         updateLeader();
     }
 
@@ -320,10 +372,17 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     public void onMessage(int link, ClientMessage message) {
         long now = settings.nowMillis();
         if (message instanceof ClientMessage.Answers answers) {
-            answers.answers().forEach(answer -> reads.answered(answer, now));
+            for (ReadAnswer answer : answers.answers()) {
+                if (RemoteWatches.isForWatch(answer)) {
+                    watches.onAnswer(answer, now);
+                } else {
+                    reads.answered(answer, now);
+                }
+            }
         } else if (message instanceof ClientMessage.Leader changed) {
             selector.onLeaderReported(link, changed.leader().node());
-            addAddress(changed.leader());
+            updateLeader();
+            discovery.follow(changed.leader());
             router.onLeaderChanged(link, changed.leader().node(), now);
         } else {
             router.onMessage(link, message, now);
@@ -340,20 +399,14 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         runIteration();
     }
 
-    private void addAddress(LeaderHint hint) {
-        updateLeader();
-        if (hint.host().isEmpty() || links.stream().anyMatch(link -> link.node().equals(hint.node()))) {
-            return;
-        }
-        Address address = new Address(hint.host(), hint.port());
-        boolean known = links.stream().anyMatch(link -> link.address().equals(address));
-        if (!known && links.size() < settings.addresses().size() + DISCOVERED_MAX) {
-            LOG.debug("{}: the reported leader {} is at {}", settings.name(), hint.node(), address);
-            addLink(address);
+    private void noteLeader() {
+        if (selector.isLeaderKnown()) {
+            cluster.onLeaderKnown(settings.nowMillis());
         }
     }
 
     private void updateLeader() {
+        noteLeader();
         int leading = selector.leader();
         reads.leader(leading);
         leader = leading == NONE
@@ -365,7 +418,15 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     @Override
     public void send(int node, ReadRequest read) {
-        unsentReads.get(node).add(read);
+        // A linearizable read satisfies every bound on the age.
+        boolean unsupported =
+                read.level().ageMillisMax() > 0 && !links.get(node).supportsWatches();
+        unsentReads
+                .get(node)
+                .add(
+                        unsupported
+                                ? new ReadRequest(read.id(), ReadLevel.LINEARIZABLE, read.timeoutMillis(), read.query())
+                                : read);
     }
 
     @Override

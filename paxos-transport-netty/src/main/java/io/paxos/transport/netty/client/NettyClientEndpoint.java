@@ -93,6 +93,11 @@ public final class NettyClientEndpoint implements AutoCloseable {
             throw failed;
         }
         warnIfOpenToOthers(context, localAddress(), tls);
+        Address bound = new Address(
+                address.isWildcard() ? "0.0.0.0" : address.host(),
+                localAddress().getPort());
+        gateway.advertiseClientAddress(
+                addresses.getOrDefault(gateway.node(), bound).toString());
         stopWatchingLeader = gateway.watchLeader(leader -> context.announceLeader(leader.orElse(null)));
         int seconds = EndpointLimits.STALL_CHECK_SECONDS;
         stallChecks = server.eventLoop()

@@ -51,6 +51,9 @@ public final class NettyClientEndpointBuilder {
     /**
      * Adds the address at which another node serves clients. A client can then find a leader that is missing from its
      * own list. An entry for this node is allowed, so all nodes can share one list.
+     *
+     * <p>After the first membership change, each node records its own entry, or else its listening address, in the log.
+     * An address in the log takes precedence.
      */
     public NettyClientEndpointBuilder clientAddress(NodeId node, String host, int port) {
         addresses.put(node, Address.checked("client address of " + node, host, port, 1));

@@ -16,6 +16,7 @@ import io.paxos.model.NodeId;
 import io.paxos.session.client.NodeLimits;
 import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.client.wire.ClientMessageKind;
 import io.paxos.transport.netty.client.wire.HandshakeExecutor;
 import io.paxos.transport.netty.client.wire.OutgoingFrames;
@@ -57,6 +58,13 @@ final class NodeConnection {
 
     /** Receives the events of a connection. */
     interface Owner {
+        /** Returns null if the client may use the node, or else the reason. */
+        @Nullable
+        String admit(int link, ClientMessage.Welcome welcome);
+
+        /** Called when a removed node names the leader instead of welcoming the client. */
+        void onRedirected(LeaderHint leader);
+
         void onOpened(int link, ClientMessage.Welcome welcome);
 
         void onClosed(int link);
@@ -89,6 +97,8 @@ final class NodeConnection {
     private State state = State.WAITING;
     private @Nullable Channel channel;
     private NodeId node = NodeId.NONE;
+    private LeaderHint reportedLeader = LeaderHint.NONE;
+    private int version;
     private NodeLimits limits = NodeLimits.NONE;
 
     /** Why the client moved its session away from this node, or null if it has not. */
@@ -98,6 +108,7 @@ final class NodeConnection {
     private long attemptStartMillis;
     private long lastReceivedMillis;
     private long lastPingMillis;
+    private long lastOpenMillis;
     private long pings;
     private boolean outageLogged;
 
@@ -117,10 +128,29 @@ final class NodeConnection {
         this.handshakes = handshakes;
         this.owner = owner;
         this.backoff = settings.reconnectPause();
+        this.lastOpenMillis = settings.nowMillis();
     }
 
-    Address address() {
-        return address;
+    boolean isAt(LeaderHint hint) {
+        return address.port() == hint.port() && address.host().equals(hint.host());
+    }
+
+    LeaderHint reportedLeader() {
+        return reportedLeader;
+    }
+
+    /** Returns whether the node supports watches, and therefore also reads of bounded age. */
+    boolean supportsWatches() {
+        return version >= ClientCodec.VERSION_WITH_WATCHES;
+    }
+
+    /** Returns when the last open connection ended, or else when this object was created. */
+    long lastOpenMillis() {
+        return lastOpenMillis;
+    }
+
+    boolean isClosed() {
+        return state == State.CLOSED;
     }
 
     boolean isOpen() {
@@ -294,7 +324,15 @@ final class NodeConnection {
             LOG.info("{}: no connection to {}: {}; retrying", settings.name(), address, why);
         }
         if (wasOpen) {
+            lastOpenMillis = nowMillis;
             owner.onClosed(index);
+        }
+    }
+
+    /** Closes an open connection, and reconnects after a pause. */
+    void disconnect(String reason) {
+        if (isOpen()) {
+            onLost(reason, settings.nowMillis());
         }
     }
 
@@ -362,9 +400,21 @@ final class NodeConnection {
                 LOG.debug("{}: refused by {}: {}", settings.name(), address, refusal);
                 onLost("refused, " + refusal.reason() + ": " + refusal.text(), settings.nowMillis());
             } else if (state == State.OPEN) {
+                if (message instanceof ClientMessage.Leader changed) {
+                    reportedLeader = changed.leader();
+                }
                 owner.onMessage(index, message);
+            } else if (message instanceof ClientMessage.Leader redirect) {
+                owner.onRedirected(redirect.leader());
             } else if (message instanceof ClientMessage.Welcome welcome) {
+                String objection = owner.admit(index, welcome);
+                if (objection != null) {
+                    onLost(objection, settings.nowMillis());
+                    return;
+                }
                 state = State.OPEN;
+                version = welcome.version();
+                reportedLeader = welcome.leader();
                 node = welcome.node();
                 limits = new NodeLimits(
                         welcome.commandsMax(),

@@ -16,11 +16,13 @@ import io.paxos.session.client.OutcomeQuery;
 import io.paxos.session.client.PendingCommand;
 import io.paxos.transport.netty.connect.SettingRange;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +43,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The client connects to every node that it knows. It prefers the leader for commands and for reads that the leader
  * must confirm. It spreads other reads over all nodes.
+ *
+ * <p>If a restored cluster of another name takes over the configured addresses, the client starts a new session there.
+ * It reports the commands in flight as unknown. {@link PaxosClientBuilder#cluster} prevents this change.
  *
  * <p>Thread-safe: share one client in the whole application. Futures complete on the
  * {@link PaxosClientBuilder#executor}. Their callbacks may block, and may call the client. A timeout outside the range
@@ -268,6 +273,32 @@ public final class PaxosClient implements AutoCloseable {
             }
             throw new IllegalStateException("the future of a read failed unexpectedly", failed);
         }
+    }
+
+    /**
+     * Calls the listener with the current answer to a query, and again whenever the answer changes. Never blocks.
+     *
+     * <pre>{@code
+     * QueryWatch watch = client.watch(query, result -> show(result.value()));
+     * }</pre>
+     *
+     * <p>The first answer is linearizable. Each later one has other bytes and comes from a later slot. A watch follows
+     * the state, not the commands: it skips answers that last only briefly, or that change again while the listener is
+     * busy. It continues after reconnects and leader changes.
+     *
+     * <p>A node runs the query again after it has applied commands, so the query should be cheap. The node pushes the
+     * answers. If its release has no watches, the client polls it five times a second.
+     *
+     * <p>A client can have 1,024 watches. Together, their queries must fit into a frame of the node.
+     *
+     * @param query for {@link io.paxos.StateMachine#query}; copied before the method returns
+     * @param listener runs on the {@link PaxosClientBuilder#executor}, one call at a time, and may block
+     * @return the handle that closes the watch, and reports its failure
+     */
+    public QueryWatch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
+        QueryWatch watch = new QueryWatch(query.clone(), Objects.requireNonNull(listener, "listener"), loop::submit);
+        loop.submit(watch);
+        return watch;
     }
 
     private RemoteReadException tooManyReads() {

@@ -100,11 +100,19 @@ final class PendingRead implements Runnable {
     public void run() {
         ReadAnswer answer = lastAnswer;
         if (answer.status() == ReadStatus.ANSWERED) {
-            future.complete(new ReadResult<>(answer.bytes(), answer.slot(), ageOf(answer)));
+            future.complete(resultOf(answer));
         } else {
-            future.completeExceptionally(new RemoteReadException(
-                    answer.status().refusal(), new String(answer.bytes(), StandardCharsets.US_ASCII)));
+            future.completeExceptionally(failureOf(answer));
         }
+    }
+
+    static ReadResult<byte[]> resultOf(ReadAnswer answer) {
+        return new ReadResult<>(answer.bytes(), answer.slot(), ageOf(answer));
+    }
+
+    static RemoteReadException failureOf(ReadAnswer answer) {
+        return new RemoteReadException(
+                answer.status().refusal(), new String(answer.bytes(), StandardCharsets.US_ASCII));
     }
 
     private static Optional<Duration> ageOf(ReadAnswer answer) {

@@ -156,7 +156,7 @@ final class RemoteReads {
     }
 
     private int choose(PendingRead read) {
-        if (isConfirmedByLeader(read.level().kind())
+        if (isConfirmedByLeader(read.level())
                 && leaderIndex != NONE
                 && nodes.get(leaderIndex).readsInFlight < AT_LEADER_MAX
                 && isCandidate(leaderIndex, read)) {
@@ -182,9 +182,9 @@ final class RemoteReads {
         return best;
     }
 
-    private static boolean isConfirmedByLeader(ReadLevel.Kind kind) {
-        return switch (kind) {
-            case LINEARIZABLE, LEASED -> true;
+    private static boolean isConfirmedByLeader(ReadLevel level) {
+        return switch (level.kind()) {
+            case LINEARIZABLE, LEASED -> level.ageMillisMax() == 0;
             case AT_LEAST, LOCAL -> false;
         };
     }

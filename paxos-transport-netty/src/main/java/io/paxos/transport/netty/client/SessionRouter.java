@@ -121,7 +121,10 @@ final class SessionRouter implements ClientSession.Port {
 
     /** Describes each address with its state or last failure. */
     String describeAddresses() {
-        return links.stream().map(NodeConnection::describe).collect(Collectors.joining(", "));
+        return links.stream()
+                .filter(link -> !link.isClosed())
+                .map(NodeConnection::describe)
+                .collect(Collectors.joining(", "));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
+import io.paxos.protocol.Replica;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.client.ModelLog;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -35,6 +37,10 @@ final class FakeCluster implements AutoCloseable {
     private final ModelLog log = new ModelLog(10_000);
     private final List<Node> nodes = new ArrayList<>();
     private volatile NodeId leader = new NodeId(1);
+
+    volatile boolean sharesAddresses;
+    volatile String name = "fake";
+    private final Map<NodeId, String> clientAddresses = new ConcurrentHashMap<>();
 
     FakeCluster(int size) {
         for (int i = 1; i <= size; i++) {
@@ -90,6 +96,7 @@ final class FakeCluster implements AutoCloseable {
         private final Map<SessionId, SessionReceiver> receivers = new HashMap<>();
         private final List<Consumer<Optional<NodeId>>> watchers = new CopyOnWriteArrayList<>();
         volatile boolean hasNoRoom;
+        volatile boolean removed;
         volatile boolean loses;
         volatile boolean standsStill;
         volatile SessionReceiver.Refusal refuses;
@@ -106,7 +113,7 @@ final class FakeCluster implements AutoCloseable {
 
         @Override
         public ClusterId cluster() {
-            return new ClusterId("fake");
+            return new ClusterId(name);
         }
 
         @Override
@@ -176,6 +183,23 @@ final class FakeCluster implements AutoCloseable {
                     }
                 }
             });
+        }
+
+        @Override
+        public boolean isRemoved() {
+            return removed;
+        }
+
+        @Override
+        public void advertiseClientAddress(String address) {
+            if (sharesAddresses) {
+                clientAddresses.put(id, address);
+            }
+        }
+
+        @Override
+        public Optional<String> clientAddress(NodeId node) {
+            return Optional.ofNullable(clientAddresses.get(node));
         }
 
         /** The node stops. */

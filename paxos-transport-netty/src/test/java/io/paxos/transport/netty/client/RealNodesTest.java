@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -158,8 +161,28 @@ class RealNodesTest {
                 assertEquals(i, read(reader, ReadLevel.LINEARIZABLE));
                 assertEquals(i, read(reader, ReadLevel.LEASED));
                 assertEquals(i, read(reader, ReadLevel.atLeast(done.position())));
+                assertTrue(read(reader, ReadLevel.notOlderThan(PATIENCE)) <= i);
                 assertTrue(read(reader, ReadLevel.LOCAL) <= i);
             }
+        }
+    }
+
+    @Test
+    void watchLeavesALeaderThatIsCutOff() throws Exception {
+        BlockingQueue<Long> sums = new LinkedBlockingQueue<>();
+        try (PaxosClient client = client();
+                QueryWatch watch = client.watch(
+                        ONE, result -> sums.add(ByteBuffer.wrap(result.value()).getLong()))) {
+            assertEquals(0, sums.take());
+            assertEquals(sum(client.executeAndWait(ONE, PATIENCE)), sums.take());
+            NodeId leader = client.leader().orElse(new NodeId(1));
+            for (int number : nodes.keySet()) {
+                network.cut(leader, new NodeId(number));
+                network.cut(new NodeId(number), leader);
+            }
+            assertEquals(sum(client.executeAndWait(ONE, PATIENCE)), sums.take());
+            assertFalse(watch.ended().isDone());
+            network.healAll();
         }
     }
 

@@ -73,6 +73,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private @Nullable Future<?> timer;
     private int clientFrameBytesMax = ClientCodec.HELLO_BYTES_MAX;
     private int version;
+
+    /** Null unless the protocol version has watches. */
+    private @Nullable EndpointWatches watches;
+
     private int arrivingLength;
 
     private boolean reading = true;
@@ -121,6 +125,9 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         sessions.detachAll();
         intake.clear();
         reads.clear();
+        if (watches != null) {
+            watches.clear();
+        }
         updates.clear();
     }
 
@@ -255,6 +262,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
                     Reason.VERSION,
                     "this node supports protocol versions " + ClientCodec.VERSION_MIN + " to "
                             + ClientCodec.VERSION_MAX);
+        } else if (mustRedirect()) {
+            redirect(ctx);
         } else if (!endpoint.admit(this)) {
             refuseHello(
                     ctx,
@@ -263,11 +272,27 @@ public final class EndpointConnection extends ByteToMessageDecoder {
                             + endpoint.limits().connectionsMax());
         } else {
             state = State.SERVING;
+            if (version >= ClientCodec.VERSION_WITH_WATCHES) {
+                watches = new EndpointWatches(endpoint, ctx.channel(), this::enqueue);
+            }
             clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
             LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), name, remote);
             frames.add(endpoint.welcome(version));
             frames.flush(ctx.channel());
         }
+    }
+
+    /**
+     * Clients of older versions stay connected to a removed node, because only then do they learn the leader's address.
+     */
+    private boolean mustRedirect() {
+        return version >= ClientCodec.VERSION_WITH_WATCHES && endpoint.gateway().isRemoved();
+    }
+
+    private void redirect(ChannelHandlerContext ctx) {
+        frames.add(new ClientMessage.Leader(
+                endpoint.hint(endpoint.gateway().leader().orElse(null))));
+        refuse(ctx, Reason.REMOVED, endpoint.gateway().node() + " was removed from the cluster");
     }
 
     private void refuseHello(ChannelHandlerContext ctx, Reason reason, String text) {
@@ -296,8 +321,14 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             refuseIfViolation(ctx, sessions.attach(attach.session(), attach.boot()));
         } else if (message instanceof ClientMessage.Detach detach) {
             sessions.detach(detach.session());
+        } else if (message instanceof ClientMessage.Subscribe subscribe && watches != null) {
+            watches.add(subscribe.id(), subscribe.query());
+        } else if (message instanceof ClientMessage.Unsubscribe unsubscribe && watches != null) {
+            watches.remove(unsubscribe.id());
         } else {
-            onViolation(ctx, "a message that only nodes send: " + ClientMessageKind.of(message));
+            onViolation(
+                    ctx,
+                    "a message that clients of version " + version + " do not send: " + ClientMessageKind.of(message));
         }
     }
 
@@ -310,6 +341,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
         submitBatch();
+        resumeWatches();
         frames.flush(ctx.channel());
         updateAutoRead();
         if (reading) {
@@ -458,6 +490,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             return;
         }
         answers.finish();
+        if (mustRedirect()) {
+            redirect(ctx);
+            return;
+        }
         frames.flush(ctx.channel());
         if (frames.unsentBytes() > endpoint.limits().answerBytesMax()) {
             closeUnread(ctx);
@@ -486,6 +522,13 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private void resumeDeferredReads(ChannelHandlerContext ctx) {
         if (state == State.SERVING && ctx.channel().isWritable()) {
             reads.resume();
+            resumeWatches();
+        }
+    }
+
+    private void resumeWatches() {
+        if (state == State.SERVING && watches != null) {
+            watches.resume();
         }
     }
 
@@ -493,6 +536,10 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         if (next instanceof EndpointReads.GroupResult group) {
             reads.answered(group);
             group.answers().forEach(answers::read);
+        } else if (next instanceof EndpointWatches.Evaluated evaluated && watches != null) {
+            watches.onEvaluated(evaluated, answers);
+        } else if (next instanceof ClientMessage.ReadAnswer answer) {
+            answers.read(answer);
         } else if (next instanceof ClientMessage message) {
             answers.message(message);
         } else if (next instanceof EndpointSession.Update ofSession) {

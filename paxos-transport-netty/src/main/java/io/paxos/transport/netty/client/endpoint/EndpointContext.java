@@ -29,7 +29,7 @@ public final class EndpointContext {
     /**
      * Creates the state of an endpoint without connections.
      *
-     * @param addresses the client addresses of other nodes, as far as they are configured
+     * @param addresses the client addresses of other nodes, for nodes that have none in the log
      */
     public EndpointContext(
             ClientGateway gateway, EndpointLimits limits, Map<NodeId, Address> addresses, RateLimitedLog warnings) {
@@ -101,7 +101,10 @@ public final class EndpointContext {
         if (leader == null) {
             return LeaderHint.NONE;
         }
-        Address address = addresses.get(leader);
+        Address address = gateway.clientAddress(leader)
+                .map(Address::parseOrNull)
+                .filter(inLog -> !inLog.isWildcard())
+                .orElse(addresses.get(leader));
         return address == null ? new LeaderHint(leader, "", 0) : new LeaderHint(leader, address.host(), address.port());
     }
 

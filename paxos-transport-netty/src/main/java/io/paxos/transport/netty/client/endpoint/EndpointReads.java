@@ -75,6 +75,12 @@ final class EndpointReads {
         }
     }
 
+    /** Queues reads that {@link #resume} forwards, one group per call. */
+    void defer(List<ReadRequest> reads) {
+        open += reads.size();
+        deferred.addAll(reads);
+    }
+
     /** Forwards some deferred reads. Call it when the client can receive more answers. */
     void resume() {
         if (deferred.isEmpty()) {
@@ -115,6 +121,10 @@ final class EndpointReads {
     }
 
     private void forward(List<ReadRequest> group, int timeoutMillis) {
+        if (gateway.isRemoved()) {
+            refuse(group, ReadRefusal.CLOSED, "the node was removed from the cluster");
+            return;
+        }
         List<byte[]> queries = new ArrayList<>(group.size());
         for (ReadRequest read : group) {
             queries.add(read.query());
@@ -123,16 +133,18 @@ final class EndpointReads {
             int millis = Math.min(timeoutMillis, EndpointLimits.READ_MILLIS_MAX);
             gateway.read(group.get(0).level(), queries, millis, new GroupReceiver(group));
         } catch (RuntimeException failure) {
-            List<ReadAnswer> answers = new ArrayList<>(group.size());
-            for (ReadRequest read : group) {
-                answers.add(refusal(read, ReadRefusal.THREW, String.valueOf(failure)));
-            }
-            listener.accept(new GroupResult(answers, List.of()));
+            refuse(group, ReadRefusal.THREW, String.valueOf(failure));
         }
     }
 
-    private static ReadAnswer refusal(ReadRequest read, ReadRefusal refusal, String detail) {
-        return new ReadAnswer(read.id(), ReadStatus.of(refusal), 0, -1, detail.getBytes(StandardCharsets.US_ASCII));
+    private void refuse(List<ReadRequest> group, ReadRefusal reason, String detail) {
+        List<ReadAnswer> answers =
+                group.stream().map(read -> refusal(read.id(), reason, detail)).toList();
+        listener.accept(new GroupResult(answers, List.of()));
+    }
+
+    static ReadAnswer refusal(long id, ReadRefusal refusal, String detail) {
+        return new ReadAnswer(id, ReadStatus.of(refusal), 0, -1, detail.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Collects the answers of a group, on a thread of the node. */
@@ -164,7 +176,7 @@ final class EndpointReads {
                 skipped.add(group.get(query));
                 reportIfComplete();
             } else {
-                add(refusal(group.get(query), reason, detail));
+                add(refusal(group.get(query).id(), reason, detail));
             }
         }
 

@@ -69,8 +69,12 @@ final class ResponsePacker {
         readBytes += length;
     }
 
+    boolean fits(ReadAnswer answer) {
+        return ClientFields.ANSWER_BYTES + (long) answer.bytes().length <= bodyBytesMax;
+    }
+
     private ReadAnswer replaceIfTooLarge(ReadAnswer answer) {
-        if (ClientFields.ANSWER_BYTES + (long) answer.bytes().length <= bodyBytesMax) {
+        if (fits(answer)) {
             return answer;
         }
         String text = "the answer has " + answer.bytes().length + " bytes, and a frame holds " + bodyBytesMax;

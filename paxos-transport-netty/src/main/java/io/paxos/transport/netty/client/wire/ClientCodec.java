@@ -32,8 +32,11 @@ public final class ClientCodec {
     /** The first protocol version with {@link ClientMessage.Rejected}. */
     public static final int VERSION_WITH_REJECTED = 2;
 
+    /** The first protocol version with watches, reads of bounded age and {@link ClientMessage.Reason#REMOVED}. */
+    public static final int VERSION_WITH_WATCHES = 3;
+
     /** The newest protocol version. */
-    public static final int VERSION_MAX = 2;
+    public static final int VERSION_MAX = 3;
 
     public static final int HEADER_BYTES = 20;
 

@@ -114,7 +114,10 @@ public final class ClientFields {
         if (message instanceof ClientMessage.Detach || message instanceof ClientMessage.Pong) {
             return SESSION_BYTES; // a pong is two longs, like a session
         }
-        return 8; // a ping
+        if (message instanceof ClientMessage.Subscribe subscribe) {
+            return 8L + 4 + subscribe.query().length;
+        }
+        return 8; // Ping or Unsubscribe
     }
 
     private static long textLength(String text) {
@@ -144,9 +147,8 @@ public final class ClientFields {
         } else if (message instanceof ClientMessage.Reads reads) {
             out.putInt(reads.reads().size());
             for (ReadRequest read : reads.reads()) {
-                out.putLong(read.id())
-                        .put(codeOf(read.level().kind()))
-                        .putLong(read.level().slot());
+                out.putLong(read.id());
+                ReadLevelCodec.write(read.level(), out);
                 out.putInt(read.timeoutMillis());
                 out.putInt(read.query().length).put(read.query());
             }
@@ -181,6 +183,10 @@ public final class ClientFields {
             write(refusal.text(), out);
         } else if (message instanceof ClientMessage.Leader leader) {
             write(leader.leader(), out);
+        } else if (message instanceof ClientMessage.Subscribe subscribe) {
+            out.putLong(subscribe.id()).putInt(subscribe.query().length).put(subscribe.query());
+        } else if (message instanceof ClientMessage.Unsubscribe unsubscribe) {
+            out.putLong(unsubscribe.id());
         } else if (message instanceof ClientMessage.Ping ping) {
             out.putLong(ping.nonce());
         } else if (message instanceof ClientMessage.Pong pong) {
@@ -271,6 +277,8 @@ public final class ClientFields {
             case READS -> new ClientMessage.Reads(readReads(in));
             case ANSWERS -> new ClientMessage.Answers(readAnswers(in));
             case LEADER -> new ClientMessage.Leader(readHint(in));
+            case SUBSCRIBE -> new ClientMessage.Subscribe(in.getLong(), readBytes(in));
+            case UNSUBSCRIBE -> new ClientMessage.Unsubscribe(in.getLong());
             case PING -> new ClientMessage.Ping(in.getLong());
             case PONG -> new ClientMessage.Pong(in.getLong(), notNegative("agreed time", in.getLong()));
         };
@@ -319,7 +327,7 @@ public final class ClientFields {
         List<ReadRequest> reads = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             long id = in.getLong();
-            ReadLevel level = new ReadLevel(kindOf(in.get()), in.getLong());
+            ReadLevel level = ReadLevelCodec.read(in);
             reads.add(new ReadRequest(id, level, positive("timeout", in.getInt()), readBytes(in)));
         }
         return reads;
@@ -412,26 +420,6 @@ public final class ClientFields {
     }
 
     // Wire codes for enums of the core. They never change.
-
-    private static byte codeOf(ReadLevel.Kind kind) {
-        return switch (kind) {
-            case LINEARIZABLE -> 1;
-            case LEASED -> 2;
-            case AT_LEAST -> 3;
-            case LOCAL -> 4;
-        };
-    }
-
-    private static ReadLevel.Kind kindOf(byte code) {
-        return switch (code) {
-            case 1 -> ReadLevel.Kind.LINEARIZABLE;
-            case 2 -> ReadLevel.Kind.LEASED;
-            case 3 -> ReadLevel.Kind.AT_LEAST;
-            case 4 -> ReadLevel.Kind.LOCAL;
-            default ->
-                throw new MalformedFrameException("read level: code " + code + " is outside the allowed range 1..4");
-        };
-    }
 
     private static byte codeOf(SessionReceiver.Refusal refusal) {
         return switch (refusal) {

@@ -109,7 +109,23 @@ public sealed interface ClientMessage {
     /** Reads; each is answered once, in any order. */
     record Reads(List<ReadRequest> reads) implements ClientMessage {}
 
-    /** Answers to reads. */
+    /**
+     * Starts a watch. The node sends the current answer to the query, and then each different one. A failure ends the
+     * watch. Requires protocol version 3.
+     *
+     * @param id chosen by the client; unique among its open reads and watches on this connection
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Subscribe(long id, byte[] query) implements ClientMessage {
+
+        /** Maximum number of watches on one connection. */
+        public static final int WATCHES_MAX = 1_024;
+    }
+
+    /** Ends a watch. There is no answer. Requires protocol version 3. */
+    record Unsubscribe(long id) implements ClientMessage {}
+
+    /** Answers to reads and watches. */
     record Answers(List<ReadAnswer> answers) implements ClientMessage {}
 
     /** The node's leader has changed. */
@@ -125,7 +141,7 @@ public sealed interface ClientMessage {
      * The leader that a node knows, with its address for clients.
      *
      * @param node {@link NodeId#NONE} if no leader is known
-     * @param host empty if the leader's client address is not configured
+     * @param host empty if the leader's client address is unknown
      * @param port 0 if the host is empty
      */
     record LeaderHint(NodeId node, String host, int port) {
@@ -167,7 +183,9 @@ public sealed interface ClientMessage {
         /** The endpoint is closing. */
         CLOSING(4),
         /** The client violated the protocol. */
-        MISBEHAVED(5);
+        MISBEHAVED(5),
+        /** The node is no longer a member. A {@link Leader} precedes the refusal. Requires protocol version 3. */
+        REMOVED(6);
 
         private final int code;
 

@@ -21,7 +21,9 @@ public enum ClientMessageKind {
     LEADER(14, ClientMessage.Leader.class),
     PING(15, ClientMessage.Ping.class),
     PONG(16, ClientMessage.Pong.class),
-    REJECTED(17, ClientMessage.Rejected.class);
+    REJECTED(17, ClientMessage.Rejected.class),
+    SUBSCRIBE(18, ClientMessage.Subscribe.class),
+    UNSUBSCRIBE(19, ClientMessage.Unsubscribe.class);
 
     private static final ClientMessageKind[] ALL = values();
 

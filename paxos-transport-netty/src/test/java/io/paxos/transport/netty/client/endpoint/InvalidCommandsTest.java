@@ -8,6 +8,7 @@ import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
+import io.paxos.transport.netty.client.wire.ClientCodec;
 import io.paxos.transport.netty.client.wire.ClientMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,8 @@ class InvalidCommandsTest {
 
     private EmbeddedClient attach(int versionMax) {
         EmbeddedClient client = new EmbeddedClient(new StrictGateway(), EndpointLimits.DEFAULT, versionMax);
-        assertEquals(Math.min(versionMax, 2), client.welcome().version());
+        assertEquals(
+                Math.min(versionMax, ClientCodec.VERSION_MAX), client.welcome().version());
         client.send(new ClientMessage.Attach(SESSION, 1));
         assertEquals(List.of(new ClientMessage.Attached(SESSION, 2, 1)), client.received());
         return client;

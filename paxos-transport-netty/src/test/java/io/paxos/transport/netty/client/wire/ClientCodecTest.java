@@ -6,16 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.ReadLevel;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.SessionId;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -101,7 +105,7 @@ public class ClientCodecTest {
     void whatCannotBeIsRefusedThoughTheChecksumsFit() {
         ClientMessage gap = new ClientMessage.Gap(new SessionId(0, 1), 1);
         assertMalformed(gap, 16, 0L, "due: 0 must be above zero");
-        assertMalformed(new ClientMessage.Ping(1), -14, 18L << 48, "kind: 18 is outside the allowed range 1..17");
+        assertMalformed(new ClientMessage.Ping(1), -14, 20L << 48, "kind: 20 is outside the allowed range 1..19");
         ClientMessage submit = ClientSamples.goldens().get("submit");
         assertMalformed(submit, 0, (long) Integer.MAX_VALUE << 32, "count of commands: 2147483647");
         assertMalformed(submit, 0, 0L, "count of commands: 0");
@@ -170,5 +174,14 @@ public class ClientCodecTest {
         assertEquals(new ClientMessage.Ping(9), ClientCodec.decode(among));
         assertEquals(28, ClientCodec.lengthOf(among, 100));
         assertArrayEquals(ping, Arrays.copyOfRange(among.array(), 7, 35));
+    }
+
+    @Test
+    void boundOnTheAgeIsLevelFiveAndMustBePositive() {
+        ClientMessage reads = new ClientMessage.Reads(
+                List.of(new ReadRequest(7, ReadLevel.notOlderThan(Duration.ofMillis(258)), 1, new byte[0])));
+        assertEquals("05" + "0000000000000102", hex(Arrays.copyOfRange(ClientCodec.encode(reads), 32, 41)));
+        assertMalformed(reads, 13, 0L, "must be above zero");
+        assertMalformed(reads, 13, Long.MAX_VALUE, "outside the allowed range");
     }
 }

@@ -74,6 +74,8 @@ public final class ClientSamples {
         all.put("ping", new ClientMessage.Ping(0x0011_2233_4455_6677L));
         all.put("pong", new ClientMessage.Pong(0x0011_2233_4455_6677L, 123_457));
         all.put("rejected", new ClientMessage.Rejected(SESSION, 44, true, "no such account"));
+        all.put("subscribe", new ClientMessage.Subscribe(-7, ascii("sum")));
+        all.put("unsubscribe", new ClientMessage.Unsubscribe(-7));
         return all;
     }
 }

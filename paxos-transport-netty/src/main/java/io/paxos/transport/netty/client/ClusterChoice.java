@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Keeps a client with one cluster, and decides when a cluster of another name replaces it, as after a restore.
+ *
+ * <p>The other cluster must have a leader. The current one must be unreachable, or without a leader for longer than an
+ * election takes. A wrong address therefore cannot draw the client away from a working cluster. The client does not
+ * return to a cluster that it has left, because old members would serve outdated state. Not thread-safe.
+ */
+final class ClusterChoice {
+
+    static final int LEADERLESS_MILLIS_MIN = 10_000;
+
+    private static final int FORMER_MAX = 16;
+
+    private final Deque<String> former = new ArrayDeque<>();
+    private String current = "";
+    private boolean hadLeader;
+    private long leaderSeenMillis;
+
+    /** Returns the cluster's name, or the empty string before the first welcome. */
+    String current() {
+        return current;
+    }
+
+    /** Records that a node of the current cluster knows a leader. */
+    void onLeaderKnown(long nowMillis) {
+        hadLeader = true;
+        leaderSeenMillis = nowMillis;
+    }
+
+    /**
+     * Returns whether the client may change to another cluster that has a leader.
+     *
+     * @param connected whether a node of the current cluster is connected
+     */
+    boolean mayChangeTo(String name, boolean connected, long nowMillis) {
+        return !former.contains(name)
+                && (!connected || !hadLeader || nowMillis - leaderSeenMillis >= LEADERLESS_MILLIS_MIN);
+    }
+
+    void changeTo(String name) {
+        if (hadLeader) {
+            former.add(current);
+        }
+        if (former.size() > FORMER_MAX) {
+            former.remove();
+        }
+        current = name;
+        hadLeader = false;
+    }
+}

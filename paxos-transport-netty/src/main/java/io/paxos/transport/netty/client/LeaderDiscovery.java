@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.transport.netty.client.wire.ClientMessage.LeaderHint;
+import io.paxos.transport.netty.connect.Address;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Connects to the leaders that nodes report, and drops these addresses again when they stop answering. Configured
+ * addresses stay. Runs on the event loop.
+ */
+final class LeaderDiscovery {
+
+    /** Maximum number of addresses that the client learns from nodes. */
+    static final int DISCOVERED_MAX = 16;
+
+    private final ClientSettings settings;
+    private final List<NodeConnection> links;
+    private final ObjIntConsumer<Address> connector;
+
+    /**
+     * @param links the configured connections, followed by the discovered ones
+     * @param connector creates a connection at an index of the list, or at its end
+     */
+    LeaderDiscovery(ClientSettings settings, List<NodeConnection> links, ObjIntConsumer<Address> connector) {
+        this.settings = settings;
+        this.links = links;
+        this.connector = connector;
+    }
+
+    void tick(long nowMillis) {
+        boolean connected = false;
+        for (int i = 0; i < links.size(); i++) {
+            if (links.get(i).isOpen()) {
+                connected = true;
+                follow(links.get(i).reportedLeader());
+            }
+        }
+        // During an outage of the whole cluster, a discovered address may be the only one that returns.
+        for (int i = settings.addresses().size(); connected && i < links.size(); i++) {
+            NodeConnection link = links.get(i);
+            boolean dead =
+                    nowMillis - link.lastOpenMillis() > settings.connectTimeoutMillis() + 2L * settings.silenceMillis();
+            if (dead && !link.isOpen() && !link.isClosed() && !isReported(link)) {
+                link.close();
+            }
+        }
+    }
+
+    private boolean isReported(NodeConnection link) {
+        return links.stream().anyMatch(other -> other.isOpen() && link.isAt(other.reportedLeader()));
+    }
+
+    /** Connects to the leader, unless the client has a connection to this node or tries this address already. */
+    void follow(LeaderHint leader) {
+        if (leader.host().isEmpty()) {
+            return;
+        }
+        for (NodeConnection link : links) {
+            if ((link.isOpen() && link.node().equals(leader.node())) || (!link.isClosed() && link.isAt(leader))) {
+                return;
+            }
+        }
+        int index = freeIndex();
+        if (index != NodeSelector.NONE) {
+            connector.accept(new Address(leader.host(), leader.port()), index);
+        }
+    }
+
+    /** At the limit, chooses the discovered address that has been down longest. */
+    private int freeIndex() {
+        int configured = settings.addresses().size();
+        if (links.size() < configured + DISCOVERED_MAX) {
+            return links.size();
+        }
+        return IntStream.range(configured, links.size())
+                .boxed()
+                .filter(index -> !links.get(index).isOpen() && !isReported(links.get(index)))
+                .min(Comparator.comparingLong(index -> links.get(index).lastOpenMillis()))
+                .orElse(NodeSelector.NONE);
+    }
+}

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import io.paxos.ReadLevel;
+import io.paxos.ReadRefusal;
+import io.paxos.transport.netty.client.wire.ClientMessage;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.client.wire.ClientMessage.ReadRequest;
+import io.paxos.transport.netty.client.wire.FramePacker;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps a client's watches subscribed at one node, their <em>source</em>. The leader is best, because it learns of
+ * changes first. A node that knows no leader is never the source, because it may be cut off from the others.
+ *
+ * <p>If the source's protocol version has no watches, this class polls with linearizable reads. Its ids are negative,
+ * which distinguishes their answers from those of {@link RemoteReads}. Runs on the event loop.
+ */
+final class RemoteWatches {
+
+    /** The time between polls, and before a failed subscription is repeated. */
+    private static final int PAUSE_MILLIS = 200;
+
+    private static final int NONE = NodeSelector.NONE;
+
+    private static final class WatchState {
+        private final QueryWatch watch;
+
+        /** The id of the open subscription or poll, or 0. */
+        private long id;
+
+        private long slot;
+        private long notBeforeMillis = Long.MIN_VALUE;
+
+        WatchState(QueryWatch watch) {
+            this.watch = watch;
+        }
+    }
+
+    private final List<NodeConnection> links;
+    private final NodeSelector selector;
+    private final FutureCompleter completer;
+    private final int answerMillis;
+    private final Map<QueryWatch, WatchState> all = new LinkedHashMap<>();
+    private final Map<Long, WatchState> sent = new HashMap<>();
+    private int source = NONE;
+    private boolean sourceFailed;
+    private long lastId;
+
+    RemoteWatches(List<NodeConnection> links, NodeSelector selector, FutureCompleter completer, int answerMillis) {
+        this.links = links;
+        this.selector = selector;
+        this.completer = completer;
+        this.answerMillis = answerMillis;
+    }
+
+    static boolean isForWatch(ReadAnswer answer) {
+        return answer.id() < 0;
+    }
+
+    /** Adds a new watch, or removes a closed one. */
+    void update(QueryWatch watch) {
+        if (watch.isClosed()) {
+            remove(watch);
+        } else if (all.size() >= ClientMessage.Subscribe.WATCHES_MAX) {
+            fail(
+                    watch,
+                    new RemoteReadException(
+                            ReadRefusal.OVERLOADED, "the client has " + all.size() + " watches; close some"));
+        } else {
+            all.put(watch, new WatchState(watch));
+        }
+    }
+
+    private void remove(QueryWatch watch) {
+        WatchState state = all.remove(watch);
+        if (state != null) {
+            withdraw(state);
+        }
+    }
+
+    private void fail(QueryWatch watch, RemoteReadException failure) {
+        remove(watch);
+        completer.add(() -> watch.end(failure));
+    }
+
+    private void withdraw(WatchState state) {
+        if (sent.remove(state.id) != null
+                && links.get(source).isOpen()
+                && links.get(source).supportsWatches()) {
+            links.get(source).send(new ClientMessage.Unsubscribe(state.id));
+        }
+        state.id = 0;
+        state.watch.setConnected(false);
+    }
+
+    /** Chooses the source, and sends the subscriptions and polls that are due. */
+    void flush(long nowMillis) {
+        if (all.isEmpty()) {
+            return;
+        }
+        moveTo(chooseSource());
+        sourceFailed = false;
+        if (source != NONE && sent.size() < all.size()) {
+            all.values().stream()
+                    .filter(state -> state.id == 0 && nowMillis >= state.notBeforeMillis)
+                    .toList()
+                    .forEach(this::send);
+        }
+    }
+
+    private int chooseSource() {
+        int leader = selector.leader();
+        if (leader != NONE) {
+            return leader;
+        }
+        int first = source == NONE || sourceFailed ? source + 1 : source;
+        for (int i = 0; i < links.size(); i++) {
+            int index = (first + i) % links.size();
+            if (links.get(index).isOpen()
+                    && !links.get(index).reportedLeader().node().isNone()) {
+                return index;
+            }
+        }
+        return NONE;
+    }
+
+    private void moveTo(int next) {
+        if (next != source) {
+            all.values().forEach(this::withdraw);
+            source = next;
+        }
+    }
+
+    private void send(WatchState state) {
+        NodeConnection link = links.get(source);
+        byte[] query = state.watch.query();
+        int bytesMax = FramePacker.queryBytesMax(link.limits().frameBytesMax());
+        if (query.length > bytesMax) {
+            String text = "query: " + query.length + " bytes are outside the allowed range 0.." + bytesMax;
+            fail(state.watch, new RemoteReadException(ReadRefusal.TOO_LARGE, text));
+            return;
+        }
+        state.id = --lastId;
+        sent.put(state.id, state);
+        if (link.supportsWatches()) {
+            link.send(new ClientMessage.Subscribe(state.id, query));
+        } else {
+            ReadRequest poll = new ReadRequest(state.id, ReadLevel.LINEARIZABLE, answerMillis, query);
+            link.send(new ClientMessage.Reads(List.of(poll)));
+        }
+    }
+
+    void onAnswer(ReadAnswer answer, long nowMillis) {
+        WatchState state = sent.get(answer.id());
+        if (state == null) {
+            return;
+        }
+        ReadRefusal refusal = answer.status().refusal();
+        if (refusal == ReadRefusal.THREW || refusal == ReadRefusal.TOO_LARGE) {
+            fail(state.watch, PendingRead.failureOf(answer));
+        } else if (refusal != null || answer.slot() < state.slot) {
+            // Ignoring an older answer is not enough. The node would stay silent if a later state had the same answer.
+            withdraw(state);
+            state.notBeforeMillis = nowMillis + PAUSE_MILLIS;
+            sourceFailed = true;
+        } else {
+            state.slot = answer.slot();
+            state.watch.setConnected(true);
+            if (state.watch.offer(PendingRead.resultOf(answer))) {
+                completer.add(state.watch::deliver);
+            }
+            if (!links.get(source).supportsWatches()) {
+                sent.remove(state.id);
+                state.id = 0;
+                state.notBeforeMillis = nowMillis + PAUSE_MILLIS;
+            }
+        }
+    }
+
+    void onClosed(int link) {
+        if (link == source) {
+            moveTo(NONE);
+        }
+    }
+
+    /** Accepts any slot again, because slots of different clusters need not be related. */
+    void onClusterReplaced() {
+        all.values().forEach(state -> state.slot = 0);
+    }
+
+    void abandon() {
+        all.keySet().forEach(watch -> completer.add(watch::close));
+        all.clear();
+        sent.clear();
+    }
+}

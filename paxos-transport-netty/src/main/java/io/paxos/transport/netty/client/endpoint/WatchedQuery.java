@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.endpoint;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** A query, and a fingerprint of its last answer. Its size does not depend on the size of the answers. */
+final class WatchedQuery {
+
+    /** Longer answers are remembered by their SHA-256 hash. */
+    private static final int VERBATIM_BYTES_MAX = 128;
+
+    private final byte[] query;
+    private byte @Nullable [] fingerprint;
+    private int answerLength;
+
+    WatchedQuery(byte[] query) {
+        this.query = query;
+    }
+
+    byte[] query() {
+        return query;
+    }
+
+    boolean isNew() {
+        return fingerprint == null;
+    }
+
+    /** Records an answer, and returns whether it differs from the previous one. */
+    boolean update(byte[] answer) {
+        byte[] next = answer.length <= VERBATIM_BYTES_MAX ? answer : hash(answer);
+        boolean differs = answer.length != answerLength || !Arrays.equals(next, fingerprint);
+        fingerprint = next;
+        answerLength = answer.length;
+        return differs;
+    }
+
+    private static byte[] hash(byte[] answer) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(answer);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every Java runtime has SHA-256", impossible);
+        }
+    }
+}

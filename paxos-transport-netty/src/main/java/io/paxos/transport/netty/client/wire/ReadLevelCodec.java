@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client.wire;
+
+import io.paxos.ReadLevel;
+import io.paxos.message.MalformedFrameException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+
+/** Encodes a {@link ReadLevel} as a code {@code u8}, and a slot or an age {@code u64}. The codes never change. */
+final class ReadLevelCodec {
+
+    private static final byte LINEARIZABLE = 1;
+    private static final byte LEASED = 2;
+    private static final byte AT_LEAST = 3;
+    private static final byte LOCAL = 4;
+    private static final byte NOT_OLDER_THAN = 5;
+
+    private ReadLevelCodec() {}
+
+    static void write(ReadLevel level, ByteBuffer out) {
+        byte code =
+                switch (level.kind()) {
+                    case LINEARIZABLE -> level.ageMillisMax() > 0 ? NOT_OLDER_THAN : LINEARIZABLE;
+                    case LEASED -> LEASED;
+                    case AT_LEAST -> AT_LEAST;
+                    case LOCAL -> LOCAL;
+                };
+        out.put(code).putLong(code == NOT_OLDER_THAN ? level.ageMillisMax() : level.slot());
+    }
+
+    static ReadLevel read(ByteBuffer in) {
+        byte code = in.get();
+        long bound = in.getLong();
+        if (code == NOT_OLDER_THAN && bound < 1) {
+            throw new MalformedFrameException("read age: " + bound + " ms must be above zero");
+        }
+        return switch (code) {
+            case LINEARIZABLE -> new ReadLevel(ReadLevel.Kind.LINEARIZABLE, bound);
+            case LEASED -> new ReadLevel(ReadLevel.Kind.LEASED, bound);
+            case AT_LEAST -> new ReadLevel(ReadLevel.Kind.AT_LEAST, bound);
+            case LOCAL -> new ReadLevel(ReadLevel.Kind.LOCAL, bound);
+            case NOT_OLDER_THAN -> ReadLevel.notOlderThan(Duration.ofMillis(bound));
+            default ->
+                throw new MalformedFrameException("read level: code " + code + " is outside the allowed range 1..5");
+        };
+    }
+}
