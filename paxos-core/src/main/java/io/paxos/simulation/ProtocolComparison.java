@@ -29,7 +29,8 @@ public record ProtocolComparison(
 
     private static final int CLIENTS_MAX = 1_000;
     private static final long COMMANDS_MAX = 1_000_000;
-    private static final long DURATION_MILLIS_DEFAULT = 10_000;
+    private static final long DURATION_HEARTBEATS = 60;
+    private static final long DEFAULT_DURATION_MILLIS_MAX = 60_000;
     private static final int WINDOW_ROUND_TRIPS = 3;
 
     public ProtocolComparison {
@@ -68,15 +69,15 @@ public record ProtocolComparison(
     }
 
     /**
-     * Returns options for ten seconds without faults. The heartbeat interval is at least the longest round trip, and the
-     * other timings keep their default ratio to it.
+     * Returns options without faults. The heartbeat interval is at least the longest round trip, and the other timings
+     * keep their default ratio to it. A run lasts 60 heartbeats, or at most a minute.
      */
     public static SimulationOptions optionsFor(Regions regions) {
         SimulationOptions base = SimulationOptions.DEFAULT;
         long heartbeat = Math.max(base.heartbeatMillis(), regions.roundTripMillisMax());
         return base.withNodes(regions.nodes(), regions.nodes())
                 .withFaults(FaultPlan.none())
-                .withLoad(base.operations(), DURATION_MILLIS_DEFAULT)
+                .withLoad(base.operations(), Math.min(DEFAULT_DURATION_MILLIS_MAX, DURATION_HEARTBEATS * heartbeat))
                 .withTiming(heartbeat, 6 * heartbeat, 9 * heartbeat, 2 * heartbeat);
     }
 

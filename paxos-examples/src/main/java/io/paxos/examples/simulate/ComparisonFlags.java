@@ -23,8 +23,8 @@ final class ComparisonFlags {
             names = "--protocol",
             paramLabel = "LIST",
             description =
-                    "Compare basic, multi, flexible or fast Paxos: one, a list, or 'all'. The defaults become 5 nodes,"
-                            + " 10s and no faults. --quorums applies to flexible and fast.")
+                    "Compare basic, multi, flexible or fast Paxos: one, a list, or 'all'. The defaults become 5 nodes"
+                            + " and no faults. --quorums applies to flexible and fast.")
     private @Nullable String protocols;
 
     @Option(
@@ -32,8 +32,8 @@ final class ComparisonFlags {
             paramLabel = "TEXT",
             description =
                     "Regions and their round trips, such as \"eu:n1,n2 us:n3 eu-us=80ms\". n1 leads first, and the"
-                            + " default timings suit the round trips. --protocol defaults to multi, or to flexible with"
-                            + " --quorums.")
+                            + " default timings and duration suit the round trips. --protocol defaults to multi, or to"
+                            + " flexible with --quorums.")
     private @Nullable String regions;
 
     @Option(

@@ -165,8 +165,9 @@ final class RunOptions {
     }
 
     private SimulationOptions withTiming(SimulationOptions defaults) {
+        // Regions lengthen the default heartbeat. That must not invalidate an election timeout from the flags.
         Timing timing = protocol.timing(new Timing(
-                defaults.heartbeatMillis(),
+                protocol.hasTiming() ? Timing.DEFAULT.heartbeatMillis() : defaults.heartbeatMillis(),
                 defaults.electionTimeoutMinMillis(),
                 defaults.electionTimeoutMaxMillis(),
                 defaults.retransmitMillis()));
