@@ -19,7 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Heartbeats {
 
-    private static final int SEND_TIMES_MAX = 256;
+    /** Bounds the number of remembered heartbeats. Between the bounds, they cover one election timeout. */
+    private static final int SEND_TIMES_MIN = 256;
+
+    private static final int SEND_TIMES_MAX = 65_536;
+
+    private static final long AGE_UNKNOWN = Long.MAX_VALUE;
 
     private final Timing timing;
     private final Memberships memberships;
@@ -36,8 +41,9 @@ final class Heartbeats {
      * @param sentMillis when the acknowledged heartbeat was sent
      * @param knownChosen the member's known-chosen prefix
      * @param fit whether the member is able to lead
+     * @param ageMillisMin the lowest age that the member's acknowledgements had when the next heartbeat was due
      */
-    private record Confirmed(long sentMillis, long knownChosen, boolean fit) {}
+    private record Confirmed(long sentMillis, long knownChosen, boolean fit, long ageMillisMin) {}
 
     Heartbeats(Timing timing, Memberships memberships) {
         this.timing = timing;
@@ -51,7 +57,7 @@ final class Heartbeats {
         sentMillis.clear();
         confirmed.clear();
         for (MemberId member : promisers) {
-            confirmed.put(member, new Confirmed(nowMillis, 0, false)); // a promise does not report health
+            confirmed.put(member, new Confirmed(nowMillis, 0, false, AGE_UNKNOWN)); // a promise does not report health
         }
         startedMillis = nowMillis;
         dueMillis = nowMillis;
@@ -74,7 +80,8 @@ final class Heartbeats {
         }
         sequence++;
         sentMillis.put(sequence, out.nowMillis());
-        if (sentMillis.size() > SEND_TIMES_MAX) {
+        long perTimeout = timing.electionTimeoutMaxMillis() / timing.heartbeatMillis() + 1;
+        if (sentMillis.size() > Math.max(SEND_TIMES_MIN, Math.min(SEND_TIMES_MAX, perTimeout))) {
             sentMillis.pollFirstEntry();
         }
         boolean quorum = hasQuorum(slot, timing.electionTimeoutMinMillis(), out.nowMillis());
@@ -95,20 +102,34 @@ final class Heartbeats {
         if (ack.ballot().equals(ballot) && ack.promised().equals(ballot) && sent != null) {
             Confirmed before = confirmed.get(from);
             if (before == null || before.sentMillis <= sent) {
-                confirmed.put(from, new Confirmed(sent, ack.knownChosen(), ack.fit()));
+                long age = dueMillis - sent;
+                long ageMillisMin = before == null ? age : Math.min(age, before.ageMillisMin);
+                confirmed.put(from, new Confirmed(sent, ack.knownChosen(), ack.fit(), ageMillisMin));
             }
         }
     }
 
-    /** Whether a phase-2 quorum for the slot acknowledged heartbeats sent in the last {@code withinMillis}. */
+    /** Whether a phase-2 quorum for the slot has {@linkplain #isRecent recent} acknowledgements. */
     boolean hasQuorum(long slot, long withinMillis, long nowMillis) {
         VoterSet set = memberships.add(slot, VoterSet.EMPTY, memberships.self());
         for (var each : confirmed.entrySet()) {
-            if (nowMillis - each.getValue().sentMillis < withinMillis) {
+            if (isRecent(each.getValue(), withinMillis, nowMillis)) {
                 set = memberships.add(slot, set, each.getKey());
             }
         }
         return memberships.isPhase2Quorum(slot, set);
+    }
+
+    /**
+     * Whether the acknowledged heartbeat was sent in the last {@code withinMillis}. A distant member can never answer
+     * within the minimum election timeout, so it gets the maximum one. Otherwise each heartbeat would report a lost
+     * quorum, and the followers would depose every leader.
+     */
+    private boolean isRecent(Confirmed latest, long withinMillis, long nowMillis) {
+        boolean distant =
+                latest.ageMillisMin != AGE_UNKNOWN && latest.ageMillisMin >= timing.electionTimeoutMinMillis();
+        boolean extended = distant && withinMillis >= timing.electionTimeoutMinMillis();
+        return nowMillis - latest.sentMillis < (extended ? timing.electionTimeoutMaxMillis() : withinMillis);
     }
 
     /**
@@ -131,7 +152,7 @@ final class Heartbeats {
                     && matchesRequest
                     && latest != null
                     && latest.fit
-                    && nowMillis - latest.sentMillis < withinMillis
+                    && isRecent(latest, withinMillis, nowMillis)
                     && latest.knownChosen > bestKnown) {
                 best = voter;
                 bestKnown = latest.knownChosen;
