@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,6 +34,9 @@ class MixedClusterIT {
                 for (IntConsumer start : List.of(startCurrent, startReleased)) {
                     for (int node = 0; node < KvCluster.NODES; node++) {
                         replace(cluster, clients, node, start);
+                        if (start == startCurrent && node == 1) {
+                            assertMembersCannotChange(cluster);
+                        }
                     }
                 }
                 clients.stopAndCheck();
@@ -51,6 +55,14 @@ class MixedClusterIT {
         clients.awaitProgress();
         assertEquals(snapshotSlot, cluster.info(node, "snapshot_slot"), () -> cluster.logText(node));
         assertEquals("0", cluster.info(node, "damaged_places"), () -> cluster.logText(node));
+    }
+
+    /** Only n3 runs the released program. The rollback later shows that the attempt has changed no directory. */
+    private static void assertMembersCannotChange(KvCluster cluster) {
+        cluster.makeLeader(0);
+        cluster.member(1, "demote n2").assertFailed(3, "n3 runs a version without membership changes");
+        cluster.member(2, "demote n2").assertFailed(1, "runs a version without membership changes");
+        assertTrue(cluster.member(0, "list").assertSucceeded().startsWith("version 1,"));
     }
 
     private static String takeSnapshot(KvCluster cluster, int node) {
