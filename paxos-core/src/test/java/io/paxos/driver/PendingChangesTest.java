@@ -22,6 +22,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.protocol.Notice;
 import io.paxos.protocol.ProtocolLimits;
+import io.paxos.protocol.ReplicaStatus;
 import io.paxos.session.client.CommandOutcome;
 import io.paxos.transport.Peer;
 import java.util.ArrayList;
@@ -385,5 +386,16 @@ class PendingChangesTest {
         cluster.run(100);
         cluster.node(1).driver.close();
         assertEquals(List.of(ChangeMessages.NODE_CLOSED), first);
+    }
+
+    @Test
+    void nodeThatRemovesItselfReportsDoneAlthoughItsStateMachineLags() {
+        TurnedNode node = cluster.node(1);
+        node.applyStuck = true;
+        List<ChangeOutcome> outcomes = begin(1, FIRST.remove(n(1)), 60_000);
+        cluster.runUntil("the removal", () -> node.driver.status().replica().role() == ReplicaStatus.Role.REMOVED);
+        cluster.run(500);
+        node.applyStuck = false;
+        assertInstanceOf(Done.class, await(outcomes));
     }
 }
