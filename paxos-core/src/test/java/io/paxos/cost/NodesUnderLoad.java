@@ -72,6 +72,7 @@ final class NodesUnderLoad implements Closeable {
                     1 << 28,
                     CallbackDispatcher.INLINE,
                     new Silent()));
+            node.instruments().observers().add((measurement, nanos, amount) -> {}); // The bounds include monitoring.
             node.start();
             nodes.add(node);
             storages.add(storage);
