@@ -4,10 +4,10 @@
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{HH:mm:ss.SSS} %-5level %msg%n</pattern>
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- The simulator sets it: what its nodes log is in the report, and there are thousands of them. -->
+  <!-- The commands simulate and bench raise this level, because they write their own reports. -->
   <logger name="io.paxos" level="${paxos.log.level:-INFO}"/>
   <!-- Netty is quiet unless something is wrong. -->
   <root level="WARN">

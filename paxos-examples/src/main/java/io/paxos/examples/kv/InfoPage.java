@@ -3,15 +3,27 @@ package io.paxos.examples.kv;
 
 import io.paxos.JournalFinding;
 import io.paxos.LearnerStatus;
-import io.paxos.NodeHealth;
+import io.paxos.MemberStatus;
+import io.paxos.MembershipStatus;
+import io.paxos.Metric;
+import io.paxos.NodeCounts;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.SnapshotProgress;
+import io.paxos.examples.admin.InfoWriter;
+import io.paxos.examples.admin.ServerHealth;
 import io.paxos.examples.kv.KvCommand.Operation;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +42,7 @@ final class InfoPage {
     private final LongSupplier storeBytes;
     private final NettyTransport transport;
     private final long startedNanos = System.nanoTime();
+    private volatile boolean closing;
 
     /**
      * Creates the page of a server.
@@ -52,76 +65,153 @@ final class InfoPage {
         this.transport = transport;
     }
 
-    String text() {
-        StringBuilder page = new StringBuilder("# Server\r\n");
-        line(page, "redis_version", REDIS_VERSION);
-        line(page, "redis_mode", "standalone");
-        line(page, "paxos_kv_version", settings.version());
-        line(page, "cluster", settings.name());
-        line(page, "node", settings.id());
-        line(page, "process_id", ProcessHandle.current().pid());
-        line(page, "tcp_port", settings.port());
-        line(page, "client_port", settings.clientPort());
-        line(page, "data", settings.data());
-        line(page, "uptime_in_seconds", (System.nanoTime() - startedNanos) / 1_000_000_000);
-        line(page, "extended_commands", log.mayDelay(Operation.TICK) ? "unused" : "used");
-        page.append("\r\n# Persistence\r\n");
-        line(page, "loading", log.isLoading() ? 1 : 0);
-        page.append("\r\n# Paxos\r\n");
-        PaxosNode running = node.get();
-        if (running == null) {
-            line(page, "role", "starting");
-        } else {
-            paxos(page, running.status(), running.health());
-        }
-        if (running != null) {
-            learners(page, running.status().learners());
-            reads(page);
-            snapshots(page, running.status());
-            damage(page, running.status().journalDamage());
-        }
-        page.append("\r\n# Peers\r\n");
-        line(page, "member_tls", transport.tlsMode().name().toLowerCase(Locale.ROOT));
-        transport.certificateExpiry().ifPresent(expiry -> line(page, "tls_certificate_expires", expiry));
-        line(page, "frames_skipped", transport.counters().framesSkipped());
-        settings.cluster().addresses().forEach((peer, address) -> peer(page, peer, address));
-        return page.toString();
+    /** Makes the server report that it is not ready, so that load balancers choose other nodes. */
+    void beginClosing() {
+        closing = true;
     }
 
-    private static void paxos(StringBuilder page, NodeStatus status, NodeHealth health) {
-        line(page, "role", status.role().name().toLowerCase(Locale.ROOT));
-        line(page, "leader", status.leader().map(NodeId::toString).orElse("none"));
-        line(page, "leader_ballot", status.leaderBallot());
-        line(page, "heartbeat_gap_millis", status.heartbeatGapMillis());
-        line(page, "heartbeats_late", status.heartbeatsLate());
-        line(page, "promised_ballot", status.promised());
-        line(page, "known_chosen_slot", status.knownChosen());
-        line(page, "applied_slot", status.applied());
-        line(page, "lag_slots", status.lagSlots());
-        line(page, "highest_vote_slot", status.highestVote());
-        line(page, "in_flight_slots", status.inFlightSlots());
-        line(page, "pending_bytes", status.pendingBytes());
-        line(page, "submitted_commands", status.submittedCommands());
-        line(page, "submitted_bytes", status.submittedBytes());
-        line(page, "oldest_unforced_write_millis", status.oldestUnforcedMillis());
-        line(page, "founding", status.founding());
-        line(page, "waiting_for", status.waitingFor());
-        line(page, "incarnation", status.incarnation());
-        line(page, "boot", status.boot());
-        line(page, "dropped_frames", status.droppedFrames());
-        line(page, "unknown_slots", status.unknownSlots());
-        line(page, "held_up_at_slot", status.heldUpAt().orElse(0));
-        line(page, "live", health.isLive() ? "yes" : "no");
-        line(page, "ready", health.isReady() ? "yes" : "no");
-        line(page, "reasons", String.join("; ", health.reasons()));
+    ServerHealth health() {
+        return ServerHealth.of(node.get(), closing);
+    }
+
+    String text() {
+        return fields().text();
+    }
+
+    InfoWriter fields() {
+        InfoWriter page = new InfoWriter();
+        page.section("Server");
+        page.field("redis_version", REDIS_VERSION);
+        page.field("redis_mode", "standalone");
+        page.field("paxos_kv_version", settings.version());
+        page.field("cluster", settings.name());
+        page.field("node", settings.id());
+        page.field("process_id", ProcessHandle.current().pid());
+        page.field("tcp_port", settings.port());
+        page.field("client_port", settings.clientPort());
+        page.field("data", settings.data());
+        page.field("uptime_in_seconds", (System.nanoTime() - startedNanos) / 1_000_000_000);
+        page.field("extended_commands", log.mayDelay(Operation.TICK) ? "unused" : "used");
+        page.section("Persistence");
+        page.field("loading", log.isLoading() ? 1 : 0);
+        page.section("Paxos");
+        PaxosNode running = node.get();
+        MembershipStatus membership = null;
+        if (running == null) {
+            page.field("role", "starting");
+            writeHealth(page);
+        } else {
+            NodeStatus status = running.status();
+            membership = status.membership();
+            paxos(page, status);
+            writeHealth(page);
+            counts(page, running);
+            membership(page, membership);
+            learners(page, status.learners());
+            reads(page);
+            snapshots(page, status);
+            page.field("disk_free_bytes", boxed(running.diskFreeBytes()));
+            damage(page, status.journalDamage());
+        }
+        page.section("Peers");
+        page.field("member_tls", transport.tlsMode().name().toLowerCase(Locale.ROOT));
+        transport.certificateExpiry().ifPresent(expiry -> page.field("tls_certificate_expires", expiry));
+        page.field("frames_skipped", transport.counters().framesSkipped());
+        addresses(membership).forEach((peer, address) -> peer(page, peer, address));
+        return page;
+    }
+
+    /** Returns the addresses of the members. The command line supplies what the log does not contain. */
+    private Map<NodeId, String> addresses(@Nullable MembershipStatus membership) {
+        Map<NodeId, String> configured = new TreeMap<>();
+        settings.cluster().addresses().forEach((id, address) -> configured.put(id, address.toString()));
+        if (membership == null || membership.version() == 0) {
+            return configured;
+        }
+        Map<NodeId, String> current = new TreeMap<>();
+        for (MemberStatus member : membership.members()) {
+            current.put(member.node(), member.address().orElse(configured.getOrDefault(member.node(), "none")));
+        }
+        return current;
+    }
+
+    private static void paxos(InfoWriter page, NodeStatus status) {
+        page.field("role", status.role().name().toLowerCase(Locale.ROOT));
+        page.field("leader", status.leader());
+        page.field("leader_ballot", status.leaderBallot());
+        page.field("heartbeat_gap_millis", status.heartbeatGapMillis());
+        page.field("heartbeats_late", status.heartbeatsLate());
+        page.field("promised_ballot", status.promised());
+        page.field("known_chosen_slot", status.knownChosen());
+        page.field("applied_slot", status.applied());
+        page.field("lag_slots", status.lagSlots());
+        page.field("highest_vote_slot", status.highestVote());
+        page.field("in_flight_slots", status.inFlightSlots());
+        page.field("pending_bytes", status.pendingBytes());
+        page.field("submitted_commands", status.submittedCommands());
+        page.field("submitted_bytes", status.submittedBytes());
+        page.field("oldest_unforced_write_millis", status.oldestUnforcedMillis());
+        page.field("founding", status.founding());
+        page.field("waiting_for", status.waitingFor());
+        page.field("incarnation", status.incarnation());
+        page.field("boot", status.boot());
+        page.field("dropped_frames", status.droppedFrames());
+        page.field("unknown_slots", status.unknownSlots());
+        page.field("held_up_at_slot", status.heldUpAt().orElse(0));
+        page.field("apply_stalled_millis", status.applyStalledMillis());
+    }
+
+    private void writeHealth(InfoWriter page) {
+        ServerHealth health = health();
+        page.field("live", health.live());
+        page.field("ready", health.ready());
+        page.field("reasons", String.join("; ", health.reasons()));
+    }
+
+    private static void counts(InfoWriter page, PaxosNode running) {
+        NodeCounts counts = running.counts();
+        page.section("Counts");
+        page.field("elections", counts.elections());
+        page.field("commands_done", counts.commandsDone());
+        page.field("commands_refused", counts.commandsRefused());
+        page.field("commands_unknown", counts.commandsUnknown());
+        page.field("commands_applied", counts.commandsApplied());
+        for (Metric figure : running.metrics().figures()) {
+            page.field(
+                    figure.key().substring("paxos.".length()).replace('.', '_'),
+                    Optional.of(figure.value()).filter(Double::isFinite).map(value -> BigDecimal.valueOf(value)
+                            .setScale(4, RoundingMode.HALF_UP)));
+        }
+    }
+
+    private static void membership(InfoWriter page, MembershipStatus membership) {
+        page.section("Membership");
+        page.field("membership_version", membership.version());
+        if (membership.version() == 0) {
+            return;
+        }
+        page.field("membership_first_slot", membership.effectiveFrom());
+        page.field("membership_complete", membership.complete());
+        page.field("voters", membership.voters());
+        page.field("learners", membership.learners());
+        page.field("quorums", membership.quorums());
+        for (MemberStatus member : membership.members()) {
+            Map<String, Object> parts = new LinkedHashMap<>();
+            parts.put("role", member.role().name().toLowerCase(Locale.ROOT));
+            parts.put("reachable", member.reachable());
+            parts.put("known_chosen_slot", boxed(member.knownChosen()));
+            parts.put("lag_slots", boxed(member.lagSlots()));
+            parts.put("silent_millis", boxed(member.silentMillis()));
+            member.snapshotPercent().ifPresent(percent -> parts.put("snapshot_percent", percent));
+            page.parts("member_" + member.node(), parts);
+        }
     }
 
     /** Lists the progress of the learners. Only voters know it. */
-    private static void learners(StringBuilder page, List<LearnerStatus> learners) {
-        page.append("\r\n# Learners\r\n");
+    private static void learners(InfoWriter page, List<LearnerStatus> learners) {
+        page.section("Learners");
         for (LearnerStatus each : learners) {
-            line(
-                    page,
+            page.field(
                     "learner_" + each.node(),
                     "known_chosen_slot=" + each.knownChosen() + ",lag_slots=" + each.lagSlots() + ",silent_millis="
                             + (each.silentMillis().isEmpty()
@@ -130,26 +220,26 @@ final class InfoPage {
         }
     }
 
-    private void reads(StringBuilder page) {
-        page.append("\r\n# Reads\r\n");
-        line(page, "reads_linearizable", log.linearizableReads());
-        line(page, "reads_local", log.localReads());
-        line(page, "reads_failed", log.failedReads());
+    private void reads(InfoWriter page) {
+        page.section("Reads");
+        page.field("reads_linearizable", log.linearizableReads());
+        page.field("reads_bounded", log.boundedReads());
+        page.field("reads_local", log.localReads());
+        page.field("reads_failed", log.failedReads());
     }
 
-    private void snapshots(StringBuilder page, NodeStatus status) {
-        page.append("\r\n# Snapshots\r\n");
-        line(page, "floor_slot", status.floor());
-        line(page, "snapshot_slot", status.snapshotSlot());
-        line(page, "snapshot_bytes", status.snapshotBytes());
-        line(page, "snapshot_in_progress", status.isTakingSnapshot() ? 1 : 0);
-        line(
-                page,
+    private void snapshots(InfoWriter page, NodeStatus status) {
+        page.section("Snapshots");
+        page.field("floor_slot", status.floor());
+        page.field("snapshot_slot", status.snapshotSlot());
+        page.field("snapshot_bytes", status.snapshotBytes());
+        page.field("snapshot_in_progress", status.isTakingSnapshot() ? 1 : 0);
+        page.field(
                 "snapshot_fetch",
                 status.snapshotProgress().map(InfoPage::describeFetch).orElse("none"));
-        line(page, "snapshot_every_bytes", settings.snapshots().everyBytes());
-        line(page, "store_bytes", storeBytes.getAsLong());
-        line(page, "store_bytes_max", settings.store().bytesMax());
+        page.field("snapshot_every_bytes", settings.snapshots().everyBytes());
+        page.field("store_bytes", storeBytes.getAsLong());
+        page.field("store_bytes_max", settings.store().bytesMax());
     }
 
     private static String describeFetch(SnapshotProgress fetch) {
@@ -158,23 +248,22 @@ final class InfoPage {
     }
 
     /** Lists the first damaged places. {@code journal verify} prints all of them. */
-    private static void damage(StringBuilder page, List<JournalFinding> damage) {
-        page.append("\r\n# Damage\r\n");
-        line(page, "damaged_places", damage.size());
+    private static void damage(InfoWriter page, List<JournalFinding> damage) {
+        page.section("Damage");
+        page.field("damaged_places", damage.size());
         for (int i = 0; i < Math.min(damage.size(), DAMAGE_SHOWN_MAX); i++) {
             JournalFinding each = damage.get(i);
-            line(
-                    page,
+            page.field(
                     "damage_" + (i + 1),
                     "file=" + each.file() + ",offset=" + each.offset() + ",kind=" + each.kind() + ",slots="
                             + each.slots() + ",unknown=" + each.unknown() + ",refilled=" + each.refilled());
         }
     }
 
-    private void peer(StringBuilder page, NodeId peer, ClusterOption.Address address) {
+    private void peer(InfoWriter page, NodeId peer, String address) {
         boolean self = peer.equals(settings.id());
         String reached = self ? "this node" : transport.isReachable(peer) ? "reachable" : "unreachable";
-        line(page, "peer_" + peer, "address=" + address + "," + reached);
+        page.field("peer_" + peer, "address=" + address + "," + reached);
         if (!self) {
             String tls =
                     switch (transport.security(peer)) {
@@ -182,15 +271,12 @@ final class InfoPage {
                         case PLAIN -> "no";
                         case NOT_CONNECTED -> "not connected";
                     };
-            line(page, "tls_" + peer, tls);
-            line(page, "frame_version_" + peer, transport.frameVersion(peer));
+            page.field("tls_" + peer, tls);
+            page.field("frame_version_" + peer, transport.frameVersion(peer));
         }
     }
 
-    private static void line(StringBuilder page, String name, Object value) {
-        page.append(name)
-                .append(':')
-                .append(value.toString().replace('\r', ' ').replace('\n', ' '))
-                .append("\r\n");
+    private static Optional<Long> boxed(OptionalLong value) {
+        return value.stream().boxed().findFirst();
     }
 }

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: Apache-2.0
+# Alert rules for Prometheus: see monitoring.md. The first rule expects a scrape job named "paxos".
+groups:
+  - name: paxos
+    rules:
+      - alert: PaxosNodeDown
+        expr: up{job="paxos"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}"
+          description: Read the end of the node's log, and start the node again.
+
+      - alert: PaxosNotReady
+        expr: paxos_ready == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} is not ready"
+          description: Read the reasons at /ready, or run paxos-kv status.
+
+      - alert: PaxosNoSingleLeader
+        expr: sum by (cluster) (paxos_leader) != 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }} has {{ $value }} leaders"
+          description: Start the voters that are down, and check the network between the members.
+
+      - alert: PaxosFrequentElections
+        expr: increase(paxos_elections_total[15m]) > 3
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} saw more than three elections in 15 minutes"
+          description: Check for long pauses, slow disks and packet loss, or raise the election timeout.
+
+      - alert: PaxosApplyStalled
+        expr: paxos_apply_stalled_seconds > 10
+        labels: {severity: critical}
+        annotations:
+          summary: "The state machine on {{ $labels.node }} of {{ $labels.cluster }} does not return"
+          description: Take a thread dump, and fix the state machine. A restart applies the same command again.
+
+      - alert: PaxosSlowForcedWrites
+        expr: histogram_quantile(0.99, rate(paxos_journal_force_seconds_bucket[5m])) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 1% of the forced writes on {{ $labels.node }} of {{ $labels.cluster }} exceed 100 ms"
+          description: Find what else uses the disk.
+
+      - alert: PaxosDiskUnhealthy
+        expr: paxos_disk_fit == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.node }} of {{ $labels.cluster }} is too slow or full"
+          description: Free space, or reduce other load on the disk. The node then recovers by itself.
+
+      - alert: PaxosLowDiskSpace
+        expr: paxos_disk_free_bytes < 3 * paxos_snapshot_bytes or paxos_disk_free_bytes < 256 * 1024 * 1024
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} has only {{ $value | humanize1024 }}B free"
+          description: Free space, or enlarge the disk. Never delete files in the data directory.
+
+      - alert: PaxosDamagedLog
+        expr: paxos_unknown_slots > 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} has lost {{ $value }} slots to damage"
+          description: Start all other members, so that they can send the values. Then check the disk.
+
+      - alert: PaxosMemberUnreachable
+        expr: paxos_member_reachable == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} cannot reach {{ $labels.member }}"
+          description: Start or replace the member, or repair the network.
+
+      - alert: PaxosCertificateExpiring
+        expr: paxos_certificate_expiry_seconds < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.node }} of {{ $labels.cluster }} expires within 14 days"
+          description: Replace the certificate files. The node reloads them without a restart.
+
+      - alert: PaxosManySessions
+        expr: paxos_sessions > 52000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} uses {{ $value }} of 65,536 sessions"
+          description: Reuse and close clients, or shorten the session timeout.

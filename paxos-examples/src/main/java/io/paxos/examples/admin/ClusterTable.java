@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Combines the answers of several nodes into the table and the exit code of {@code paxos-kv status}. */
+final class ClusterTable {
+    private static final int SOME_NOT_READY = 3;
+    private static final int NO_LEADER = 4;
+    private static final List<String> HEADINGS = List.of("node", "role", "ready", "applied", "lag", "tls", "reasons");
+    private static final Set<String> RIGHT_ALIGNED = Set.of("applied", "lag");
+
+    private final List<InfoAnswer> answers;
+    private final List<InfoFields> nodes;
+    /** The answer with the newest membership. */
+    private final InfoFields newest;
+
+    ClusterTable(List<InfoAnswer> answers) {
+        this.answers = answers;
+        this.nodes = answers.stream()
+                .filter(InfoAnswer::isAnswered)
+                .map(InfoAnswer::info)
+                .toList();
+        this.newest = nodes.stream()
+                .max(Comparator.comparingLong(
+                        node -> node.number("membership_version").orElse(0)))
+                .orElse(new InfoFields(Map.of()));
+    }
+
+    int exitCode() {
+        if (nodes.stream().noneMatch(node -> node.has("leader"))) {
+            return NO_LEADER;
+        }
+        return answers.stream().allMatch(answer -> answer.info().isYes("ready")) ? 0 : SOME_NOT_READY;
+    }
+
+    /** Returns whether the nodes differ in the cluster's name, or are ready with different foundings. */
+    boolean mixesClusters() {
+        Stream<String> names = nodes.stream().map(node -> node.text("cluster"));
+        Stream<String> foundings =
+                nodes.stream().filter(node -> node.isYes("ready")).map(node -> node.text("founding"));
+        return names.distinct().count() > 1 || foundings.distinct().count() > 1;
+    }
+
+    List<String> lines() {
+        List<String> missing = new ArrayList<>(newest.members());
+        nodes.forEach(node -> missing.remove(node.text("node")));
+        // If the list has one address per member and only one fails, that address belongs to the missing member.
+        String failedNode = missing.size() == 1 && answers.size() == nodes.size() + 1 ? missing.remove(0) : "?";
+        List<List<String>> rows = new ArrayList<>(List.of(HEADINGS));
+        for (InfoAnswer answer : answers) {
+            rows.add(
+                    answer.isAnswered()
+                            ? row(answer.info())
+                            : List.of(failedNode, "-", "no", "-", "-", "-", answer.failure()));
+        }
+        List<String> lines = align(rows);
+        if (!missing.isEmpty()) {
+            lines.add("other members, as " + newest.text("node") + " sees them: "
+                    + missing.stream()
+                            .map(id -> id + (newest.reaches(id) ? " reachable" : " unreachable"))
+                            .collect(Collectors.joining(", ")));
+        }
+        return lines.stream().map(line -> line.replaceAll("\\p{Cc}", "?")).toList();
+    }
+
+    private List<String> row(InfoFields node) {
+        return List.of(
+                node.text("node"),
+                node.role(),
+                node.isYes("ready") ? "yes" : "no",
+                node.text("applied_slot"),
+                lag(node),
+                node.tls(),
+                node.reasons());
+    }
+
+    /** Compares a node with the highest slot that any node knows as chosen. An isolated node cannot know its lag. */
+    private String lag(InfoFields node) {
+        OptionalLong applied = node.number("applied_slot");
+        if (applied.isEmpty() || mixesClusters()) {
+            return InfoFields.ABSENT;
+        }
+        long chosen = nodes.stream()
+                .mapToLong(each -> each.number("known_chosen_slot").orElse(0)
+                        + each.number("lag_slots").orElse(0))
+                .max()
+                .orElse(0);
+        return Long.toString(Math.max(0, chosen - applied.getAsLong()));
+    }
+
+    private static List<String> align(List<List<String>> rows) {
+        StringJoiner format = new StringJoiner("  ");
+        for (String heading : HEADINGS) {
+            int column = HEADINGS.indexOf(heading);
+            int width = rows.stream()
+                    .mapToInt(row -> row.get(column).length())
+                    .max()
+                    .orElseThrow();
+            format.add((RIGHT_ALIGNED.contains(heading) ? "%" : "%-") + width + "s");
+        }
+        List<String> lines = new ArrayList<>();
+        rows.forEach(
+                row -> lines.add(String.format(format.toString(), row.toArray()).stripTrailing()));
+        return lines;
+    }
+}

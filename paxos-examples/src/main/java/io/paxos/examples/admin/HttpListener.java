@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Accepts HTTP connections on one non-blocking thread, so that a slow client delays no probe. The JDK's server would
+ * block a thread for each such client. At the connection limit, a new connection replaces the oldest.
+ */
+final class HttpListener implements AutoCloseable {
+    /** Maximum number of connections. A low limit of open files reduces it. */
+    static final int CONNECTIONS_MAX = 256;
+
+    private static final int CONNECTIONS_MIN = 20;
+    private static final long CONNECTION_SECONDS_MAX = 10;
+    private static final long CLOSE_MILLIS = 2_000;
+
+    private final EventLoopGroup eventLoop =
+            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("kv-admin", true), NioIoHandler.newFactory());
+    /** Ordered by age. Only the event loop uses it. */
+    private final Set<SocketChannel> connections = new LinkedHashSet<>();
+
+    private final long connectionsMax = connectionLimit();
+
+    /**
+     * Binds the port.
+     *
+     * @param routes returns the reply for a path; it runs on the event loop and must not block
+     */
+    void bind(InetSocketAddress address, Function<String, CompletableFuture<HttpReply>> routes) throws IOException {
+        var bound = new ServerBootstrap()
+                .group(eventLoop)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        admit(channel);
+                        channel.pipeline().addLast(new HttpConnection(channel, routes));
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(bound.cause().getMessage(), bound.cause());
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a failure to close needs no reaction
+    private void admit(SocketChannel channel) {
+        if (connections.size() >= connectionsMax) {
+            connections.iterator().next().close();
+        }
+        connections.add(channel);
+        Runnable close = channel::close;
+        Future<?> deadline = eventLoop.schedule(close, CONNECTION_SECONDS_MAX, TimeUnit.SECONDS);
+        channel.closeFuture().addListener(closed -> {
+            deadline.cancel(false);
+            connections.remove(channel);
+        });
+    }
+
+    /** Uses only a small share of the file descriptors, because the log needs them too. */
+    private static long connectionLimit() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+                ? Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, system.getMaxFileDescriptorCount() / 64))
+                : CONNECTIONS_MAX;
+    }
+
+    @Override
+    public void close() {
+        eventLoop.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_MILLIS);
+    }
+}

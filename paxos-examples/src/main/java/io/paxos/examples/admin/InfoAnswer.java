@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paxos.examples.kv.ClusterOption.Address;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.util.Map;
+
+/**
+ * The result of asking one server for {@code INFO}.
+ *
+ * @param info has no fields if the request failed
+ * @param failure the reason, or an empty string
+ */
+record InfoAnswer(Address address, InfoFields info, String failure) {
+    private static final int LINE_BYTES_MAX = 200;
+    private static final String OTHER_SERVICE = "this is not the Redis port (--port) of a paxos-kv server";
+
+    /** Asks a server. The timeout applies to connecting, and to each read. */
+    static InfoAnswer fetch(Address address, int timeoutMillis) {
+        try (Socket socket = connect(address, timeoutMillis)) {
+            socket.setSoTimeout(timeoutMillis);
+            // A Redis port ignores the empty line. It makes an HTTP port answer at once.
+            socket.getOutputStream().write("INFO\r\n\r\n".getBytes(UTF_8));
+            InfoFields info = InfoFields.parse(readReply(new BufferedInputStream(socket.getInputStream())));
+            return info.has("paxos_kv_version") ? new InfoAnswer(address, info, "") : failed(address, OTHER_SERVICE);
+        } catch (UnknownHostException e) {
+            return failed(address, "unknown host");
+        } catch (IOException e) {
+            return failed(address, String.valueOf(e.getMessage()));
+        }
+    }
+
+    static InfoAnswer failed(Address address, String cause) {
+        return new InfoAnswer(address, new InfoFields(Map.of()), "no answer from " + address + ": " + cause);
+    }
+
+    boolean isAnswered() {
+        return failure.isEmpty();
+    }
+
+    /** Tries each address of the host, because the server may listen on only one of them. */
+    private static Socket connect(Address address, int timeoutMillis) throws IOException {
+        IOException failure = new UnknownHostException(address.host());
+        for (InetAddress host : InetAddress.getAllByName(address.host())) {
+            Socket socket = new Socket();
+            try {
+                socket.connect(new InetSocketAddress(host, address.port()), timeoutMillis);
+                return socket;
+            } catch (IOException e) {
+                socket.close();
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
+    private static String readReply(InputStream in) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int c = in.read(); c >= 0 && c != '\n' && line.length() < LINE_BYTES_MAX; c = in.read()) {
+            line.append((char) c);
+        }
+        String header = line.toString().strip();
+        if (header.isEmpty()) {
+            throw new EOFException("the connection was closed; check that this is the Redis port (--port)");
+        }
+        if (!header.matches("\\$\\d{1,6}")) {
+            throw new IOException(header.startsWith("-") ? header.substring(1) : OTHER_SERVICE);
+        }
+        int length = Integer.parseInt(header.substring(1));
+        byte[] body = in.readNBytes(length);
+        if (body.length < length) {
+            throw new EOFException("the reply is incomplete");
+        }
+        return new String(body, UTF_8);
+    }
+}

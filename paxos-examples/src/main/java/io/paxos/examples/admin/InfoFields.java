@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import io.paxos.examples.kv.resp.Decimal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** The parsed fields of an {@code INFO} reply. Any field can be absent, because the node starts or is older. */
+record InfoFields(Map<String, String> values) {
+    /** The placeholder for an absent or unknown value. */
+    static final String ABSENT = "-";
+
+    static InfoFields parse(String info) {
+        return of(info.lines(), ":");
+    }
+
+    private static InfoFields of(Stream<String> entries, String separator) {
+        Map<String, String> values = new LinkedHashMap<>();
+        entries.map(entry -> entry.split(separator, 2))
+                .filter(pair -> pair.length == 2 && !pair[1].equals("none"))
+                .forEach(pair -> values.put(pair[0], pair[1]));
+        return new InfoFields(values);
+    }
+
+    boolean has(String name) {
+        return values.containsKey(name);
+    }
+
+    String text(String name) {
+        return values.getOrDefault(name, ABSENT);
+    }
+
+    boolean isYes(String name) {
+        return text(name).equals("yes");
+    }
+
+    OptionalLong number(String name) {
+        return Decimal.parse(text(name));
+    }
+
+    /** Parses a field of the form {@code a=1,b=2}. */
+    InfoFields parts(String name) {
+        return of(Stream.of(text(name).split(",")), "=");
+    }
+
+    /** Returns the ids of all members, including the reporting node. */
+    List<String> members() {
+        return values.keySet().stream()
+                .filter(name -> name.matches("peer_n\\d+"))
+                .map(name -> name.substring("peer_".length()))
+                .toList();
+    }
+
+    boolean reaches(String member) {
+        return !text("peer_" + member).endsWith("unreachable");
+    }
+
+    String role() {
+        return text("role").equals("leading") ? "leader" : text("role").replace('_', '-');
+    }
+
+    String reasons() {
+        return values.getOrDefault("reasons", "");
+    }
+
+    /** Returns whether the open connections to other members use TLS: {@code yes}, {@code partly} or {@code no}. */
+    String tls() {
+        if (!has("member_tls") || text("member_tls").equals("off")) {
+            return "no";
+        }
+        List<String> links =
+                members().stream().map(member -> text("tls_" + member)).toList();
+        if (links.contains("no")) {
+            return links.contains("yes") ? "partly" : "no";
+        }
+        return links.contains("yes") || !links.contains("not connected") ? "yes" : ABSENT;
+    }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Collects the fields of {@code INFO} with their types, and writes them in the format of Redis or as JSON. */
+public final class InfoWriter {
+    private final StringBuilder text = new StringBuilder();
+    private final Map<String, Object> fields = new LinkedHashMap<>();
+
+    /** Begins a section. The JSON form has no sections. */
+    public void section(String title) {
+        text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(title).append("\r\n");
+    }
+
+    /** Adds a field. In the text, a boolean is {@code yes} or {@code no}, and an empty optional is {@code none}. */
+    public void field(String name, Object value) {
+        add(name, value, format(value));
+    }
+
+    /** Adds a field with named parts. The text has the form {@code a=1,b=2}. */
+    public void parts(String name, Map<String, Object> parts) {
+        add(
+                name,
+                parts,
+                parts.entrySet().stream()
+                        .map(part -> part.getKey() + "=" + format(part.getValue()))
+                        .collect(Collectors.joining(",")));
+    }
+
+    /** Returns the reply to {@code INFO}. */
+    public String text() {
+        return text.toString();
+    }
+
+    String json() {
+        return JsonText.of(fields);
+    }
+
+    private void add(String name, Object value, String formatted) {
+        fields.put(name, value);
+        text.append(name)
+                .append(':')
+                .append(formatted.replace('\r', ' ').replace('\n', ' '))
+                .append("\r\n");
+    }
+
+    private static String format(Object value) {
+        if (value instanceof Boolean flag) {
+            return flag ? "yes" : "no";
+        }
+        return value instanceof Optional<?> optional
+                ? optional.map(InfoWriter::format).orElse("none")
+                : value.toString();
+    }
+}

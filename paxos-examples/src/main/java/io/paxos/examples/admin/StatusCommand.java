@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.paxos.examples.kv.ClusterOption.Address;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code status} command asks several nodes for {@code INFO} at the same time, and prints one line for each. */
+@Command(
+        name = "status",
+        description = "Shows role, readiness, lag and TLS of each node.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:All listed nodes are ready.",
+            "1:The nodes belong to different clusters.",
+            "2:The arguments are invalid.",
+            "3:Some nodes are not ready or do not answer.",
+            "4:No node reports a leader."
+        },
+        footer = {"", "Example:", "  paxos-kv status 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001"})
+public final class StatusCommand implements Callable<Integer> {
+    private static final int NODES_MAX = 64;
+    private static final int TIMEOUT_MILLIS_MAX = 600_000;
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "HOST:PORT",
+            description = "The Redis ports (--port) of the nodes, separated by commas or spaces.")
+    private List<String> nodes = new ArrayList<>();
+
+    @Option(
+            names = "--timeout-millis",
+            paramLabel = "N",
+            defaultValue = "3000",
+            description = "Time limit for the answers (default: ${DEFAULT-VALUE}).")
+    private int timeoutMillis;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    boolean help;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() throws IOException {
+        if (timeoutMillis < 1 || timeoutMillis > TIMEOUT_MILLIS_MAX) {
+            throw invalid(
+                    "--timeout-millis: " + timeoutMillis + " is outside the allowed range 1.." + TIMEOUT_MILLIS_MAX);
+        }
+        ClusterTable table = new ClusterTable(askAll(addresses()));
+        PrintWriter out = spec.commandLine().getOut();
+        table.lines().forEach(out::println);
+        out.flush();
+        if (table.mixesClusters()) {
+            throw new IOException("these nodes belong to different clusters; check the addresses");
+        }
+        return table.exitCode();
+    }
+
+    private List<Address> addresses() {
+        List<String> texts = List.of(String.join(",", nodes).split(",", -1));
+        if (texts.size() > NODES_MAX) {
+            throw invalid(texts.size() + " addresses are more than the allowed " + NODES_MAX);
+        }
+        try {
+            return texts.stream()
+                    .map(String::strip)
+                    .map(Address::parse)
+                    .distinct()
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private List<InfoAnswer> askAll(List<Address> addresses) {
+        ExecutorService threads = Executors.newCachedThreadPool(new DefaultThreadFactory("kv-status", true));
+        try {
+            List<CompletableFuture<InfoAnswer>> answers = new ArrayList<>();
+            for (Address address : addresses) {
+                // The socket's timeout covers neither a name lookup nor a reply that arrives slowly.
+                InfoAnswer late = InfoAnswer.failed(address, "timed out after " + timeoutMillis + " ms");
+                answers.add(CompletableFuture.supplyAsync(() -> InfoAnswer.fetch(address, timeoutMillis), threads)
+                        .completeOnTimeout(late, timeoutMillis, TimeUnit.MILLISECONDS));
+            }
+            return answers.stream().map(CompletableFuture::join).toList();
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    private ParameterException invalid(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}

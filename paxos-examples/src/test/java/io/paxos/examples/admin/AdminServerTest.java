@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import static io.paxos.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.NodeCounts;
+import io.paxos.NodeTimings;
+import io.paxos.PaxosNode;
+import io.paxos.StateMachine;
+import io.paxos.model.NodeId;
+import io.paxos.transport.InProcessNetwork;
+import io.paxos.transport.netty.Ports;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the admin port with unusual clients, and with a node whose progress the test controls. */
+class AdminServerTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @TempDir
+    Path home;
+
+    private final int port = Ports.free();
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+    private final List<Socket> sockets = new ArrayList<>();
+    private volatile PaxosNode node;
+    private volatile boolean closing;
+    private volatile Runnable onInfo = () -> {};
+    private AdminServer server;
+
+    @BeforeEach
+    void open() throws IOException {
+        server = AdminServer.open("127.0.0.1", port, () -> ServerHealth.of(node, closing), () -> {
+            onInfo.run();
+            InfoWriter info = new InfoWriter();
+            info.field("cluster", "probes");
+            info.field("node", "n1");
+            info.field("leader", Optional.empty());
+            info.field("ready", false);
+            info.field("boot", 7);
+            info.field("reasons", "<b>\"é\\\nready:yes");
+            return info;
+        });
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        released.complete(null);
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        if (node != null) {
+            node.close();
+        }
+        server.close();
+    }
+
+    private void startNode(StateMachine machine) {
+        node = PaxosNode.builder()
+                .cluster("probes")
+                .node("n1")
+                .voters("n1")
+                .directory(home)
+                .formatIfEmpty(true)
+                .heartbeat(Duration.ofMillis(10))
+                .electionTimeout(Duration.ofMillis(30), Duration.ofMillis(60))
+                .transport(new InProcessNetwork().transport(new NodeId(1)))
+                .stateMachine(machine)
+                .start();
+    }
+
+    private void await(String path, int code, String text) {
+        eventually(path + " answers " + code + " " + text, () -> HttpAnswer.get(port, path)
+                .is(code, text));
+    }
+
+    private Socket send(String request) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        sockets.add(socket);
+        socket.setSoTimeout(30_000);
+        socket.getOutputStream().write(request.getBytes(UTF_8));
+        return socket;
+    }
+
+    private static void assertReply(Socket socket, int code, String end) throws IOException {
+        String reply = new String(socket.getInputStream().readAllBytes(), UTF_8);
+        assertTrue(reply.startsWith("HTTP/1.1 " + code) && reply.endsWith(end), reply);
+    }
+
+    @Test
+    void theProbesFollowStartupReplayAndClosing() {
+        await("/live", 200, "");
+        await("/ready", 503, "reading its snapshot and log");
+        await("/metrics", 200, "paxos_ready{cluster=\"probes\",node=\"n1\"} 0");
+        startNode(entry -> entry.command());
+        node.submitAndWait(new byte[1], TIMEOUT);
+        node.close();
+
+        startNode(entry -> released.thenApply(ignored -> entry.command()).join());
+        server.watch(node);
+        await("/ready", 503, "the state machine");
+        await("/live", 200, "");
+        released.complete(null);
+        await("/ready", 200, "ready");
+        await("/metrics", 200, "paxos_ready{cluster=\"probes\",node=\"n1\"} 1");
+
+        closing = true;
+        await("/ready", 503, "stopping");
+        await("/live", 200, "");
+        node.close();
+        await("/live", 503, "closed");
+    }
+
+    @Test
+    void probesAndMetricsAnswerWhileTheCoreHangs() {
+        startNode(entry -> entry.command());
+        server.watch(node);
+        await("/ready", 200, "");
+        node.observe(new NodeTimings() {
+            @Override
+            public void sampled(NodeCounts counts) {
+                released.join();
+            }
+        });
+
+        await("/ready", 503, "this node has not");
+        await("/live", 200, "");
+        await("/metrics", 200, "paxos_ready{cluster=\"probes\",node=\"n1\"} 0");
+    }
+
+    @Test
+    void neitherSlowClientsNorASlowPageBlockAProbe() throws IOException {
+        for (int i = 0; i < HttpListener.CONNECTIONS_MAX + 10; i++) {
+            send("GET /live HT");
+        }
+        onInfo = released::join;
+        Socket page = send("GET / HTTP/1.1\r\n\r\n");
+        page.shutdownOutput();
+        Socket slow = send("GET /live?verbose HTTP/1.1\r\n\r");
+
+        assertEquals(200, HttpAnswer.get(port, "/live").code());
+
+        slow.getOutputStream().write('\n');
+        assertReply(slow, 200, "log\n");
+        released.complete(null);
+        assertReply(page, 200, "</html>\n");
+    }
+
+    @Test
+    void invalidRequestsGetAnExplanation() throws IOException {
+        assertReply(send("POST /live HTTP/1.1\r\n\r\n" + "x".repeat(100_000)), 405, "only GET is supported\n");
+        assertReply(send("HEAD /live HTTP/1.1\r\n\r\n"), 405, "\r\n\r\n");
+        assertReply(send("GET /lively HTTP/1.0\n\n"), 404, "/metrics and /status\n");
+        assertReply(send("*1\r\n$4\r\nPING\r\n"), 400, "HTTP/1.1 without TLS\n");
+        assertReply(send("GET /" + "x".repeat(40_000)), 431, "32 KiB\n");
+    }
+
+    @Test
+    void specialCharactersStayText() {
+        await("/", 200, "&lt;b&gt;&quot;é\\ ready:yes");
+        await(
+                "/status",
+                200,
+                "\"leader\":null,\"ready\":false,\"boot\":7,\"reasons\":\"<b>\\\"\\u00e9\\\\\\nready:yes\"}");
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.examples.kv.ClusterOption.Address;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ClusterTableTest {
+    private static final Address ADDRESS = new Address("localhost", 7003);
+    private static final String DEFAULTS =
+            "cluster:a role:follower leader:n1 ready:yes applied_slot:90 peer_n1:reachable peer_n2:reachable peer_n3:unreachable ";
+
+    private static InfoAnswer answer(String fields) {
+        return new InfoAnswer(ADDRESS, InfoFields.parse((DEFAULTS + fields).replace(' ', '\n')), "");
+    }
+
+    @Test
+    void theTableShowsLagTlsAndTheMissingMember() {
+        ClusterTable table = new ClusterTable(List.of(
+                answer("node:n1 role:leading known_chosen_slot:100 applied_slot:100 member_tls:required tls_n2:yes"),
+                answer("node:n2 member_tls:optional tls_n1:yes tls_n3:no reasons:a\bb"),
+                InfoAnswer.failed(ADDRESS, "refused")));
+
+        assertEquals(
+                List.of(
+                        "node  role      ready  applied  lag  tls     reasons",
+                        "n1    leader    yes        100    0  yes",
+                        "n2    follower  yes         90   10  partly  a?b",
+                        "n3    -         no           -    -  -       no answer from localhost:7003: refused"),
+                table.lines());
+        assertEquals(3, table.exitCode());
+    }
+
+    @Test
+    void membersThatWereNotAskedAreListedAndDoNotAffectTheExitCode() {
+        ClusterTable table = new ClusterTable(List.of(answer("node:n2")));
+
+        assertEquals(
+                "other members, as n2 sees them: n1 reachable, n3 unreachable",
+                table.lines().get(2));
+        assertEquals(0, table.exitCode());
+    }
+
+    @Test
+    void anotherNameOrFoundingMeansAnotherCluster() {
+        InfoAnswer first = answer("founding:1");
+
+        assertTrue(new ClusterTable(List.of(first, answer("founding:1 cluster:b"))).mixesClusters());
+        assertTrue(new ClusterTable(List.of(first, answer("founding:2"))).mixesClusters());
+        assertFalse(new ClusterTable(List.of(first, answer("founding:none ready:no"))).mixesClusters());
+    }
+}
