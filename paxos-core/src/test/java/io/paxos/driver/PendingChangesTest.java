@@ -398,4 +398,13 @@ class PendingChangesTest {
         node.applyStuck = false;
         assertInstanceOf(Done.class, await(outcomes));
     }
+
+    @Test
+    void idleClusterWithTheDefaultAlphaCompletesAChangePromptly() {
+        for (int removed = 1; removed <= 3; removed++) {
+            cluster = new TurnedCluster(3);
+            cluster.settle();
+            assertInstanceOf(Done.class, await(begin(1, FIRST.remove(n(removed)), 1_500)));
+        }
+    }
 }
