@@ -47,6 +47,7 @@ final class BackupWriter {
         Path parent = parentOf(target);
         return copyNewest(source -> {
             Path temporary = Files.createTempFile(parent, "backup-", ".new"); // has mode 0600
+            temporary.toFile().deleteOnExit(); // in case a signal ends the process
             try (OutputStream out =
                     new StorageOutputStream(new ChannelFile(FileChannel.open(temporary, StandardOpenOption.WRITE)))) {
                 BackupInfo info = write(source, out, target.toString(), 0);

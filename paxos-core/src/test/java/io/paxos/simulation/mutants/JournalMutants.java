@@ -137,6 +137,39 @@ final class JournalMutants {
                         .caughtBy(
                                 "io.paxos.runtime.JournalWriterTest#writeThatLacksSpaceIsNeitherReportedNorPassed",
                                 "the simulator has its own journal writer"),
+                Mutant.of("history-before-earlier-records", "S16", "the membership history overtakes earlier records")
+                        .in(
+                                "journal/SegmentedJournal",
+                                "commit();\n            return storeHistory",
+                                "return storeHistory")
+                        .caughtBy(
+                                "io.paxos.journal.JournalMembershipTest#powerLossKeepsTheOrderOfHistoryAndRecords",
+                                "it needs a power loss inside one rare write"),
+                Mutant.of("vote-for-any-incarnation", "S18", "any membership change gives a new directory a vote")
+                        .in("journal/Identity", "voteless && !updated.hasVoter(self)", "false")
+                        .caughtBy(
+                                "io.paxos.journal.JournalMembershipTest#onlyTheNamedIncarnationGetsAVoteAndKeepsItWhenStartedWithRejoin",
+                                "the protocol checks the incarnation too"),
+                Mutant.of("restored-snapshot-not-forced", "S16", "a restore completes before its snapshot is on disk")
+                        .in("storage/StorageOutputStream", "file.force();", "")
+                        .caughtBy(
+                                "io.paxos.simulation.RestoreSimulationTest#powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
+                                "ordinary runs restore no cluster"),
+                Mutant.of("incomplete-restore-accepted", "R5", "a node starts on a partly restored directory")
+                        .in("journal/RestoreDirectory", "if (files.contains(MARKER))", "if (false)")
+                        .caughtBy(
+                                "io.paxos.simulation.RestoreSimulationTest#powerLossAtEachWriteLeavesADirectoryThatIsCompleteOrRefused",
+                                "ordinary runs restore no cluster"),
+                Mutant.of("restore-repeats-positions", "S23", "two restores of one backup use the same slots")
+                        .in("RestoreWriter", "return epochMicros;", "return highestKnown + FALLBACK_GAP_SLOTS;")
+                        .caughtBy(
+                                "io.paxos.journal.RestoreFilesTest#laterRestoreOfTheSameDataUsesHigherSlots",
+                                "ordinary runs restore no cluster"),
+                Mutant.of("restored-votes-called-certain", "S10", "a restore reports slots after a vote as certain")
+                        .in("RestoreWriter", "if (certain == last)", "if (true)")
+                        .caughtBy(
+                                "io.paxos.journal.RestoreFilesTest#votesAreCopiedUpToTheFirstGap",
+                                "ordinary runs restore no cluster"),
                 Mutant.of("space-not-reserved", "S13", "a record is written to a file that cannot grow")
                         .in("journal/SegmentAllocator", "current.preallocate(end, fullBytes);", "")
                         .caughtBy(

@@ -1,0 +1,305 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.LocalCluster.PATIENCE;
+import static io.paxos.LocalCluster.bytes;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.model.ClusterId;
+import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
+import io.paxos.snapshot.SnapshotSource;
+import io.paxos.storage.FileStorage;
+import io.paxos.transport.InProcessNetwork;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backs up and restores real nodes through the public API. */
+final class BackupTest {
+    private static final NodeId N1 = new NodeId(1);
+    private static final NodeId N2 = new NodeId(2);
+
+    @TempDir
+    Path home;
+
+    /** Hashes each command with its position and time, so that any change in a replay shows. */
+    private static final class HashingMachine implements StateMachine {
+        final NavigableMap<Long, Long> hashAfterSlot = new ConcurrentSkipListMap<>();
+        volatile long hash;
+        volatile long timeMillis;
+
+        @Override
+        public byte[] apply(Entry entry) {
+            long next = 31 * hash
+                    + Objects.hash(entry.position(), entry.agreedTimeMillis(), Arrays.hashCode(entry.command()));
+            hash = next;
+            timeMillis = entry.agreedTimeMillis();
+            hashAfterSlot.put(entry.position().slot(), next);
+            return new byte[0];
+        }
+
+        @Override
+        public OptionalLong digest() {
+            return OptionalLong.of(hash);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long captured = hash;
+            return out -> {
+                out.writeLong(captured);
+                out.write(new byte[200_000]);
+            };
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            hash = in.readLong();
+            in.readFully(new byte[200_000]);
+        }
+    }
+
+    private NodeBuilder builder(String name, StateMachine machine) {
+        return PaxosNode.builder()
+                .cluster(name)
+                .node(N1)
+                .voters(List.of(N1))
+                .directory(home.resolve(name))
+                .formatIfEmpty(true)
+                .transport(new InProcessNetwork().transport(N1))
+                .heartbeat(Duration.ofMillis(10))
+                .electionTimeout(Duration.ofMillis(100), Duration.ofMillis(200))
+                .stateMachine(machine);
+    }
+
+    private PaxosNode start(String name, StateMachine machine) {
+        PaxosNode node = builder(name, machine).start();
+        node.awaitReady(PATIENCE);
+        return node;
+    }
+
+    private RestoreReport restore(String from, String name) throws IOException {
+        return Backup.restore(home.resolve(from), home.resolve(name), new ClusterId(name), N1);
+    }
+
+    private static long write(PaxosNode node) {
+        return assertInstanceOf(
+                        Outcome.Done.class, node.execute(bytes("x"), PATIENCE).join())
+                .position()
+                .slot();
+    }
+
+    private static long writeAndSnapshot(PaxosNode node) {
+        write(node);
+        return node.snapshot().join();
+    }
+
+    @Test
+    void backupsOfAFollowerAndALearnerUnderLoadHoldTheStateOfTheirSlot() throws IOException {
+        try (LocalCluster cluster = new LocalCluster(home, 3, 1)) {
+            List<HashingMachine> machines =
+                    Stream.generate(HashingMachine::new).limit(4).toList();
+            for (int number = 1; number <= 4; number++) {
+                cluster.start(number, cluster.builder(number).stateMachine(machines.get(number - 1)));
+            }
+            int leader = cluster.leader();
+            AtomicBoolean loading = new AtomicBoolean(true);
+            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
+                while (loading.get()) {
+                    write(cluster.node(leader));
+                }
+            });
+            for (int number : List.of(leader % 3 + 1, 4)) {
+                HashingMachine original = machines.get(number - 1);
+                Eventually.eventually("load", () -> original.hashAfterSlot.size() > 10);
+                cluster.node(number).snapshot().join();
+                Path file = home.resolve("file");
+                BackupInfo info = Backup.copy(home.resolve("n" + number), file);
+                assertEquals(info, Backup.verify(file));
+                assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+                assertEquals(info.slot(), restore("file", "from-" + number).certainSlot());
+                HashingMachine restored = new HashingMachine();
+                start("from-" + number, restored).close();
+                assertEquals(original.hashAfterSlot.floorEntry(info.slot()).getValue(), restored.hash);
+            }
+            loading.set(false);
+            load.join();
+        }
+    }
+
+    @Test
+    void restoredCommandsKeepTheirPositionsAndNewOnesOnlyGrow() throws IOException {
+        long highest = 0;
+        HashingMachine previous = new HashingMachine();
+        for (int generation = 0; generation < 4; generation++) {
+            HashingMachine machine = new HashingMachine();
+            try (PaxosNode node = start("c" + generation, machine)) {
+                assertEquals(previous.hash, machine.hash);
+                assertTrue(write(node) > highest);
+                if (generation == 2) {
+                    node.snapshot().join();
+                }
+                highest = write(node);
+                assertTrue(machine.timeMillis > previous.timeMillis, "agreed time continues");
+            }
+            restore("c" + generation, "c" + (generation + 1));
+            previous = machine;
+        }
+        Backup.copy(home.resolve("c1"), home.resolve("older"));
+        for (String name : List.of("again", "once-more")) {
+            restore("older", name);
+            try (PaxosNode node = start(name, new HashingMachine())) {
+                assertTrue(write(node) > highest);
+                highest = write(node);
+            }
+        }
+    }
+
+    @Test
+    void stateMachineWithoutSnapshotsIsRestoredFromItsLog() throws IOException {
+        try (PaxosNode node = start("old", new LocalCluster.Remembering())) {
+            write(node);
+        }
+        restore("old", "new");
+        InProcessNetwork network = new InProcessNetwork();
+        try (PaxosNode first = builder("new", new LocalCluster.Remembering())
+                        .transport(network.transport(N1))
+                        .start();
+                PaxosNode second = joining("new", new LocalCluster.Remembering(), network)) {
+            assertArrayEquals(bytes("2"), first.submitAndWait(bytes("y"), PATIENCE));
+            addVoter(first);
+            assertArrayEquals(bytes("3"), second.submitAndWait(bytes("z"), PATIENCE));
+        }
+    }
+
+    @Test
+    void snapshotThatTheNodeDeletesDuringTheCopyIsCopiedCompletely() throws IOException {
+        try (PaxosNode node = start("old", new HashingMachine())) {
+            long slot = writeAndSnapshot(node);
+            Path snapshot = home.resolve("old").resolve(SnapshotSource.fileOf(slot));
+            Backup.copy(home.resolve("old"), home.resolve("file"), new BackupListener() {
+                @Override
+                public void progress(long bytesRead, long bytesTotal) {
+                    if (bytesRead < bytesTotal / 2) {
+                        writeAndSnapshot(node);
+                    } else {
+                        assertFalse(Files.exists(snapshot));
+                    }
+                }
+            });
+            assertFalse(Files.exists(snapshot));
+            assertEquals(slot, Backup.verify(home.resolve("file")).slot());
+        }
+    }
+
+    @Test
+    void damagedSnapshotIsSkippedForFilesAndStreams() throws IOException {
+        long older;
+        long newer;
+        try (PaxosNode node = start("old", new HashingMachine())) {
+            older = writeAndSnapshot(node);
+            newer = writeAndSnapshot(node);
+        }
+        Path old = home.resolve("old");
+        Files.write(old.resolve(SnapshotSource.fileOf(newer)), new byte[1], StandardOpenOption.APPEND);
+        List<String> warnings = new ArrayList<>();
+        ByteArrayOutputStream stream = new ByteArrayOutputStream();
+        Backup.copy(old, stream, new BackupListener() {
+            @Override
+            public void warning(String text) {
+                warnings.add(text);
+            }
+        });
+        assertEquals(
+                List.of("the snapshot of slot " + newer + " is damaged; copied the one of slot " + older), warnings);
+        assertEquals(older, Backup.copy(old, home.resolve("file")).slot());
+
+        Files.delete(old.resolve(SnapshotSource.fileOf(older)));
+        assertThrows(IOException.class, () -> Backup.copy(old, home.resolve("file")));
+        assertArrayEquals(stream.toByteArray(), Files.readAllBytes(home.resolve("file")));
+        assertEquals(List.of("file", "old"), new FileStorage(home).list());
+    }
+
+    @Test
+    void oldMembersAndTheirChangesStayOutOfTheNewCluster() throws IOException {
+        for (boolean changeIsInSnapshot : new boolean[] {false, true}) {
+            String old = "old-" + changeIsInSnapshot;
+            String name = "new-" + changeIsInSnapshot;
+            HashingMachine original = new HashingMachine();
+            InProcessNetwork network = new InProcessNetwork();
+            try (PaxosNode first = builder(old, original)
+                            .transport(network.transport(N1))
+                            .start();
+                    PaxosNode second = joining(old, new HashingMachine(), network)) {
+                addVoter(first);
+                if (changeIsInSnapshot) {
+                    first.snapshot().join();
+                }
+                write(second);
+                write(first);
+            }
+            long firstNewSlot = restore(old, name).firstNewSlot();
+            HashingMachine restored = new HashingMachine();
+            try (PaxosNode first =
+                    builder(name, restored).transport(network.transport(N1)).start()) {
+                assertEquals(original.hash, restored.hash);
+                try (PaxosNode returned = joining(old, new HashingMachine(), network)) {
+                    long slot = write(first);
+                    assertFalse(
+                            returned.execute(bytes("old"), Duration.ofMillis(300))
+                                            .join()
+                                    instanceof Outcome.Done);
+                    assertTrue(returned.status().applied() < firstNewSlot - 1);
+                    assertEquals(slot, restored.hashAfterSlot.lastKey());
+                }
+                HashingMachine joined = new HashingMachine();
+                try (PaxosNode second = joining(name, joined, network)) {
+                    assertEquals(1, first.status().membership().version());
+                    addVoter(first);
+                    write(second);
+                    Eventually.eventually("equal states", () -> joined.hash == restored.hash);
+                }
+            }
+        }
+    }
+
+    private PaxosNode joining(String name, StateMachine machine, InProcessNetwork network) {
+        return builder(name, machine)
+                .node(N2)
+                .directory(home.resolve(name + "-n2"))
+                .join(true)
+                .transport(network.transport(N2))
+                .start();
+    }
+
+    private static void addVoter(PaxosNode node) {
+        node.awaitReady(PATIENCE);
+        MembershipOutcome outcome = node.changeMembership(
+                        MembershipChange.from(node.status().membership()).add(N2), PATIENCE)
+                .join();
+        assertInstanceOf(MembershipOutcome.Done.class, outcome, outcome::toString);
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import io.paxos.model.ClusterId;
+import io.paxos.model.NodeId;
+import io.paxos.storage.Storage;
+import java.io.IOException;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** Runs a restore on any storage, with fixed ids and a fixed time. The new voter is n1. */
+public final class SeededRestore {
+    private SeededRestore() {}
+
+    /** Restores a directory, and passes on the warnings. */
+    public static RestoreReport run(
+            Storage from, Storage to, ClusterId cluster, long epochMicros, Consumer<String> warnings)
+            throws IOException {
+        BackupListener listener = new BackupListener() {
+            @Override
+            public void warning(String text) {
+                warnings.accept(text);
+            }
+        };
+        return new RestoreWriter(to, cluster, new NodeId(1), new Random(epochMicros), epochMicros, listener)
+                .fromDirectory(from);
+    }
+}
