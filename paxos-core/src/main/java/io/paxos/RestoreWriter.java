@@ -177,8 +177,8 @@ final class RestoreWriter {
         if (epochMicros > Math.max(highestKnown, FALLBACK_GAP_SLOTS)) {
             return epochMicros;
         }
-        listener.warning(
-                "the clock is wrong, or was wrong at an earlier restore; another restore of this data may repeat positions");
+        listener.warning("the clock is wrong, or was wrong at an earlier restore;"
+                + " another restore of this data may repeat positions");
         return highestKnown + FALLBACK_GAP_SLOTS;
     }
 

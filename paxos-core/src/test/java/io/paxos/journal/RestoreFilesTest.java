@@ -127,8 +127,8 @@ final class RestoreFilesTest {
         writeLog(vote(26));
         assertRestores(0, 21, 24);
         assertEquals(
-                List.of(
-                        "slot 25 is missing or damaged, so the slots up to 26 were left out; another survivor may have them"),
+                List.of("slot 25 is missing or damaged, so the slots up to 26 were left out;"
+                        + " another survivor may have them"),
                 warnings);
     }
 
