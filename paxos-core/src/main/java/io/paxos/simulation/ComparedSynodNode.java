@@ -20,8 +20,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link SynodLog} with the network, disk latency and pauses of a simulated machine. Like the production journal,
- * it forces all queued writes together. A crash loses the unforced writes.
+ * Runs a {@link SynodLog} with the network, disk latency and pauses of a simulated machine. Like the production
+ * journal, it forces all queued writes together. A crash loses the unforced writes.
  */
 final class ComparedSynodNode implements ComparedNode, SynodPorts {
 

@@ -4,7 +4,9 @@ package io.paxos.simulation;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Injects the faults of a comparison. No random draw depends on a node's state, so all variants meet the same faults. */
+/**
+ * Injects the faults of a comparison. No random draw depends on a node's state, so all variants meet the same faults.
+ */
 final class ComparisonFaults {
 
     private static final long OUTAGE_EVERY_MILLIS = 2_000;

@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Runs one variant of a {@link ProtocolComparison}: a warm-up, the measured time with its faults, and a final check. */
+/**
+ * Runs one variant of a {@link ProtocolComparison}: a warm-up, the measured time with its faults, and a final check.
+ */
 final class ComparisonRun {
 
     private static final long SLICE_MICROS = 10_000;
@@ -92,7 +94,9 @@ final class ComparisonRun {
         return meter.result(variant, recorder.judges().violation());
     }
 
-    /** Opens the nodes' sessions, and moves leadership to n1 so that the figures do not depend on the first election. */
+    /**
+     * Opens the nodes' sessions, and moves leadership to n1 so that the figures do not depend on the first election.
+     */
     private void warmUp() {
         nodes.forEach(ComparedNode::start);
         requireAnswers("before the faults");

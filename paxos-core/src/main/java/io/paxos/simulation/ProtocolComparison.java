@@ -81,7 +81,9 @@ public record ProtocolComparison(
                 .withTiming(heartbeat, 6 * heartbeat, 9 * heartbeat, 2 * heartbeat);
     }
 
-    /** Returns the length of the windows of availability. They grow with distance, so that latency alone is no outage. */
+    /**
+     * Returns the length of the windows of availability. They grow with distance, so that latency alone is no outage.
+     */
     public long windowMillis() {
         return Math.max(FigureWindows.WINDOW_MILLIS, WINDOW_ROUND_TRIPS * regions.roundTripMillisMax());
     }

@@ -27,7 +27,8 @@ public record FastVotes(Membership group, Map<MemberId, Value> values) {
     }
 
     /**
-     * Returns the smallest size Qf with Q1 + 2 Qf > 2 N. Any two fast quorums and any phase-1 quorum then share a voter.
+     * Returns the smallest size Qf with Q1 + 2 Qf > 2 N. Any two fast quorums and any phase-1 quorum then share a
+     * voter.
      */
     public static int quorumSize(QuorumSystem classic, int voters) {
         int phase1 = classic instanceof QuorumSystem.FlexibleSizes sizes ? sizes.phase1() : voters / 2 + 1;

@@ -23,9 +23,9 @@ import java.util.TreeMap;
 /**
  * A log without a leader. Each slot is one instance of Basic or Fast Paxos, and slots count from 0.
  *
- * <p>A node proposes its waiting commands as one batch, in the slot after the highest that it has seen. If another value
- * wins the slot, the commands wait for the next one. An outbid proposer lets its rival finish. After a random timeout
- * without activity, any node completes a slot with a classic ballot.
+ * <p>A node proposes its waiting commands as one batch, in the slot after the highest that it has seen. If another
+ * value wins the slot, the commands wait for the next one. An outbid proposer lets its rival finish. After a random
+ * timeout without activity, any node completes a slot with a classic ballot.
  */
 public final class SynodLog {
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.model.QuorumSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Explores every reachable state of small Fast Paxos groups. docs/testing.md lists the numbers of states. */
 class FastExplorationTest {
@@ -36,6 +37,7 @@ class FastExplorationTest {
 
     @Tag("thorough")
     @Test
+    @Timeout(600)
     void fourAcceptorsAgree() {
         explore(new FastModel(4, MAJORITY, 1, 0, true));
     }

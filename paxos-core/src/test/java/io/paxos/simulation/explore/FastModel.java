@@ -150,7 +150,9 @@ final class FastModel implements Model<FastModel.FastNode, Packet<SynodMessage>,
         return ballot.equals(FastMember.fastBallot(group));
     }
 
-    /** Promises never decrease, no ballot is prepared twice, and only a crash makes a member forget the chosen value. */
+    /**
+     * Promises never decrease, no ballot is prepared twice, and only a crash makes a member forget the chosen value.
+     */
     @Override
     public boolean isSpent(int member, FastNode node, Packet<SynodMessage> packet) {
         Member classic = node.member.classic();
