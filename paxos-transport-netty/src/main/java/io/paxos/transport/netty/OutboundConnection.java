@@ -167,7 +167,8 @@ final class OutboundConnection extends ByteToMessageDecoder {
         }
         closeRefused(ctx, "refused by " + wanted + " (" + refusal.reason() + "): " + refusal.text());
         CopyRefusal.Why why = refusal.reason().whyCopy();
-        if (why != null) {
+        // A removed or unknown node must not be able to stop a member.
+        if (why != null && local.directory().activePeers().contains(wanted)) {
             local.receiver().refusedAsCopy(new CopyRefusal(wanted, why, refusal.text()));
         }
     }

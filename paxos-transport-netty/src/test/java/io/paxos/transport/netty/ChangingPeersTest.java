@@ -26,9 +26,12 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
+import io.paxos.transport.Transport;
 import io.paxos.transport.netty.Announcement.SenderStatus;
+import io.paxos.transport.netty.connect.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -204,6 +208,32 @@ class ChangingPeersTest {
             for (RawConnection connection : open) {
                 connection.close();
             }
+        }
+    }
+
+    @Test
+    void unknownNodeCannotStopAMemberByCallingItACopy() throws IOException {
+        List<CopyRefusal> refusals = new CopyOnWriteArrayList<>();
+        NettyTransport node = builder().build();
+        transports.add(node);
+        node.start(introduction(1, 1), new Transport.Receiver() {
+            @Override
+            public void receive(Frame frame) {}
+
+            @Override
+            public void refusedAsCopy(CopyRefusal refusal) {
+                refusals.add(refusal);
+            }
+        });
+        byte[] refusal = ControlCodec.encode(new ControlFrame.Refusal(ControlFrame.Reason.OLD_BOOT, "untrue"));
+        try (FakePeer peer = new FakePeer(hello -> refusal).listening();
+                RawConnection inbound = RawConnection.to(node.localAddress().getPort(), null)) {
+            inbound.exchange(hello(
+                    greeting(2, 1).to(N1, new Announcement(SenderStatus.LISTED, new Address(HOST, peer.port())))));
+            until("two refusals", () -> node.counters().hellosRefused() >= 2);
+            assertEquals(List.of(), refusals);
+            node.members(List.of(new Peer(N2, Incarnation.NONE, "", false)));
+            until("the refusal of a member counts", () -> !refusals.isEmpty());
         }
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.ClientGateway;
 import io.paxos.Outcome;
+import io.paxos.ReadLevel;
 import io.paxos.transport.netty.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,6 +119,28 @@ class ChangingClusterTest {
         choice.onLeaderKnown(0);
         assertFalse(choice.mayChangeTo("b", true, ClusterChoice.LEADERLESS_MILLIS_MIN - 1));
         assertTrue(choice.mayChangeTo("b", true, ClusterChoice.LEADERLESS_MILLIS_MIN));
+    }
+
+    @Test
+    void addressOfAFormerLeaderIsDroppedWhenItStaysDead() throws Exception {
+        String dead = HOST + ":" + Ports.free();
+        cluster.node(2).advertiseClientAddress(dead);
+        cluster.leads(2);
+        cluster.node(1).silentAboutReads = true;
+        serve(cluster.node(1), port);
+        try (PaxosClient impatient = PaxosClient.builder()
+                .address(HOST, port)
+                .connectTimeoutMillis(400)
+                .silenceMillis(200)
+                .connect()) {
+            Supplier<String> addresses = () -> impatient
+                    .query(ReadLevel.LOCAL, new byte[0], Duration.ofMillis(10))
+                    .handle((result, failure) -> failure.getMessage())
+                    .join();
+            until("the address is tried", () -> addresses.get().contains(dead));
+            cluster.leads(1);
+            until("the address is dropped", () -> !addresses.get().contains(dead));
+        }
     }
 
     private NettyClientEndpoint serve(ClientGateway node, int at) throws IOException {
