@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** One node of the lock service. It shows everything that an application needs to serve remote clients. */
 final class LockServer implements AutoCloseable {
 
+    static final String CLUSTER_NAME_DEFAULT = "paxos-lock";
+
     private final PaxosNode node;
     private final NettyClientEndpoint endpoint;
     private final CompletableFuture<String> ended;
@@ -23,6 +25,12 @@ final class LockServer implements AutoCloseable {
         this.node = node;
         this.endpoint = endpoint;
         this.ended = ended;
+    }
+
+    /** Starts a node of the cluster {@value #CLUSTER_NAME_DEFAULT}. */
+    static LockServer start(NodeId id, ClusterOption cluster, Path directory, String host, int clientPort)
+            throws IOException {
+        return start(id, cluster, directory, host, clientPort, CLUSTER_NAME_DEFAULT);
     }
 
     /**
@@ -34,12 +42,13 @@ final class LockServer implements AutoCloseable {
      * @throws IOException if the client port cannot be bound
      * @throws io.paxos.NodeStartException if the node cannot start
      */
-    static LockServer start(NodeId id, ClusterOption cluster, Path directory, String host, int clientPort)
+    static LockServer start(
+            NodeId id, ClusterOption cluster, Path directory, String host, int clientPort, String clusterName)
             throws IOException {
         CompletableFuture<String> ended = new CompletableFuture<>();
         NettyTransport transport = transport(id, cluster);
         PaxosNode node = PaxosNode.builder()
-                .cluster("paxos-lock")
+                .cluster(clusterName)
                 .node(id)
                 .voters(cluster.voters())
                 .directory(directory)

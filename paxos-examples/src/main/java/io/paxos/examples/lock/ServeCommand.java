@@ -30,6 +30,12 @@ final class ServeCommand implements Callable<Integer> {
     private String cluster = "";
 
     @Option(
+            names = "--cluster-name",
+            paramLabel = "NAME",
+            description = "The cluster's name, which changes with a restore (default: ${DEFAULT-VALUE}).")
+    private String clusterName = LockServer.CLUSTER_NAME_DEFAULT;
+
+    @Option(
             names = "--data",
             required = true,
             paramLabel = "DIR",
@@ -58,7 +64,8 @@ final class ServeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        try (LockServer server = LockServer.start(NodeId.parse(id), ClusterOption.parse(cluster), data, host, port)) {
+        try (LockServer server =
+                LockServer.start(NodeId.parse(id), ClusterOption.parse(cluster), data, host, port, clusterName)) {
             Runtime.getRuntime().addShutdownHook(new Thread(server::close, "lock-shutdown"));
             spec.commandLine().getErr().println(id + " stopped: " + server.awaitEnd());
             return 1;
