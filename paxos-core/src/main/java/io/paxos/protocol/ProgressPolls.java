@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * The leader's view of what the members hold on disk. It polls them once per heartbeat interval, but only while a
- * membership change is requested or in progress. A report expires after an election timeout.
+ * membership change is requested or in progress. A member counts as reachable for one election timeout after its report.
  */
 final class ProgressPolls {
     private record Report(DurableProgress progress, long receivedMillis) {}
@@ -32,7 +32,7 @@ final class ProgressPolls {
         this.memberships = memberships;
     }
 
-    /** Drops expired reports, and polls all members if a poll is due. Must precede the queries of a step. */
+    /** Polls all members if a poll is due. Must precede the queries of a step. */
     void poll(long knownChosen, EffectsBuilder out) {
         long now = out.nowMillis();
         prefixes.headMap(now - timing.electionTimeoutMinMillis()).clear();
@@ -42,7 +42,6 @@ final class ProgressPolls {
         } else if (now - prefixes.lastKey() < timing.heartbeatMillis()) {
             return;
         }
-        reports.values().removeIf(report -> now - report.receivedMillis() >= timing.electionTimeoutMinMillis());
         prefixes.put(now, knownChosen);
         ProgressRequest request = new ProgressRequest(knownChosen);
         memberships.others().forEach(node -> out.sendNow(node, request));
@@ -68,13 +67,16 @@ final class ProgressPolls {
         return prefixes.firstEntry().getValue();
     }
 
-    /** Returns the member's durable prefix, or -1 if it has not answered. */
+    /** Returns the member's durable prefix, or -1 if it is not reachable. */
     long prefixOf(MemberId member) {
         Report report = reports.get(member);
-        return report == null ? -1 : report.progress().knownChosen();
+        if (report == null || prefixes.lastKey() - report.receivedMillis() >= timing.electionTimeoutMinMillis()) {
+            return -1;
+        }
+        return report.progress().knownChosen();
     }
 
-    /** Returns the voters of the membership whose report meets the condition. */
+    /** Returns the voters of the membership whose last report meets the condition. Old reports count too, because the answers of slow disks may never arrive within one timeout of each other. */
     VoterSet votersWith(Membership membership, Predicate<DurableProgress> condition) {
         VoterSet set = VoterSet.EMPTY;
         for (var each : reports.entrySet()) {

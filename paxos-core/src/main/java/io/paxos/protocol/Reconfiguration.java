@@ -100,7 +100,9 @@ final class Reconfiguration {
                 return answer(request, answers ? ChangeObstacle.NOT_CAUGHT_UP : ChangeObstacle.UNREACHABLE, voter);
             }
         }
-        VoterSet reachable = polls.votersWith(next, progress -> true);
+        VoterSet reachable = next.votersAmong(next.voters().stream()
+                .filter(voter -> polls.prefixOf(voter) >= 0)
+                .toList());
         return next.isPhase1Quorum(reachable) && next.isPhase2Quorum(reachable)
                 ? null
                 : answer(request, ChangeObstacle.NO_QUORUM, polls.slowest(next.voters()));

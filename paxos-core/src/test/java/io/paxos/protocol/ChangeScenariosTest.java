@@ -20,6 +20,7 @@ import io.paxos.message.Message.CatchUpPage;
 import io.paxos.message.Message.ChangeAnswer;
 import io.paxos.message.Message.ChosenNotice;
 import io.paxos.message.Message.ChosenValues;
+import io.paxos.message.Message.DurableProgress;
 import io.paxos.message.Message.Heartbeat;
 import io.paxos.message.Message.HeartbeatAck;
 import io.paxos.message.Message.Prepare;
@@ -239,6 +240,19 @@ class ChangeScenariosTest {
         assertDeferred(B, ChangeObstacle.CHANGE_IN_PROGRESS, D);
         cluster.heal();
         cluster.awaitService(A, D);
+    }
+
+    @Test
+    void reportsThatArriveFarApartCompleteAChange() {
+        cluster.addLearners(A, D);
+        cluster.choose(A, cluster.next(A, B, C, D));
+        for (MemberId reporter : List.of(B, A, D)) {
+            assertFalse(cluster.log().isComplete());
+            cluster.lose(packet -> packet.message() instanceof DurableProgress
+                    && !packet.from().equals(reporter));
+            cluster.run(1_000);
+        }
+        assertTrue(cluster.log().isComplete());
     }
 
     @Test
