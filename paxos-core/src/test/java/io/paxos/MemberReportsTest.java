@@ -47,8 +47,8 @@ class MemberReportsTest {
             first.awaitReady(PATIENCE);
             awaitReason(first, "configured with voters [n1, n2], learners [n3]");
             awaitReason(first, "founded with voters [n1],");
-            awaitReason(extended.start(2), "this node is not a member: n1 reports");
-            awaitReason(extended.start(3), "this node is not a member: n1 reports");
+            awaitReason(extended.start(2), "this node is not a founding member: n1 reports");
+            awaitReason(extended.start(3), "this node is not a founding member: n1 reports");
         }
     }
 

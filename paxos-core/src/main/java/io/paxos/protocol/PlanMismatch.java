@@ -24,12 +24,12 @@ public final class PlanMismatch {
         String report = reporter + " reports that the cluster was founded with another plan: " + founded.describe();
         if (founded.voters().contains(self)) {
             return "this directory is not the one that " + self + " founded the cluster with, and " + report
-                    + ". Configure these values, and start with rejoin to follow without a vote";
+                    + ". Configure these values, start with rejoin, and run `member replace`";
         }
         if (founded.isLearner(self)) {
             return report + ". Configure these values";
         }
-        return "this node is not a member: " + report + ". Start it with an empty directory and join,"
-                + " and then add it with a membership change";
+        return "this node is not a founding member: " + report + ". Start it with an empty directory and join."
+                + " Then run `member add`, or `member replace` if it is a voter that lost its directory";
     }
 }
