@@ -59,7 +59,7 @@ final class HealthReasons {
             return "this node was removed from the cluster: stop it and delete its directory";
         }
         if (joining && cluster.membership() == null) {
-            return "waits to be added: run `member add " + status.node() + "` on a member; asking "
+            return "waits to be added: run `member add " + status.node() + " HOST:PORT` on a member; asking "
                     + status.waitingFor();
         }
         if (status.role() == NodeStatus.Role.FOUNDING && status.refusedBy().isPresent()) {

@@ -41,7 +41,9 @@ class NodeMonitoringTest {
     private final Semaphore gate = new Semaphore(0);
 
     private PaxosNode startAlone() {
-        PaxosNode node = machine.builder(new LocalCluster(directory, 1), 1).start();
+        PaxosNode node = machine.builder(new LocalCluster(directory, 1), 1)
+                .electionTimeout(Duration.ofMillis(150), Duration.ofMillis(200))
+                .start();
         node.awaitReady(PATIENCE);
         return node;
     }

@@ -9,6 +9,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.protocol.ReplicaStatus;
+import io.paxos.transport.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,16 +22,18 @@ final class MembershipReporter {
     private final String node;
     private final CallbackExecutor callbacks;
     private final boolean joining;
+    private final Transport transport;
     private long version;
     private boolean complete;
     private boolean removed;
     private boolean warnedAboutVote;
     private long nextReminderMillis;
 
-    MembershipReporter(DurableState recovered, boolean joining, CallbackExecutor callbacks) {
+    MembershipReporter(DurableState recovered, NodeComponents components, CallbackExecutor callbacks) {
         this.node = recovered.self().node().toString();
         this.callbacks = callbacks;
-        this.joining = joining;
+        this.joining = components.joining();
+        this.transport = components.transport();
         MembershipHistory stored = recovered.history();
         this.version = stored == null ? 1 : stored.current().version();
         this.complete = stored == null || stored.isComplete();
@@ -42,7 +45,11 @@ final class MembershipReporter {
         if (members != null) {
             checkChange(members.history(), status, nowMillis);
         } else if (joining && takeReminder(nowMillis)) {
-            LOG.info("{}: waits to be added. Run `member add {}` on a member", node, node);
+            LOG.info(
+                    "{}: waits to be added. Run `member add {} {}` on a member",
+                    node,
+                    node,
+                    transport.advertisedAddress().orElse("HOST:PORT"));
         }
         checkLostVote(status);
         boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED;

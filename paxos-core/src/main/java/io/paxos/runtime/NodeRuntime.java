@@ -116,8 +116,8 @@ public final class NodeRuntime {
         Replica replica = newReplica(random);
         this.transfers =
                 new TransferRequests(callbacks, components.options().timing().electionTimeoutMaxMillis());
-        reporter = new EventReporter(
-                node, callbacks, transfers, new MembershipReporter(recovered, components.joining(), callbacks));
+        reporter =
+                new EventReporter(node, callbacks, transfers, new MembershipReporter(recovered, components, callbacks));
         this.clients = new ClientSessions(
                 node, applyWorker, inbox, stop, components.submittedBytesMax(), instruments.commands());
         CoreLoop loop = new CoreLoop(

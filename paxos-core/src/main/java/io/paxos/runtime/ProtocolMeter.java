@@ -103,9 +103,14 @@ public final class ProtocolMeter {
         return (int) (proposal.slot() % TIMED_SLOTS_MAX);
     }
 
-    /** Reads the number of commands, which is the last field of a batch's header. */
+    /** Reads the number of commands, which is the last field of a batch's header. A buffer would allocate. */
     private static int commandsIn(Proposal proposal) {
-        return proposal.value().buffer().getInt(Batch.HEADER_BYTES - Integer.BYTES);
+        byte[] batch = proposal.value().bytes();
+        int count = 0;
+        for (int i = Batch.HEADER_BYTES - Integer.BYTES; i < Batch.HEADER_BYTES; i++) {
+            count = (count << 8) | Byte.toUnsignedInt(batch[i]);
+        }
+        return count;
     }
 
     public long elections() {
