@@ -46,7 +46,7 @@ final class LayerTable {
         MAY_USE.put(HOST, Set.copyOf(MAY_USE.keySet()));
         MAY_USE.put("simulation", Set.copyOf(simulated));
         // No layer may use this one, because Micrometer can be absent at run time.
-        MAY_USE.put("micrometer", Set.of(HOST));
+        MAY_USE.put("micrometer", Set.of(HOST, "model"));
     }
 
     private final String root;

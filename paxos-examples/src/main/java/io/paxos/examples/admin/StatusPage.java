@@ -60,7 +60,7 @@ final class StatusPage {
                 + section("full", "Members", members())
                 + section("wide", "Throughput", ThroughputChart.html(history.points()))
                 + section("narrow", "Leader changes", leaderChanges(now))
-                + section("half", "Commands through this node, last minute", figures())
+                + section("half", "Writes through this node, last minute", figures())
                 + section("half", "Log and storage", storage());
     }
 
@@ -96,7 +96,7 @@ final class StatusPage {
                 + tile(
                         "Throughput",
                         String.format(Locale.ROOT, "%,.0f", history.commandsPerSecond()),
-                        "commands per second")
+                        "writes per second")
                 + tile("Lag", count(info, "lag_slots"), "slots missing here");
     }
 

@@ -39,11 +39,11 @@ final class ThroughputChart {
         }
         return String.format(Locale.ROOT, """
                 <div class=chart><div class=y><span>%,d</span><span>%,d</span><span>0</span></div>
-                <svg viewBox="0 0 100 100" preserveAspectRatio=none role=img aria-label="Applied commands per second">
+                <svg viewBox="0 0 100 100" preserveAspectRatio=none role=img aria-label="Writes per second">
                 <path class=outage d="%s"/><path class=grid d="M0,0H100M0,50H100M0,100H100"/>
                 <polygon points="%.2f,100 %s 100,100"/><polyline points="%s"/><path class=election d="%s"/></svg>
                 <div class=x><span>%d min ago</span><span>now</span></div></div>
-                <p class="note legend"><span><i class=rate></i>applied commands/s</span>
+                <p class="note legend"><span><i class=rate></i>writes per second, whole cluster</span>
                 <span><i class=election></i>election</span> <span><i class=outage></i>not ready</span></p>
                 """, top, top / 2, notReady, firstX, line, line, elections, minutes);
     }
