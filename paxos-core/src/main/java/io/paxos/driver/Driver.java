@@ -210,6 +210,8 @@ public final class Driver {
                 }
             }
             route(frame.sender(), frame.message());
+        } else if (filter.revealsSecondFounding(frame, outbox.founding())) {
+            core.stop(FrameFilter.secondFoundingReason(frame.sender().node()));
         }
     }
 

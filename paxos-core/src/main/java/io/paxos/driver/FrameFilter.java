@@ -63,6 +63,29 @@ final class FrameFilter {
         return false;
     }
 
+    /**
+     * Whether this node has founded a cluster alone, although the frame's sender counts it as a member of another one.
+     * Suppose A founds a cluster, adds B and C, and loses its directory. With its first configuration, A needs no other
+     * node to found a second cluster, and would serve clients from an empty state.
+     */
+    boolean revealsSecondFounding(Frame frame, @Nullable Founding founding) {
+        return founding != null
+                && !changesEnabled
+                && frame.group() == 0
+                && isAttemptToLead(frame.message())
+                && !frame.founding().isNone()
+                && !frame.founding().equals(founding.id())
+                && founding.membership().voters().stream()
+                        .allMatch(voter -> voter.node().equals(self));
+    }
+
+    static String secondFoundingReason(NodeId sender) {
+        return "this node has founded a second cluster: " + sender + " counts it as a member of another one with the"
+                + " same name, which lacks the commands applied here. If this node lost its directory, move the new"
+                + " one away, configure the current members, start with rejoin(true) or --rejoin, and run"
+                + " member replace. Otherwise give the two clusters different names";
+    }
+
     /** Applies the history's feature level, and forgets the boots of removed members. */
     void onHistory(MembershipHistory history) {
         changesEnabled = history.allowsChanges();

@@ -123,4 +123,20 @@ class FrameFilterTest {
         boolean full = !filter.admits(new Frame(FOUNDING.id(), 0, A, 1, message), FOUNDING, false, true);
         return (slow ? "slow or " : "") + (full ? "full" : "none");
     }
+
+    @Test
+    void onlyALoneFounderWithoutChangesYieldsToAnotherFounding() {
+        Founding alone = new Founding(
+                new FoundingId(3, 4),
+                new Membership(1, List.of(member(2)), List.of(), new QuorumSystem.Majority(), 64));
+        Message canvass = new Message.Canvass(5, 0);
+        Frame foreign = new Frame(new FoundingId(5, 6), 0, A, 1, canvass);
+        assertTrue(filter.revealsSecondFounding(foreign, alone));
+        assertFalse(filter.revealsSecondFounding(foreign, FOUNDING));
+        assertFalse(filter.revealsSecondFounding(new Frame(alone.id(), 0, A, 1, canvass), alone));
+        assertFalse(
+                filter.revealsSecondFounding(new Frame(foreign.founding(), 0, A, 1, new Message.Learned(3)), alone));
+        raiseFeatureLevel();
+        assertFalse(filter.revealsSecondFounding(foreign, alone));
+    }
 }

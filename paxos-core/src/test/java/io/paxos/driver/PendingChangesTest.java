@@ -407,4 +407,21 @@ class PendingChangesTest {
             assertInstanceOf(Done.class, await(begin(1, FIRST.remove(n(removed)), 1_500)));
         }
     }
+
+    @Test
+    void wipedFounderStopsWhenItsGrownClusterContactsIt() {
+        // Two remaining voters send heartbeats, and a single one only canvasses.
+        for (List<Integer> added : List.of(List.of(2, 3), List.of(2))) {
+            cluster = settled(1);
+            ChangeRequest grow = FIRST;
+            for (int node : added) {
+                cluster.join(node);
+                grow = grow.add(n(node), "");
+            }
+            done(1, grow);
+            TurnedNode wiped = cluster.restart(1, 2, new RecordLog());
+            assertTrue(await(wiped.stops).startsWith("this node has founded a second cluster"), wiped.stops::toString);
+            assertEquals(List.of(), cluster.node(2).stops);
+        }
+    }
 }

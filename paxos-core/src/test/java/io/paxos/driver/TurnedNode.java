@@ -91,7 +91,7 @@ final class TurnedNode implements DriverPorts {
         Replica replica = new Replica(
                 remembered,
                 plan,
-                new FoundingId(7, number),
+                new FoundingId(6 + boot, number),
                 options.timing(),
                 options.limits(),
                 LeaseTerms.OFF,

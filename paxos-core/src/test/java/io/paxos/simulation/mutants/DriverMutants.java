@@ -58,6 +58,9 @@ final class DriverMutants {
                 Mutant.of("read-age-ignores-pause", "P10", "only the driver checks the age of a read point")
                         .in("driver/ReadScheduler", "point.expiryMillis(ageMillisMax)", "Long.MAX_VALUE")
                         .caughtBy("io.paxos.driver.BoundedReadTest#pauseWithinAnIterationForcesANewReadPoint", NO_SEED),
+                Mutant.of("second-founding-serves", "S18", "a wiped founder keeps serving an empty cluster")
+                        .in("driver/FrameFilter", "&& !changesEnabled", "&& false")
+                        .caughtBy(CHANGES + "wipedFounderStopsWhenItsGrownClusterContactsIt", NO_SEED),
                 Mutant.of("reply-before-force", "S1", "answers leave before the writes they reveal are forced")
                         .in(RELEASE, "if (first == null || first.after > forced) {", "if (first == null) {"),
                 Mutant.of(

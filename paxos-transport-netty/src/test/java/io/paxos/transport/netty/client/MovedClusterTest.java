@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client;
 import static io.paxos.transport.netty.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.MembershipChange;
 import io.paxos.MembershipOutcome;
@@ -100,17 +101,39 @@ class MovedClusterTest {
         }
     }
 
+    @Test
+    void wipedFounderStopsWhenItsGrownClusterConnects() throws Exception {
+        Server founder = start(1);
+        Server second = start(2);
+        founder.node.awaitReady(TIMEOUT);
+        MembershipChange grow =
+                MembershipChange.from(founder.node.status().membership()).add(second.id, second.address);
+        assertInstanceOf(
+                MembershipOutcome.Done.class,
+                founder.node.changeMembership(grow, TIMEOUT).get());
+        founder.close();
+
+        Server wiped = start(1, Integer.parseInt(founder.address.substring(HOST.length() + 1)));
+        String reason = wiped.node.awaitEnd().reason();
+        assertTrue(reason.contains("this node has founded a second cluster: n2"), reason);
+    }
+
     private Server start(int number) throws IOException {
+        return start(number, 0);
+    }
+
+    /** Starts a node on an empty directory. */
+    private Server start(int number, int port) throws IOException {
         NodeId id = new NodeId(number);
         boolean joins = !id.equals(FOUNDER);
-        NettyTransportBuilder builder = NettyTransport.builder().bind(HOST, 0);
+        NettyTransportBuilder builder = NettyTransport.builder().bind(HOST, port);
         NettyTransport transport = (joins ? builder.peers("n1=" + servers.get(0).address) : builder).build();
         PaxosNode node = PaxosNode.builder()
                 .cluster("moved")
                 .node(id)
                 .voters(List.of(FOUNDER))
                 .join(joins)
-                .directory(directory.resolve(id.toString()))
+                .directory(directory.resolve("server" + servers.size()))
                 .formatIfEmpty(true)
                 .transport(transport)
                 .stateMachine(new CommandCount())
