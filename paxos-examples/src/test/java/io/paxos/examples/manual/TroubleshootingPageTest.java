@@ -10,25 +10,31 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Compares the messages in {@code docs/troubleshooting.md} with the string literals of the library. */
+/** Compares the messages in {@code docs/troubleshooting.md} with the string literals of the main code. */
 class TroubleshootingPageTest {
     private static final String LITERAL = "\"((?:[^\"\\\\\\n]++|\\\\.)*+)\"";
 
+    /** Captures the arguments of a warning or error: direct, with a variable level, or rate-limited. */
+    private static final String WARNING =
+            "(?s)(?:LOG\\.(?:warn|error|atLevel)\\(|warn\\(\\s*(?:RateLimitedLog\\.)?Kind\\.)(.*?\\);)\\s";
+
     @Test
     void everyListedMessageExists() throws IOException {
-        String literals = String.join("\n", MarkdownPage.findAll(LITERAL, librarySource()));
+        String literals = String.join("\n", MarkdownPage.findAll(LITERAL, mainSource()));
         List<String> listed = messagesOf(MarkdownPage.read("docs/troubleshooting.md"));
         assertFalse(listed.isEmpty());
         assertEquals(
                 List.of(),
                 listed.stream().filter(message -> !literals.contains(message)).toList(),
-                "docs/troubleshooting.md lists messages that the library does not have");
+                "docs/troubleshooting.md lists messages that the code does not have");
     }
 
     @Test
     void everyLoggedWarningAndErrorIsListed() throws IOException {
         List<String> listed = messagesOf(MarkdownPage.read("docs/troubleshooting.md"));
-        List<String> formats = MarkdownPage.findAll("LOG\\.(?:warn|error)\\(\\s*" + LITERAL, librarySource());
+        List<String> formats = MarkdownPage.findAll(WARNING, mainSource()).stream()
+                .map(call -> String.join("{}", MarkdownPage.findAll(LITERAL, call)))
+                .toList();
         assertFalse(formats.isEmpty());
         assertEquals(
                 List.of(),
@@ -45,10 +51,10 @@ class TroubleshootingPageTest {
                 .toList();
     }
 
-    /** Returns the main code of both library modules, with concatenated literals joined. */
-    private static String librarySource() throws IOException {
+    /** Returns the main code of all modules, with concatenated literals joined. */
+    private static String mainSource() throws IOException {
         StringBuilder source = new StringBuilder();
-        for (String module : List.of("paxos-core", "paxos-transport-netty")) {
+        for (String module : List.of("paxos-core", "paxos-transport-netty", "paxos-examples")) {
             for (Path file : MarkdownPage.filesBelow(MarkdownPage.REPOSITORY.resolve(module + "/src/main"), ".java")) {
                 source.append(Files.readString(file));
             }
