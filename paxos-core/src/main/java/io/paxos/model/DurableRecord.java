@@ -67,8 +67,8 @@ public sealed interface DurableRecord {
     record FoundingActivated(FoundingId id) implements DurableRecord {}
 
     /**
-     * The membership history has changed. This record precedes every {@link KnownChosen} and {@link Trimmed} record that
-     * covers the change, and the first promise of a new voter. It must be durable before any later record is.
+     * The membership history has changed. This record precedes every {@link KnownChosen} and {@link Trimmed} record
+     * that covers the change, and the first promise of a new voter. It must be durable before any later record is.
      */
     record MembershipUpdated(MembershipHistory history) implements DurableRecord {}
 }

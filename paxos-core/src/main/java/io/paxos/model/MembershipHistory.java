@@ -46,8 +46,8 @@ public record MembershipHistory(
     }
 
     /**
-     * Returns the membership that governs the slot. The answer holds for the α slots after the part of the log that this
-     * history covers.
+     * Returns the membership that governs the slot. The answer holds for the α slots after the part of the log that
+     * this history covers.
      */
     public Membership forSlot(long slot) {
         return previous != null && slot < effectiveFrom ? previous : current;
@@ -78,7 +78,8 @@ public record MembershipHistory(
     }
 
     /**
-     * Returns the history once the command is chosen in the slot. Returns this same object if the command has no effect.
+     * Returns the history once the command is chosen in the slot. Returns this same object if the command has no
+     * effect.
      *
      * <p>A restarted node may pass a part of the log again. Slots up to {@code lastChangeSlot} then have no effect.
      * Otherwise a change that was ignored the first time could take effect the second time.

@@ -8,8 +8,8 @@ import io.paxos.model.Membership;
  * Where other voters take over, the leader needs a new phase 1.
  *
  * <p>Suppose a change from A, B, C to D, E, F takes effect in slot 14. B is elected with C's promise, and finds the
- * change among the reported votes. D and E may have chosen a value in slot 14, which neither B nor C has seen. So B must
- * not propose there.
+ * change among the reported votes. D and E may have chosen a value in slot 14, which neither B nor C has seen. So B
+ * must not propose there.
  */
 final class BallotScope {
     /**

@@ -190,7 +190,8 @@ final class FoundingAgreement {
     }
 
     /**
-     * Whether the sender got its vote from a membership change. All founding voters may then have been removed, so none would answer this member's greeting.
+     * Whether the sender got its vote from a membership change. All founding voters may then have been removed, so none
+     * would answer this member's greeting.
      */
     private static boolean provesActivation(MemberId from, Message message, Founding founding) {
         return (message instanceof Heartbeat || message instanceof Canvass)

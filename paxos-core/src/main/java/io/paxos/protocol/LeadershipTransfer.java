@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers leadership in about two round trips and one force, without waiting for an election timeout. A transfer
- * starts when the leader's disk is slow or full, when the application requests it, or when the node closes. It also starts when a membership change takes the leader's vote.
+ * starts when the leader's disk is slow or full, when the application requests it, or when the node closes. It also
+ * starts when a membership change takes the leader's vote.
  * <pre>
  *         unable to lead, or on request               window empty, or half a timeout elapsed
  *   NONE ───────────────────────────────────▶ DRAINING ─────────────────────────────────────▶ OFFERED

@@ -196,7 +196,8 @@ final class Learner {
     }
 
     /**
-     * Writes the mark in this step. The membership history comes first, because a restart does not evaluate the slots up to the mark again.
+     * Writes the mark in this step. The membership history comes first, because a restart does not evaluate the slots
+     * up to the mark again.
      */
     void writeMark(EffectsBuilder out) {
         memberships.write(out);

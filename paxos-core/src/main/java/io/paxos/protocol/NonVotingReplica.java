@@ -38,9 +38,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica without a vote: a learner, a removed member, or a new directory that waits for a membership change. A directory that replaces a lost one must not
- * take over its vote, because the lost promises and votes are unknown. This replica never promises, proposes, canvasses or counts in a
- * quorum. It polls one voter at a time, fetches the chosen values and emits them.
+ * A replica without a vote: a learner, a removed member, or a new directory that waits for a membership change. A
+ * directory that replaces a lost one must not take over its vote, because the lost promises and votes are unknown. This
+ * replica never promises, proposes, canvasses or counts in a quorum. It polls one voter at a time, fetches the chosen
+ * values and emits them.
  * <pre>
  *   fresh ── a voter answers: its founding is adopted and activated in one write ── forced ──▶ following
  *
@@ -145,7 +146,10 @@ final class NonVotingReplica {
         return others.isEmpty() ? NodeId.NONE : others.get(0);
     }
 
-    /** Returns the known and the configured voters. A replica that reads an old part of the log may know only removed ones. */
+    /**
+     * Returns the known and the configured voters. A replica that reads an old part of the log may know only removed
+     * ones.
+     */
     private List<NodeId> nodesToPoll() {
         TreeSet<NodeId> nodes = new TreeSet<>(memberships.others());
         nodes.addAll(plan.voters());
@@ -171,7 +175,10 @@ final class NonVotingReplica {
         }
     }
 
-    /** Accepts data from every node of the founding, because the sender may be a voter that this replica does not know yet. */
+    /**
+     * Accepts data from every node of the founding, because the sender may be a voter that this replica does not know
+     * yet.
+     */
     private void onMemberMessage(MemberId from, Message message, EffectsBuilder out) {
         if (message instanceof CatchUpRequest request && (isLearner() || memberships.allowsChanges())) {
             catchUp.onRequest(from, request, out);

@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 
 /**
  * The leader's view of what the members hold on disk. It polls them once per heartbeat interval, but only while a
- * membership change is requested or in progress. A member counts as reachable for one election timeout after its report.
+ * membership change is requested or in progress. A member counts as reachable for one election timeout after its
+ * report.
  */
 final class ProgressPolls {
     private record Report(DurableProgress progress, long receivedMillis) {}
@@ -76,7 +77,10 @@ final class ProgressPolls {
         return report.progress().knownChosen();
     }
 
-    /** Returns the voters of the membership whose last report meets the condition. Old reports count too, because the answers of slow disks may never arrive within one timeout of each other. */
+    /**
+     * Returns the voters of the membership whose last report meets the condition. Old reports count too, because the
+     * answers of slow disks may never arrive within one timeout of each other.
+     */
     VoterSet votersWith(Membership membership, Predicate<DurableProgress> condition) {
         VoterSet set = VoterSet.EMPTY;
         for (var each : reports.entrySet()) {

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>During a {@link LeadershipTransfer}, the leader takes no commands and opens no slots. Any higher promise then ends
  * its leadership, because it must not compete with its successor.
  *
- * <p>A ballot is valid for one set of voters ({@link BallotScope}). When a membership change takes effect, the leader runs
- * phase 1 again with the new voters. If it is not one of them, it transfers leadership.
+ * <p>A ballot is valid for one set of voters ({@link BallotScope}). When a membership change takes effect, the leader
+ * runs phase 1 again with the new voters. If it is not one of them, it transfers leadership.
  *
  * <p><b>A stranded promise.</b> B promised ballot 9 to a candidate that crashed, and follows leader A at ballot 7. B
  * acknowledges A's heartbeats but rejects A's accepts. Without B's vote, the cluster may never choose a value again. So

@@ -109,9 +109,9 @@ final class Reconfiguration {
     }
 
     /**
-     * Whether a release without membership changes can never be elected above this ballot. Such a leader would count the
-     * founding voters in all slots. A voter that has stored the feature level ignores its prepares, and every phase-1
-     * quorum contains a voter of the phase-2 quorum that is checked here.
+     * Whether a release without membership changes can never be elected above this ballot. Such a leader would count
+     * the founding voters in all slots. A voter that has stored the feature level ignores its prepares, and every
+     * phase-1 quorum contains a voter of the phase-2 quorum that is checked here.
      */
     private boolean excludesOldLeaders() {
         Membership current = memberships.history().current();
@@ -122,8 +122,8 @@ final class Reconfiguration {
     }
 
     /**
-     * Proposes the completion of a change once the previous voters are not needed. Every later candidate then receives a
-     * promise from a voter that stores their slots, and fetches these slots from it.
+     * Proposes the completion of a change once the previous voters are not needed. Every later candidate then receives
+     * a promise from a voter that stores their slots, and fetches these slots from it.
      */
     void completeIfStored(EffectsBuilder out) {
         MembershipHistory history = memberships.history();

@@ -85,7 +85,8 @@ public final class Replica {
      * @param limits size limits
      * @param leases lease durations
      * @param seed the seed for all random choices; must differ at each start
-     * @param joining whether a new directory waits to be added to a running cluster. The plan then only names the nodes to ask
+     * @param joining whether a new directory waits to be added to a running cluster. The plan then only names the nodes
+     *     to ask
      */
     public Replica(
             DurableState remembered,

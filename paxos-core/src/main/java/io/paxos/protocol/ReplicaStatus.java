@@ -65,7 +65,8 @@ public record ReplicaStatus(
      * </pre>
      *
      * <p>{@code RECOVERING} also has the transitions of {@code LEADING}. A role that forwards commands refuses them
-     * while it knows no leader. A replica with a full disk does not vote in any role. A voter becomes {@code LEARNER} or {@code REMOVED} when the change that takes its vote is complete.
+     * while it knows no leader. A replica with a full disk does not vote in any role. A voter becomes {@code LEARNER}
+     * or {@code REMOVED} when the change that takes its vote is complete.
      */
     public enum Role {
         /** Waits for the founding to be activated. Neither promises nor votes. */

@@ -196,7 +196,10 @@ final class SlotWindow {
         return timeBaseMillis + (out.nowMillis() - startedMillis);
     }
 
-    /** Whether the voters of this ballot govern the slot. That is known only for the {@code alpha} slots after the known-chosen prefix (Raft: commit index). */
+    /**
+     * Whether the voters of this ballot govern the slot. That is known only for the {@code alpha} slots after the
+     * known-chosen prefix (Raft: commit index).
+     */
     private boolean mayPropose(long slot) {
         return slot <= learner.knownChosen() + scope.voters().alpha() && scope.covers(slot);
     }

@@ -212,7 +212,8 @@ final class VotingReplica {
     }
 
     /**
-     * Whether a replica that knows of no membership change takes the message from a node that is no member. It serves such a node no data. But it accepts data, because it may have missed the change that added the node.
+     * Whether a replica that knows of no membership change takes the message from a node that is no member. It serves
+     * such a node no data. But it accepts data, because it may have missed the change that added the node.
      */
     private static boolean isOpenToUnknownNodes(Message message) {
         return message instanceof CatchUpPage

@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Replicas whose members change, on a network that a test controls. Writes are durable at once, unless a crash cuts them
- * off. Every value that a replica learns is checked against the votes of the slot's own voters.
+ * Replicas whose members change, on a network that a test controls. Writes are durable at once, unless a crash cuts
+ * them off. Every value that a replica learns is checked against the votes of the slot's own voters.
  */
 final class ChangingCluster {
     private static final long TICK_MILLIS = 25;

@@ -46,11 +46,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The replicated log after the founding, driven through {@link Replica}. A member has three moves: it starts an attempt to lead, its disk forces the oldest write, or it crashes and restarts.
+ * The replicated log after the founding, driven through {@link Replica}. A member has three moves: it starts an attempt
+ * to lead, its disk forces the oldest write, or it crashes and restarts.
  *
- * <p>To keep the state space small, heartbeats, canvasses, refusals, forwards and progress reports are lost. So are accepts above the last slot. Time passes for a member only when it starts an attempt, and all others then grant its canvass.
+ * <p>To keep the state space small, heartbeats, canvasses, refusals, forwards and progress reports are lost. So are
+ * accepts above the last slot. Time passes for a member only when it starts an attempt, and all others then grant its
+ * canvass.
  *
- * <p>Each leader gets one command, which can be a membership change. Each member starts with its own timestamp, so that the no-ops of different members differ.
+ * <p>Each leader gets one command, which can be a membership change. Each member starts with its own timestamp, so that
+ * the no-ops of different members differ.
  */
 class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
