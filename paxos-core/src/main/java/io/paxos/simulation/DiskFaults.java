@@ -153,7 +153,7 @@ final class DiskFaults implements FaultScheduler.Fault {
         SimulatedNode node = randomNode();
         if (cluster.canLose(node)) {
             node.crash(true);
-            boolean byMistake = faultScheduler.oneIn(4);
+            boolean byMistake = faultScheduler.oneIn(4) && !cluster.history().allowsChanges();
             record(node, Harm.WIPED, byMistake ? "formatted as a new node by mistake" : "rejoins");
             node.wipe(byMistake);
             node.tryToStart();

@@ -2,6 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.message.Message;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.QuorumObserver;
@@ -15,17 +16,35 @@ final class EventRecorder {
     private final Trace trace;
     private final Judges judges;
     private final QuorumObserver observer;
+    private Runnable membershipListener = () -> {};
 
     EventRecorder(VirtualTimeScheduler scheduler, Trace trace, Judges judges) {
         this.scheduler = scheduler;
         this.trace = trace;
         this.judges = judges;
-        this.observer = new QuorumObserver(this::dispatch);
+        this.observer = new QuorumObserver(this::onDerived);
     }
 
     void record(TraceEvent event) {
         dispatch(event);
         observer.observe(event);
+    }
+
+    private void onDerived(TraceEvent event) {
+        dispatch(event);
+        if (event instanceof TraceEvent.MembershipChanged) {
+            membershipListener.run();
+        }
+    }
+
+    /** Sets the listener for each step of a membership change. It runs within a disk write, and may only schedule work. */
+    void setMembershipListener(Runnable listener) {
+        membershipListener = listener;
+    }
+
+    /** Returns the history that results from the chosen slots up to this one. */
+    MembershipHistory historyAsOf(long slot) {
+        return observer.historyAsOf(slot);
     }
 
     private void dispatch(TraceEvent event) {
@@ -64,5 +83,10 @@ final class EventRecorder {
 
     boolean hasViolation() {
         return judges.violation() != null;
+    }
+
+    /** Records a violation that the trace does not show. */
+    void report(String property, String explanation) {
+        judges.report(new Judges.Violation(property, explanation, nowMicros()));
     }
 }

@@ -74,7 +74,17 @@ public enum FaultClass {
      * Leases are on, and clocks drift by up to 70 %, far beyond the declared bound. Off by default, because leased
      * reads then return stale values.
      */
-    CLOCKS_OUT_OF_BOUND(false);
+    CLOCKS_OUT_OF_BOUND(false),
+    /**
+     * Operators add, remove, replace, promote and demote members, and change the quorums. They use up to three spare
+     * nodes, and destroy removed ones. If the seed decides, a third of the runs have it.
+     */
+    MEMBERSHIP,
+    /**
+     * Readers also ask for state with a bound on its age. If the seed decides, only runs with {@link #MEMBERSHIP} have
+     * it. So turning that class off restores the runs of seeds that were recorded with fixed members.
+     */
+    BOUNDED_READS;
 
     private final boolean survivable;
     private final boolean needsSnapshots;

@@ -37,7 +37,11 @@ public final class FaultPlan {
     }
 
     private static final Set<FaultClass> GENERAL_CLASSES =
-            EnumSet.complementOf(EnumSet.copyOf(SNAPSHOT_DAMAGE_CLASSES));
+            EnumSet.complementOf(EnumSet.of(FaultClass.MEMBERSHIP, FaultClass.BOUNDED_READS));
+
+    static {
+        GENERAL_CLASSES.removeAll(SNAPSHOT_DAMAGE_CLASSES);
+    }
 
     private final Map<FaultClass, Choice> choices;
     private final int lossPerMille;
@@ -157,9 +161,9 @@ public final class FaultPlan {
      * Picks the fault classes of one run. The probability of a class being on is itself random, so that some runs have
      * few faults and others have many.
      *
-     * @param snapshotRandom a separate random generator for the classes that damage snapshots
+     * @param separateRandom a separate random generator for the classes that must not affect the other draws
      */
-    Set<FaultClass> draw(SplittableRandom random, SplittableRandom snapshotRandom) {
+    Set<FaultClass> draw(SplittableRandom random, SplittableRandom separateRandom) {
         int percent = random.nextInt(5, 60);
         Set<FaultClass> drawn = EnumSet.noneOf(FaultClass.class);
         for (FaultClass each : GENERAL_CLASSES) {
@@ -168,20 +172,30 @@ public final class FaultPlan {
                 continue; // drawing a number here would change the runs of the seeds that tests use
             }
             boolean drawnOn = random.nextInt(100) < (each == FaultClass.SNAPSHOTS ? 50 : percent);
-            if (choice == Choice.ON || (choice == Choice.DRAWN && drawnOn)) {
+            if (isOn(each, drawnOn)) {
                 drawn.add(each);
             }
         }
         for (FaultClass each : SNAPSHOT_DAMAGE_CLASSES) {
             boolean drawnOn =
-                    snapshotRandom.nextInt(100) < SNAPSHOT_DAMAGE_PERCENT && drawn.contains(FaultClass.SNAPSHOTS);
-            Choice choice = choices.getOrDefault(each, Choice.OFF);
-            if (choice == Choice.ON || (choice == Choice.DRAWN && drawnOn)) {
+                    separateRandom.nextInt(100) < SNAPSHOT_DAMAGE_PERCENT && drawn.contains(FaultClass.SNAPSHOTS);
+            if (isOn(each, drawnOn)) {
                 drawn.add(FaultClass.SNAPSHOTS);
                 drawn.add(each);
             }
         }
+        if (isOn(FaultClass.MEMBERSHIP, separateRandom.nextInt(3) == 0)) {
+            drawn.add(FaultClass.MEMBERSHIP);
+        }
+        if (isOn(FaultClass.BOUNDED_READS, separateRandom.nextBoolean() && drawn.contains(FaultClass.MEMBERSHIP))) {
+            drawn.add(FaultClass.BOUNDED_READS);
+        }
         return drawn;
+    }
+
+    private boolean isOn(FaultClass fault, boolean drawnOn) {
+        Choice choice = choices.getOrDefault(fault, Choice.OFF);
+        return choice == Choice.ON || (choice == Choice.DRAWN && drawnOn);
     }
 
     /** Returns a Java expression that creates this plan. */

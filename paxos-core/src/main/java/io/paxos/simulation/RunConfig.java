@@ -25,12 +25,14 @@ final class RunConfig {
 
     private static final long STALL_MILLIS = 5_000;
     private static final int LEARNERS_MAX = 2;
+    private static final int SPARE_NODES_MAX = 3;
     private static final int FRAME_OVERHEAD_BYTES = 64 << 10;
 
     private final SimulationOptions options;
     private final Set<FaultClass> faults;
     private final int nodes;
     private final int learners;
+    private final int spareNodes;
     private final QuorumSystem quorums;
     private final int alpha;
     private final DriverOptions driverOptions;
@@ -49,23 +51,26 @@ final class RunConfig {
     private final int readers;
     private final LeaseTerms leases;
 
-    /** @param snapshotRandom a separate stream for the snapshot faults */
-    RunConfig(SimulationOptions options, SplittableRandom random, SplittableRandom snapshotRandom) {
-        this(options, random, snapshotRandom, RunOverrides.NONE);
+    /** @param separateRandom a separate stream for snapshot faults and membership changes */
+    RunConfig(SimulationOptions options, SplittableRandom random, SplittableRandom separateRandom) {
+        this(options, random, separateRandom, RunOverrides.NONE);
     }
 
     RunConfig(
             SimulationOptions options,
             SplittableRandom random,
-            SplittableRandom snapshotRandom,
+            SplittableRandom separateRandom,
             RunOverrides overrides) {
         boolean defaults = overrides.nodeDefaults();
         this.options = options;
-        this.faults = options.faults().draw(random, snapshotRandom);
+        this.faults = options.faults().draw(random, separateRandom);
         this.nodes = random.nextInt(options.nodesMin(), options.nodesMax() + 1);
         this.quorums =
                 Objects.requireNonNullElse(overrides.quorums(), quorums(random, nodes, options.flexibleQuorums()));
-        this.alpha = defaults ? 1_024 : pick(random, 1, 2, 8, 64, 1_024);
+        boolean changesMembers = faults.contains(FaultClass.MEMBERSHIP);
+        // Each change fills alpha slots, so only few runs with changes can afford the largest value.
+        int alphaMax = changesMembers && separateRandom.nextInt(8) > 0 ? 4 : 1_024;
+        this.alpha = defaults ? 1_024 : pick(random, 1, 2, 8, 64, alphaMax);
         Timing timing = scaledTiming(options, overrides.exactTiming() ? 2 : pick(random, 1, 2, 4));
         DriverOptions drawn = defaults
                 ? DriverOptions.of(timing, ProtocolLimits.DEFAULT, 16 << 20, 64 << 20, STALL_MILLIS)
@@ -73,8 +78,8 @@ final class RunConfig {
         this.driverOptions = faults.contains(FaultClass.SNAPSHOTS) ? drawn.with(drawSnapshots(random)) : drawn;
         this.segmentBytesMax = defaults ? 1 << 20 : pick(random, 8 << 10, 16 << 10, 64 << 20);
         this.encodesFrames = random.nextInt(100) < options.encodedFramesPercent();
-        this.drifts = new long[nodes + LEARNERS_MAX];
-        this.clockOrigins = new long[nodes + LEARNERS_MAX];
+        this.drifts = new long[nodes + LEARNERS_MAX + SPARE_NODES_MAX];
+        this.clockOrigins = new long[nodes + LEARNERS_MAX + SPARE_NODES_MAX];
         for (int i = 0; i < nodes; i++) {
             drawClock(i, random);
         }
@@ -91,6 +96,10 @@ final class RunConfig {
         this.learners = !defaults && random.nextBoolean() ? random.nextInt(1, LEARNERS_MAX + 1) : 0;
         for (int i = nodes; i < nodes + learners; i++) {
             drawClock(i, random);
+        }
+        this.spareNodes = changesMembers && !defaults ? separateRandom.nextInt(1, SPARE_NODES_MAX + 1) : 0;
+        for (int i = 0; i < spareNodes; i++) {
+            drawClock(nodes + learners + i, separateRandom);
         }
         this.readers = defaults || random.nextInt(3) == 0 ? 0 : random.nextInt(1, 4);
         boolean leased = random.nextBoolean() && readers > 0;
@@ -118,7 +127,8 @@ final class RunConfig {
         return choices[random.nextInt(choices.length)];
     }
 
-    private static QuorumSystem quorums(SplittableRandom random, int nodes, boolean flexible) {
+    /** Draws quorums for this number of voters. */
+    static QuorumSystem quorums(SplittableRandom random, int nodes, boolean flexible) {
         int phase2 = random.nextInt(1, nodes + 1);
         int phase1 = random.nextInt(nodes + 1 - phase2, nodes + 1);
         boolean drawn = random.nextInt(4) == 0;
@@ -183,16 +193,17 @@ final class RunConfig {
         return learners;
     }
 
+    boolean allowsFlexibleQuorums() {
+        return options.flexibleQuorums();
+    }
+
     QuorumSystem quorums() {
         return quorums;
     }
 
-    /** Returns how many voters the cluster can lose, and still elect a leader and commit. */
+    /** Returns the number of nodes that wait to be added. Their ids follow those of the learners. */
     int spareNodes() {
-        if (quorums instanceof QuorumSystem.FlexibleSizes sizes) {
-            return nodes - Math.max(sizes.phase1(), sizes.phase2());
-        }
-        return (nodes - 1) / 2;
+        return spareNodes;
     }
 
     /** Returns how many slots beyond the commit index a leader may propose. */

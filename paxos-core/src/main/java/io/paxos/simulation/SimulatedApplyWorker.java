@@ -10,11 +10,14 @@ import io.paxos.apply.ApplyTask;
 import io.paxos.apply.CapturedState;
 import io.paxos.apply.InstallResult;
 import io.paxos.apply.LogApplier;
+import io.paxos.apply.MemberTable;
 import io.paxos.apply.ReadBatchResult;
 import io.paxos.apply.RestorePoint;
 import io.paxos.apply.StartupState;
 import io.paxos.model.DurableState;
 import io.paxos.model.Entry;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
@@ -26,6 +29,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** Simulates the apply thread of one process. It applies slots in batches, each after a delay. */
 final class SimulatedApplyWorker {
@@ -86,6 +90,10 @@ final class SimulatedApplyWorker {
     /** Returns the snapshot that an earlier process received in part. */
     SnapshotId partialSnapshot() {
         return partialSnapshot;
+    }
+
+    void founded(Membership membership) {
+        logApplier.founded(membership);
     }
 
     void add(ApplyTask task) {
@@ -154,7 +162,21 @@ final class SimulatedApplyWorker {
                     .record(new TraceEvent.Applied(cluster.nowMicros(), node.id(), boot, proposal, appliedHash));
         }
         AppliedReport report = logApplier.apply(slots);
+        checkMembers(report.members());
         process.enqueue(driver -> driver.applied(report));
+    }
+
+    /** Compares the applied members with the observer's. The trace shows only the history in the journal. */
+    private void checkMembers(@Nullable MemberTable members) {
+        MembershipHistory expected = cluster.recorder().historyAsOf(applied());
+        MembershipHistory actual = members == null ? cluster.recorder().historyAsOf(0) : members.history();
+        if (!actual.equals(expected)) {
+            cluster.recorder()
+                    .report(
+                            "OneMembershipPerSlot",
+                            node.id() + " has applied slot " + applied() + " with " + actual
+                                    + ", but the log results in " + expected);
+        }
     }
 
     private void runOtherTask(ApplyTask task) throws IOException {
@@ -188,6 +210,7 @@ final class SimulatedApplyWorker {
         if (!report.older()) {
             cluster.recorder()
                     .record(new TraceEvent.Restored(cluster.nowMicros(), node.id(), boot, id.slot(), appliedHash));
+            checkMembers(report.restored().members());
         }
         return report;
     }

@@ -94,8 +94,8 @@ final class SimulatedClients<I, O> {
             scheduler.after(IDLE_MICROS, () -> submitNext(client));
             return;
         }
-        SimulatedNode node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
-        if (!node.isUp() || (faultsEnded && node.isLostPermanently())) {
+        SimulatedNode node = cluster.drawNode(random);
+        if (!node.isUp() || (faultsEnded && !node.isLiveMember())) {
             scheduler.after(random.nextLong(1, RETRY_MICROS_MAX), () -> submitNext(client));
             return;
         }

@@ -6,9 +6,14 @@ import io.paxos.driver.DriverOptions;
 import io.paxos.journal.JournalOptions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingPlan;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
+import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
 /** The nodes of one run, with their shared network and configuration. */
@@ -27,6 +32,7 @@ final class SimulatedCluster {
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final SimulatedNetwork network;
     private final SnapshotCounters snapshotCounters = new SnapshotCounters();
+    private final LossBudget lossBudget = new LossBudget(this);
 
     /** Creates the nodes and formats their directories, without starting them. */
     SimulatedCluster(
@@ -41,11 +47,11 @@ final class SimulatedCluster {
         this.driverOptions = config.driverOptions();
         this.journalOptions = new JournalOptions(config.segmentBytesMax(), config.segmentBytesMax() <= 64 << 10);
         List<NodeId> ids = new ArrayList<>();
-        for (int number = 1; number <= config.voters() + config.learners(); number++) {
+        for (int number = 1; number <= config.voters() + config.learners() + config.spareNodes(); number++) {
             ids.add(new NodeId(number));
         }
         List<NodeId> voters = ids.subList(0, config.voters());
-        List<NodeId> learners = ids.subList(config.voters(), ids.size());
+        List<NodeId> learners = ids.subList(config.voters(), config.voters() + config.learners());
         this.plan = new FoundingPlan(voters, learners, config.quorums(), config.alpha());
         for (NodeId id : ids) {
             long drift = config.driftPartsPerMillion(id.number());
@@ -97,24 +103,39 @@ final class SimulatedCluster {
         return snapshotCounters;
     }
 
-    /**
-     * Returns whether the cluster could still elect a leader and commit after losing this node permanently. Returns
-     * false until every voter has cast a vote, because bootstrapping the cluster needs all voters.
-     */
+    /** Records the beginning of the run, and starts all nodes. */
+    void begin() {
+        List<MemberId> voters =
+                plan.voters().stream().map(id -> node(id).member()).toList();
+        Membership founding = new Membership(1, voters, plan.learners(), plan.quorums(), plan.alpha());
+        recorder.record(new TraceEvent.RunBegan(0, founding, config.electionTimeoutMaxMillis(), config.bounds()));
+        nodes.forEach(SimulatedNode::start);
+    }
+
+    /** Returns the membership history that results from all chosen slots. No node may know it yet. */
+    MembershipHistory history() {
+        return recorder.historyAsOf(Long.MAX_VALUE);
+    }
+
+    /** Returns the nodes of the latest membership that are not lost. */
+    List<SimulatedNode> liveMembers() {
+        return nodes.stream().filter(SimulatedNode::isLiveMember).toList();
+    }
+
+    /** Draws the node for a request. Some requests go to a spare or removed node, as with an outdated configuration. */
+    SimulatedNode drawNode(SplittableRandom random) {
+        List<SimulatedNode> choices =
+                config.has(FaultClass.MEMBERSHIP) && random.nextInt(8) > 0 ? liveMembers() : nodes;
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    LossBudget lossBudget() {
+        return lossBudget;
+    }
+
+    /** Returns whether a fault may damage or destroy the node's directory. */
     boolean canLose(SimulatedNode node) {
-        int lost = 0;
-        for (SimulatedNode each : nodes) {
-            if (each.isLearner()) {
-                continue; // learners belong to no quorum
-            }
-            // Another damaged node counts as lost, because the two nodes may lose their copies of the same data.
-            boolean unavailable = each.isLostPermanently() || each.isDamaged() || each.hasLostItsVote();
-            lost += each != node && unavailable ? 1 : 0;
-            if (!each.hasVoted()) {
-                return false;
-            }
-        }
-        return !node.isLostPermanently() && !node.hasLostItsVote() && (node.isLearner() || lost < config.spareNodes());
+        return !node.isLostPermanently() && !node.hasLostItsVote() && lossBudget.canLose(node);
     }
 
     SimulatedNetwork network() {

@@ -6,8 +6,10 @@ import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.SegmentedJournal;
 import io.paxos.message.Frame;
+import io.paxos.model.FoundingPlan;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
@@ -43,7 +45,8 @@ final class SimulatedNode {
     private @Nullable CrashPoint crashPoint;
     private boolean voted;
     private long knownChosenDurably;
-    private boolean voteLost;
+    private boolean joining;
+    private boolean oldRelease;
     private boolean formattedByMistake;
 
     SimulatedNode(NodeId id, SimulatedCluster cluster, SimulatedClock clock, SplittableRandom random) {
@@ -68,6 +71,37 @@ final class SimulatedNode {
         return new MemberId(id, incarnation);
     }
 
+    /** Returns whether the latest membership names this node, in any incarnation. */
+    boolean isMember() {
+        Membership current = cluster.history().current();
+        return current.isLearner(id) || LossBudget.namesAsVoter(current, id);
+    }
+
+    boolean isLiveMember() {
+        return !lostPermanently && isMember();
+    }
+
+    /** Returns whether the directory was formatted to join a running cluster. */
+    boolean isJoining() {
+        return joining;
+    }
+
+    /** Returns the configuration of the next start. The operator gives a joining node the latest members. */
+    FoundingPlan plan() {
+        return joining ? FoundingPlan.of(cluster.history().current()) : cluster.plan();
+    }
+
+    /** Returns whether the node imitates a release without membership changes. */
+    boolean runsOldRelease() {
+        return oldRelease;
+    }
+
+    /** Selects the release of the next start. The node must be down. */
+    void installRelease(boolean old) {
+        oldRelease = old;
+    }
+
+    /** Returns whether the node is a learner of the founding. */
     boolean isLearner() {
         return cluster.plan().isLearner(id);
     }
@@ -163,8 +197,21 @@ final class SimulatedNode {
 
     /** Formats the directory, as an operator does once. */
     void format() {
+        joining = isSpare();
+        format(joining);
+    }
+
+    private boolean isSpare() {
+        return !isLearner() && !cluster.plan().voters().contains(id);
+    }
+
+    private void format(boolean voteless) {
         try {
-            SegmentedJournal.format(disk, SimulatedCluster.NAME, id, incarnation);
+            if (voteless) {
+                SegmentedJournal.formatVoteless(disk, SimulatedCluster.NAME, id, incarnation);
+            } else {
+                SegmentedJournal.format(disk, SimulatedCluster.NAME, id, incarnation);
+            }
         } catch (IOException failed) {
             throw new IllegalStateException("a new disk cannot be formatted: " + failed, failed);
         }
@@ -196,21 +243,26 @@ final class SimulatedNode {
      *     called
      */
     void wipe(boolean byMistake) {
-        voteLost = !isLearner();
-        formattedByMistake = byMistake && !isLearner();
+        joining = isSpare() || cluster.history().allowsChanges();
+        formattedByMistake = byMistake && !isLearner() && !joining;
+        oldRelease &= !joining;
+        damaged = false;
+        knownChosenDurably = 0;
         disk.forgetFailures();
         disk.limitCapacity(Long.MAX_VALUE);
         disk.wipe();
         incarnation = new Incarnation(random.nextLong(1, Long.MAX_VALUE));
-        try {
-            if (byMistake || isLearner()) {
-                SegmentedJournal.format(disk, SimulatedCluster.NAME, id, incarnation);
-            } else {
-                SegmentedJournal.formatVoteless(disk, SimulatedCluster.NAME, id, incarnation);
-            }
-        } catch (IOException failed) {
-            throw new IllegalStateException("a new disk cannot be formatted: " + failed, failed);
-        }
+        format(joining || !(byMistake || isLearner()));
+    }
+
+    /** Replaces the machine by one with an empty directory, and starts it. */
+    void reinstall() {
+        crash(true);
+        cluster.recorder()
+                .record(new TraceEvent.DiskFault(cluster.nowMicros(), id, TraceEvent.Harm.WIPED, "reinstalled"));
+        lostPermanently = false;
+        wipe(false);
+        tryToStart();
     }
 
     /** Corrects a mistaken format, and restarts the node without a vote. */
@@ -231,7 +283,8 @@ final class SimulatedNode {
 
     /** Returns whether this voter lost its directory. */
     boolean hasLostItsVote() {
-        return voteLost;
+        Membership current = cluster.history().current();
+        return LossBudget.namesAsVoter(current, id) && !current.isVoter(member());
     }
 
     /** Returns whether the node has ever written a vote durably. */
@@ -329,7 +382,7 @@ final class SimulatedNode {
         }
     }
 
-    /** Removes the node from the run permanently. */
+    /** Removes the node from the run, until an operator {@linkplain #reinstall reinstalls} it. */
     void losePermanently() {
         lostPermanently = true;
         cluster.recorder().record(new TraceEvent.LostForGood(cluster.nowMicros(), id));
@@ -345,10 +398,10 @@ final class SimulatedNode {
     }
 
     /** Starts a read. The node must be up. */
-    void read(ReadTask.Kind kind, long slot, long timeoutMillis, SimulatedReads.Caller caller) {
+    void read(ReadTask read, SimulatedReads.Caller caller) {
         SimulatedProcess running = process;
         if (running != null) {
-            running.read(kind, slot, timeoutMillis, caller);
+            running.read(read, caller);
         }
     }
 

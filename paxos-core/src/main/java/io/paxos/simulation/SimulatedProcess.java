@@ -2,8 +2,11 @@
 package io.paxos.simulation;
 
 import io.paxos.apply.ApplyTask;
+import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
+import io.paxos.driver.ChangeOutcome;
+import io.paxos.driver.ChangeRequest;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverPorts;
@@ -16,10 +19,12 @@ import io.paxos.driver.SubmissionLimiter;
 import io.paxos.driver.SubmittedCommand;
 import io.paxos.journal.Journal;
 import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
 import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
@@ -38,6 +43,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +79,7 @@ final class SimulatedProcess implements DriverPorts {
     private final LinkedHashSet<OnceCompletion> pendingCommands = new LinkedHashSet<>();
     private final Map<SessionId, UnmarkingReceiver> receivers = new LinkedHashMap<>();
     private final LinkedHashSet<SimulatedReads.Caller> readers = new LinkedHashSet<>();
+    private final LinkedHashSet<Consumer<ChangeOutcome>> operators = new LinkedHashSet<>();
     private boolean dead;
 
     /** @throws IOException if the snapshots of the directory cannot be read */
@@ -90,15 +97,17 @@ final class SimulatedProcess implements DriverPorts {
         this.applyWorker = new SimulatedApplyWorker(this, node, cluster, snapshots, release, recovered);
         Replica replica = new Replica(
                 recovered,
-                cluster.plan(),
+                node.plan(),
                 new FoundingId(random.nextLong(1, Long.MAX_VALUE), random.nextLong()),
                 cluster.driverOptions().timing(),
                 cluster.driverOptions().limits(),
                 cluster.driverOptions().leases(),
-                random.nextLong());
+                random.nextLong(),
+                node.isJoining());
         this.driver = new Driver(
                 replica, recovered, applyWorker.restored(), cluster.driverOptions(), limiter, this, random.nextLong());
         driver.snapshots().resumeFrom(applyWorker.partialSnapshot());
+        driver.advertise(new NodeAddress(IntendedChange.addressOf(node.id()), ""));
     }
 
     // ---- iterations ----------------------------------------------------------------------------------------
@@ -269,12 +278,23 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     /** Starts a read. It completes once, even if the process ends. */
-    void read(ReadTask.Kind kind, long slot, long timeoutMillis, SimulatedReads.Caller caller) {
+    void read(ReadTask read, SimulatedReads.Caller caller) {
         readers.removeIf(SimulatedReads.Caller::isCompleted);
         readers.add(caller);
         caller.bindTo(applyWorker::query);
-        ReadTask read = new ReadTask(kind, slot, timeoutMillis, caller);
         enqueue(target -> target.read(read));
+    }
+
+    /** Requests a membership change. It completes once, even if the process ends. */
+    void changeMembership(ChangeRequest request, long timeoutMillis, Consumer<ChangeOutcome> operator) {
+        operators.add(operator);
+        enqueue(target -> target.changeMembership(request, timeoutMillis, outcome -> answer(operator, outcome)));
+    }
+
+    private void answer(Consumer<ChangeOutcome> operator, ChangeOutcome outcome) {
+        if (operators.remove(operator)) {
+            operator.accept(outcome);
+        }
     }
 
     private void failPendingReads() {
@@ -285,6 +305,8 @@ final class SimulatedProcess implements DriverPorts {
 
     private void notifyCallers(CommandOutcome outcome) {
         failPendingReads();
+        ChangeOutcome open = new ChangeOutcome.Open(ChangeOutcome.Reason.UNREACHABLE, "the process has ended");
+        List.copyOf(operators).forEach(operator -> answer(operator, open));
         List.copyOf(pendingCommands).forEach(pending -> pending.complete(outcome));
     }
 
@@ -317,7 +339,27 @@ final class SimulatedProcess implements DriverPorts {
 
     @Override
     public void append(long writeSequence, List<DurableRecord> records) {
+        if (node.runsOldRelease() && records.stream().anyMatch(DurableRecord.MembershipUpdated.class::isInstance)) {
+            fail("this release does not know the feature level", true);
+        }
         journalWriter.add(writeSequence, records);
+    }
+
+    @Override
+    public int frameVersion(NodeId peer) {
+        return node.runsOldRelease() || cluster.node(peer).runsOldRelease()
+                ? FrameCodec.MEMBERSHIP_VERSION - 1
+                : FrameCodec.VERSION_MAX;
+    }
+
+    @Override
+    public boolean isReachable(NodeId peer) {
+        return cluster.node(peer).isUp();
+    }
+
+    @Override
+    public void founded(Membership membership) {
+        applyWorker.founded(membership);
     }
 
     @Override

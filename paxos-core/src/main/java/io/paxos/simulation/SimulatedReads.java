@@ -4,12 +4,12 @@ package io.paxos.simulation;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.simulation.check.History;
-import io.paxos.simulation.property.Judges;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +25,7 @@ final class SimulatedReads<I, O> {
     private static final int FIRST_READER = 1_000;
     private static final long PAUSE_MICROS_MAX = 120_000;
     private static final int TRIES = 64;
+    private static final int AGE_MILLIS_BITS = 11;
     private static final List<ReadTask.Kind> KINDS =
             List.of(ReadTask.Kind.LINEARIZABLE, ReadTask.Kind.LEASED, ReadTask.Kind.AT_LEAST, ReadTask.Kind.LOCAL);
 
@@ -38,6 +39,9 @@ final class SimulatedReads<I, O> {
 
     /** The highest slot that any client has seen in a linearizable answer. */
     private long answeredSlot;
+
+    /** Each value of {@link #answeredSlot}, by the virtual time at which it was reached. */
+    private final TreeMap<Long, Long> answeredSlots = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
     private int pendingReads;
     private long answered;
@@ -139,9 +143,12 @@ final class SimulatedReads<I, O> {
         return answered;
     }
 
-    /** Records that a client received the answer to a write in this slot. */
+    /** Records that a client received a linearizable answer at this slot. */
     void acknowledged(long slot) {
-        answeredSlot = Math.max(answeredSlot, slot);
+        if (slot > answeredSlot) {
+            answeredSlot = slot;
+            answeredSlots.put(scheduler.nowMicros(), slot);
+        }
     }
 
     private void scheduleNextRead(int reader) {
@@ -153,16 +160,19 @@ final class SimulatedReads<I, O> {
     }
 
     private void sendRead(int reader) {
-        SimulatedNode node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+        SimulatedNode node = cluster.drawNode(random);
         I input = nextRead();
         if (!node.isUp() || input == null) {
             scheduleNextRead(reader);
             return;
         }
-        ReadTask.Kind kind = KINDS.get(random.nextInt(KINDS.size()));
-        boolean linearizable = kind == ReadTask.Kind.LINEARIZABLE || kind == ReadTask.Kind.LEASED;
+        long ageMillisMax = drawAgeMillisMax();
+        boolean bounded = ageMillisMax > 0;
+        ReadTask.Kind kind = bounded ? ReadTask.Kind.LINEARIZABLE : KINDS.get(random.nextInt(KINDS.size()));
+        boolean linearizable = !bounded && (kind == ReadTask.Kind.LINEARIZABLE || kind == ReadTask.Kind.LEASED);
+        String level = bounded ? "notOlderThan(" + ageMillisMax + " ms)" : kind.name();
         long wanted = kind == ReadTask.Kind.AT_LEAST ? highestSlotByReader[reader] : 0;
-        long slotMin = linearizable ? answeredSlot : wanted;
+        long slotMin = linearizable || bounded ? answeredSlotBefore(ageMillisMax) : wanted;
         int historyIndex = linearizable ? history.invoke(FIRST_READER + reader, input, scheduler.nowMicros()) : -1;
         byte[] query = workload.encode(input);
         pendingReads++;
@@ -174,10 +184,10 @@ final class SimulatedReads<I, O> {
                 }
             } else {
                 answered++;
-                checkAnswer(kind, node, slotMin, query, result, slot);
+                checkAnswer(level, node, slotMin, query, result, slot);
                 highestSlotByReader[reader] = Math.max(highestSlotByReader[reader], slot);
                 if (linearizable) {
-                    answeredSlot = Math.max(answeredSlot, slot);
+                    acknowledged(slot);
                     O output = workload.decode(input, result);
                     if (output == null) {
                         history.acknowledge(historyIndex, scheduler.nowMicros());
@@ -188,8 +198,20 @@ final class SimulatedReads<I, O> {
             }
         });
         long timeoutMillis = random.nextLong(50, 8 * cluster.config().electionTimeoutMaxMillis());
-        node.read(kind, wanted, timeoutMillis, caller);
+        node.read(new ReadTask(kind, wanted, ageMillisMax, timeoutMillis, caller), caller);
         scheduleNextRead(reader); // without waiting for the answer, so a stalled node cannot block the reader
+    }
+
+    /** Draws the bound on the age of the next read, or 0 for another read level. */
+    private long drawAgeMillisMax() {
+        boolean bounded = cluster.config().has(FaultClass.BOUNDED_READS) && random.nextBoolean();
+        return bounded ? random.nextLong(1, 1L << random.nextInt(5, AGE_MILLIS_BITS + 1)) : 0;
+    }
+
+    /** Returns the highest slot that a client had seen this long ago. Virtual time has neither drift nor pauses. */
+    private long answeredSlotBefore(long millis) {
+        return Objects.requireNonNull(answeredSlots.floorEntry(scheduler.nowMicros() - 1_000 * millis))
+                .getValue();
     }
 
     private @Nullable I nextRead() {
@@ -202,26 +224,23 @@ final class SimulatedReads<I, O> {
         return null;
     }
 
-    private void checkAnswer(
-            ReadTask.Kind kind, SimulatedNode node, long slotMin, byte[] query, byte[] result, long slot) {
+    private void checkAnswer(String level, SimulatedNode node, long slotMin, byte[] query, byte[] result, long slot) {
         cluster.recorder().seal(slot);
         cluster.recorder().seal(OperationPayload.checksumOf(result));
         if (slot < slotMin) {
-            report(
-                    "ReadsAreNotOld",
-                    "a " + kind + " read at " + node.id() + " saw slot " + slot + ", but slot " + slotMin
-                            + " was already acknowledged or was requested");
+            cluster.recorder()
+                    .report(
+                            "ReadsAreNotOld",
+                            "a " + level + " read at " + node.id() + " saw slot " + slot + ", but slot " + slotMin
+                                    + " was already acknowledged or was requested");
         }
         Integer before = answers.putIfAbsent(
                 new QueryAtSlot(slot, OperationPayload.checksumOf(query)), OperationPayload.checksumOf(result));
         if (before != null && before != OperationPayload.checksumOf(result)) {
-            report(
-                    "ReadsSeeOneState",
-                    "a " + kind + " read at " + node.id() + " differs from an equal query at slot " + slot);
+            cluster.recorder()
+                    .report(
+                            "ReadsSeeOneState",
+                            "a " + level + " read at " + node.id() + " differs from an equal query at slot " + slot);
         }
-    }
-
-    private void report(String property, String explanation) {
-        cluster.recorder().judges().report(new Judges.Violation(property, explanation, scheduler.nowMicros()));
     }
 }

@@ -158,15 +158,15 @@ final class SimulatedSession implements ClientSession.Port {
     }
 
     /**
-     * Returns whether the client must avoid the node. After the faults, waiting at a permanently lost node would be
+     * Returns whether the client must avoid the node. After the faults, waiting at a lost or removed node would be
      * mistaken for a cluster that makes no progress.
      */
     private boolean mustAvoid(SimulatedNode node) {
-        return faultsEnded && node.isLostPermanently();
+        return faultsEnded && !node.isLiveMember();
     }
 
     private SimulatedNode randomNode() {
-        return cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+        return cluster.drawNode(random);
     }
 
     private void disconnect() {

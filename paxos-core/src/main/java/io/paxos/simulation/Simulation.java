@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.simulation.check.LinearizabilityChecker;
@@ -121,6 +119,7 @@ public final class Simulation<S, I, O> {
 
         private static final long SLICE_MICROS = 10_000;
         private static final int SETTLE_TIMEOUTS = 40;
+        private static final long CHANGE_MICROS_PER_SLOT = 50_000;
         private static final long READS_SALT = 0x5eadL << 40;
 
         private final long seed;
@@ -130,6 +129,7 @@ public final class Simulation<S, I, O> {
         private final SimulatedCluster cluster;
         private final SimulatedClients<I, O> clients;
         private final SimulatedReads<I, O> reads;
+        private final MembershipFaults operators;
         private long faultsEndedMicros;
         private long recoveryMillis = -1;
         private @Nullable String undecided;
@@ -145,6 +145,7 @@ public final class Simulation<S, I, O> {
             this.clients = new SimulatedClients<>(cluster, workload);
             this.reads = new SimulatedReads<>(
                     cluster, workload, clients.historySoFar(), new SplittableRandom(seed ^ READS_SALT));
+            this.operators = new MembershipFaults(cluster);
             clients.setSlotListener(reads::acknowledged);
         }
 
@@ -168,18 +169,7 @@ public final class Simulation<S, I, O> {
         }
 
         private void begin() {
-            List<MemberId> voters = new ArrayList<>();
-            List<NodeId> learners = new ArrayList<>();
-            for (SimulatedNode node : cluster.nodes()) {
-                if (node.isLearner()) {
-                    learners.add(node.id());
-                } else {
-                    voters.add(node.member());
-                }
-            }
-            Membership membership = new Membership(1, voters, learners, config.quorums(), config.alpha());
-            recorder.record(new TraceEvent.RunBegan(0, membership, config.electionTimeoutMaxMillis(), config.bounds()));
-            cluster.nodes().forEach(SimulatedNode::start);
+            cluster.begin();
             clients.start();
             reads.start();
         }
@@ -189,7 +179,9 @@ public final class Simulation<S, I, O> {
             PlannedFaults planned = new PlannedFaults(cluster, options.faults());
             faults.begin();
             planned.begin();
+            operators.begin();
             runUntil(config.safetyMicros());
+            operators.end();
             planned.end();
             faults.end();
         }
@@ -204,6 +196,10 @@ public final class Simulation<S, I, O> {
                 // A large load can outlast the deadline. Replicas can only converge once the clients stop.
                 clients.stop();
                 runUntilSettled();
+            }
+            String unfinished = operators.unfinishedChange();
+            if (unfinished != null) {
+                recorder.report("ProgressAfterFaults", unfinished);
             }
             recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), live()));
         }
@@ -220,12 +216,14 @@ public final class Simulation<S, I, O> {
 
         /**
          * Returns the virtual time by which the replicas must converge. It is later if a voter lost its directory and
-         * rejoined as a non-voter, because such a node learns committed values late.
+         * rejoined as a non-voter, because such a node learns committed values late. A membership change also needs
+         * time to fill its alpha slots, and a new member to fetch them.
          */
         private long deadline() {
             boolean voteLost = cluster.nodes().stream().anyMatch(SimulatedNode::hasLostItsVote);
             long timeouts = voteLost ? 3 * SETTLE_TIMEOUTS : SETTLE_TIMEOUTS;
-            return scheduler.nowMicros() + timeouts * 1_000 * config.electionTimeoutMaxMillis();
+            long changeMicros = config.has(FaultClass.MEMBERSHIP) ? config.alpha() * CHANGE_MICROS_PER_SLOT : 0;
+            return scheduler.nowMicros() + changeMicros + timeouts * 1_000 * config.electionTimeoutMaxMillis();
         }
 
         /**
@@ -271,18 +269,16 @@ public final class Simulation<S, I, O> {
         }
 
         private List<NodeId> live() {
-            List<NodeId> live = new ArrayList<>();
-            for (SimulatedNode node : cluster.nodes()) {
-                if (!node.isLostPermanently()) {
-                    live.add(node.id());
-                }
-            }
-            return live;
+            return cluster.liveMembers().stream().map(SimulatedNode::id).toList();
         }
 
-        /** Returns whether the clients have finished and the replicas have converged. */
+        /** Returns whether clients and operators have finished, and the replicas have converged. */
         private boolean isSettled() {
-            return clients.isDone() && reads.isDone() && clients.hasProgressed() && haveConverged(0);
+            return clients.isDone()
+                    && reads.isDone()
+                    && clients.hasProgressed()
+                    && haveConverged(cluster.history().lastChangeSlot())
+                    && operators.unfinishedChange() == null;
         }
 
         /** Returns whether all live nodes have applied the same number of slots, and at least the given number. */

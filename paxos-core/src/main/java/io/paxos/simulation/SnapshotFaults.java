@@ -63,8 +63,8 @@ final class SnapshotFaults implements FaultScheduler.Fault {
      */
     private boolean isCommittedOnPeers(SimulatedNode node, long slot) {
         for (SimulatedNode other : cluster.nodes()) {
-            boolean healthy =
-                    !other.isLearner() && !other.isLostPermanently() && !other.isDamaged() && !other.hasLostItsVote();
+            boolean healthy = cluster.history().hasVoter(other.member())
+                    && cluster.lossBudget().isIntact(other.member());
             if (other != node && healthy && other.knownChosenDurably() < slot) {
                 return false;
             }

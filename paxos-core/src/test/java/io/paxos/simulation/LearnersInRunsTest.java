@@ -69,7 +69,7 @@ class LearnersInRunsTest {
     void learnersAreDrawnInHalfOfTheRunsAndUsed() {
         Counting counting = new Counting();
         Simulation<?, ?, ?> simulation = Simulation.of(new KeyValueWorkload(4))
-                .with(SimulationOptions.DEFAULT)
+                .with(TestRuns.FIXED_MEMBERS)
                 .alsoJudging(() -> List.of(counting));
         for (long seed = 1; seed <= 60; seed++) {
             simulation.run(seed).assertGood();

@@ -18,7 +18,7 @@ class MixedReleasesTest {
                 .filter(seed -> release(seed, 1) != release(seed, 2))
                 .limit(3)
                 .forEach(seed -> Simulation.of(new CounterWorkload())
-                        .with(SimulationOptions.DEFAULT.withNodes(3, 3))
+                        .with(TestRuns.FIXED_MEMBERS.withNodes(3, 3))
                         .run(seed)
                         .assertGood());
     }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.Properties;
@@ -35,18 +33,7 @@ final class Scene {
         recorder = new EventRecorder(scheduler, new Trace(0), new Judges(properties));
         cluster = new SimulatedCluster(scheduler, recorder, config, workload::newStateMachine);
         clients = new SimulatedClients<>(cluster, workload);
-        List<MemberId> voters = new ArrayList<>();
-        List<NodeId> learners = new ArrayList<>();
-        for (SimulatedNode each : cluster.nodes()) {
-            if (each.isLearner()) {
-                learners.add(each.id());
-            } else {
-                voters.add(each.member());
-            }
-        }
-        Membership membership = new Membership(1, voters, learners, config.quorums(), config.alpha());
-        recorder.record(new TraceEvent.RunBegan(0, membership, config.electionTimeoutMaxMillis(), config.bounds()));
-        cluster.nodes().forEach(SimulatedNode::start);
+        cluster.begin();
         clients.start();
     }
 

@@ -10,7 +10,7 @@ final class SimulationReplay {
     private SimulationReplay() {}
 
     public static void main(String[] arguments) {
-        SimulationOptions options = SimulationOptions.DEFAULT;
+        SimulationOptions options = TestRuns.selected();
         SimulationResult result = Simulation.of(new KeyValueWorkload(4))
                 .with(options.withTrace(options.encodedFramesPercent(), 10_000_000))
                 .run(Long.parseLong(arguments[0]));

@@ -12,7 +12,7 @@ final class SimulationSpeed {
     public static void main(String[] arguments) {
         long first = Long.parseLong(arguments[0]);
         long count = Long.parseLong(arguments[1]);
-        SimulationOptions options = SimulationOptions.DEFAULT;
+        SimulationOptions options = TestRuns.selected();
         if (arguments.length >= 4) {
             options = options.withNodes(Integer.parseInt(arguments[2]), Integer.parseInt(arguments[3]));
         }

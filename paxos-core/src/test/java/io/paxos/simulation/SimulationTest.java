@@ -43,7 +43,8 @@ class SimulationTest {
     void everyPropertyHoldsUnderAllFaults() {
         Map<Long, String> bad = new ConcurrentSkipListMap<>();
         LongStream.rangeClosed(1, SEEDS).parallel().forEach(seed -> {
-            SimulationResult result = Simulation.of(workload(seed)).run(seed);
+            SimulationResult result =
+                    Simulation.of(workload(seed)).with(TestRuns.selected()).run(seed);
             if (!result.isGood()) {
                 bad.put(seed, result.summary());
             }
@@ -117,7 +118,8 @@ class SimulationTest {
             case FORCE_FAILS, WRITE_FAILS, DISK_FULL -> TraceEvent.Kind.STOPPED;
             case READ_FAILS -> TraceEvent.Kind.START_REFUSED;
             case ROLLED_BACK_DIRECTORY -> TraceEvent.Kind.LOST_FOR_GOOD;
-            case CLOCKS_OUT_OF_BOUND -> TraceEvent.Kind.MESSAGE_SENT;
+            case CLOCKS_OUT_OF_BOUND, BOUNDED_READS -> TraceEvent.Kind.MESSAGE_SENT;
+            case MEMBERSHIP -> TraceEvent.Kind.MEMBERSHIP_CHANGED;
             case SNAPSHOTS -> TraceEvent.Kind.RESTORED;
         };
     }
@@ -357,7 +359,10 @@ class SimulationTest {
     @Test
     void manyAdditionsOfUnknownOutcomeAreDecided() {
         for (long seed : new long[] {128, 610, 1317, 1748}) {
-            Simulation.of(new CounterWorkload()).run(seed).assertGood();
+            Simulation.of(new CounterWorkload())
+                    .with(TestRuns.FIXED_MEMBERS)
+                    .run(seed)
+                    .assertGood();
         }
     }
 

@@ -21,7 +21,8 @@ class SnapshotsInRunsTest {
 
     private static final SimulationOptions OPTIONS = SimulationOptions.DEFAULT
             .withNodes(3, 5)
-            .withFaults(FaultPlan.drawn().with(FaultClass.SNAPSHOTS).with(FaultClass.KILLS));
+            .withFaults(
+                    TestRuns.FIXED_MEMBERS.faults().with(FaultClass.SNAPSHOTS).with(FaultClass.KILLS));
 
     /** Judges nothing: it counts. */
     private static final class Counting implements Property {

@@ -4,6 +4,7 @@ package io.paxos.simulation.mutants;
 import io.paxos.simulation.KeyValueWorkload;
 import io.paxos.simulation.Simulation;
 import io.paxos.simulation.SimulationResult;
+import io.paxos.simulation.TestRuns;
 import io.paxos.simulation.property.Judges;
 import java.util.function.LongFunction;
 
@@ -13,7 +14,8 @@ import java.util.function.LongFunction;
  */
 public final class SeedRunner implements LongFunction<String[]> {
 
-    private final Simulation<?, ?, ?> simulation = Simulation.of(new KeyValueWorkload(4));
+    private final Simulation<?, ?, ?> simulation =
+            Simulation.of(new KeyValueWorkload(4)).with(TestRuns.FIXED_MEMBERS);
 
     /** Called by reflection. */
     public SeedRunner() {}

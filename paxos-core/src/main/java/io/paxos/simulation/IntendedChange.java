@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.driver.ChangeRequest;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import io.paxos.model.QuorumSystem;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Builds an operator's request, together with the membership that it must create. The expected result does not use the
+ * driver's own planning, so that a bug there shows.
+ */
+final class IntendedChange {
+
+    private final Membership base;
+    private final Map<NodeId, MemberId> voters = new TreeMap<>();
+    private final Set<NodeId> learners;
+    private QuorumSystem quorums;
+    private ChangeRequest request;
+
+    IntendedChange(Membership base) {
+        this.base = base;
+        this.learners = new TreeSet<>(base.learners());
+        this.quorums = base.quorums();
+        this.request = ChangeRequest.basedOn(base.version());
+        base.voters().forEach(voter -> voters.put(voter.node(), voter));
+    }
+
+    /** Returns the address that the log stores for the node. The simulated network does not use it. */
+    static String addressOf(NodeId node) {
+        return node + ":7101";
+    }
+
+    /** Gives a vote to the node's directory: adds the node, promotes it, or replaces its lost directory. */
+    IntendedChange voter(SimulatedNode node) {
+        NodeId id = node.id();
+        if (voters.put(id, node.member()) != null) {
+            request = request.replace(id);
+        } else {
+            request = learners.remove(id) ? request.promote(id) : request.add(id, addressOf(id));
+        }
+        return this;
+    }
+
+    /** Demotes a voter, or adds a learner. */
+    IntendedChange learner(SimulatedNode node) {
+        NodeId id = node.id();
+        learners.add(id);
+        request = voters.remove(id) != null ? request.demote(id) : request.addLearner(id, addressOf(id));
+        return this;
+    }
+
+    IntendedChange remove(SimulatedNode node) {
+        voters.remove(node.id());
+        learners.remove(node.id());
+        request = request.remove(node.id());
+        return this;
+    }
+
+    /** Makes exactly these nodes the voters. A voter among them keeps its incarnation. */
+    IntendedChange onlyVoters(List<SimulatedNode> nodes) {
+        Map<NodeId, String> addresses = new TreeMap<>();
+        for (SimulatedNode node : nodes) {
+            addresses.put(node.id(), addressOf(node.id()));
+            voters.putIfAbsent(node.id(), node.member());
+            learners.remove(node.id());
+        }
+        voters.keySet().retainAll(addresses.keySet());
+        request = request.voters(addresses);
+        return this;
+    }
+
+    IntendedChange quorums(QuorumSystem system) {
+        quorums = system;
+        request = request.quorums(system);
+        return this;
+    }
+
+    IntendedChange forced() {
+        request = request.forced();
+        return this;
+    }
+
+    int voterCount() {
+        return voters.size();
+    }
+
+    Membership base() {
+        return base;
+    }
+
+    ChangeRequest request() {
+        return request;
+    }
+
+    /** Returns the result. It takes two versions if a new voter must become a learner first. */
+    Membership wanted() {
+        boolean joins = voters.keySet().stream()
+                .anyMatch(node -> !base.isLearner(node) && !LossBudget.namesAsVoter(base, node));
+        return new Membership(
+                base.version() + (joins ? 2 : 1),
+                List.copyOf(voters.values()),
+                List.copyOf(learners),
+                quorums,
+                base.alpha());
+    }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.model.VoterSet;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Keeps the faults of a run survivable. Every membership that the cluster may still need must keep enough intact voters
+ * to elect a leader and to commit. That includes each requested membership until its version is taken, because an
+ * abandoned request can still take effect.
+ */
+final class LossBudget {
+
+    private final SimulatedCluster cluster;
+    private final List<Membership> requested = new ArrayList<>();
+
+    LossBudget(SimulatedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    void onRequested(Membership wanted) {
+        if (!requested.contains(wanted)) {
+            requested.add(wanted);
+        }
+    }
+
+    /**
+     * Returns whether the cluster survives the loss of this node's directory. Returns false until the founding is
+     * certain, because it needs all voters.
+     */
+    boolean canLose(SimulatedNode node) {
+        boolean founded = cluster.history().allowsChanges()
+                || cluster.plan().voters().stream()
+                        .allMatch(voter -> cluster.node(voter).hasVoted());
+        return founded
+                && needed().stream()
+                        .allMatch(membership ->
+                                !namesAsVoter(membership, node.id()) || survivesWithout(membership, node.id()));
+    }
+
+    /** Returns whether the membership has enough intact voters. */
+    boolean survives(Membership membership) {
+        return survivesWithout(membership, NodeId.NONE);
+    }
+
+    /** Returns the memberships that govern open slots, or may come to do so. */
+    List<Membership> needed() {
+        MembershipHistory history = cluster.history();
+        requested.removeIf(wanted -> wanted.version() <= history.current().version());
+        List<Membership> needed = new ArrayList<>(requested);
+        needed.add(history.current());
+        if (history.previous() != null) {
+            needed.add(history.previous());
+        }
+        return needed;
+    }
+
+    /** A damaged voter counts as lost, because two damaged voters may lose their copies of the same data. */
+    boolean isIntact(MemberId voter) {
+        SimulatedNode node = cluster.node(voter.node());
+        return node.member().equals(voter) && !node.isLostPermanently() && !node.isDamaged();
+    }
+
+    private boolean survivesWithout(Membership membership, NodeId lost) {
+        VoterSet intact = VoterSet.EMPTY;
+        for (MemberId voter : membership.voters()) {
+            if (isIntact(voter) && !voter.node().equals(lost)) {
+                intact = membership.add(intact, voter);
+            }
+        }
+        return membership.isPhase1Quorum(intact) && membership.isPhase2Quorum(intact);
+    }
+
+    /** Returns whether any directory of the node is a voter. */
+    static boolean namesAsVoter(Membership membership, NodeId node) {
+        return membership.voters().stream().anyMatch(voter -> voter.node().equals(node));
+    }
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.driver.ChangeOutcome;
+import io.paxos.model.Membership;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the operators of {@link FaultClass#MEMBERSHIP}. One or two operators request one change after another. They
+ * repeat a request through other nodes, or abandon it. They destroy removed nodes, and reinstall them for later changes.
+ * In some runs, they also upgrade members from a release without membership changes.
+ *
+ * <p>After the faults, each operator repeats its last request until the answer is final.
+ */
+final class MembershipFaults implements FaultScheduler.Fault {
+
+    private static final long REINSTALL_INTERVAL_MILLIS = 150;
+    private static final long UPGRADE_MILLIS_MAX = 2_000;
+
+    private final SimulatedCluster cluster;
+    private final FaultScheduler faultScheduler;
+    private final OperatorConsole console;
+    private final RandomChanges changes;
+    private final long pauseMillisMax;
+
+    /** The latest answer to each request that an operator still pursues. */
+    private final Map<IntendedChange, String> open = new LinkedHashMap<>();
+
+    MembershipFaults(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        this.faultScheduler =
+                new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("operators"));
+        this.console = new OperatorConsole(cluster);
+        this.changes = new RandomChanges(cluster, faultScheduler);
+        this.pauseMillisMax = faultScheduler.logUniform(5, 600);
+    }
+
+    @Override
+    public void begin() {
+        if (!cluster.config().has(FaultClass.MEMBERSHIP)) {
+            return;
+        }
+        for (int operators = faultScheduler.random().nextInt(1, 3); operators > 0; operators--) {
+            scheduleChange();
+        }
+        faultScheduler.repeat(REINSTALL_INTERVAL_MILLIS, this::reinstallSomeNode);
+        cluster.recorder()
+                .setMembershipListener(
+                        () -> faultScheduler.runWithin(faultScheduler.logUniform(1, 30), this::interrupt));
+        if (faultScheduler.oneIn(6)) {
+            for (SimulatedNode node : cluster.liveMembers()) {
+                node.installRelease(faultScheduler.oneIn(3));
+                faultScheduler.runWithin(UPGRADE_MILLIS_MAX, () -> upgrade(node));
+            }
+        }
+    }
+
+    @Override
+    public void end() {
+        faultScheduler.end();
+        cluster.nodes().forEach(this::upgrade);
+    }
+
+    /** Describes a change that has no final answer or is not complete. Returns null if there is none. */
+    @Nullable
+    String unfinishedChange() {
+        if (!open.isEmpty()) {
+            var first = open.entrySet().iterator().next();
+            return "the change to " + first.getKey().wanted() + " is still open: " + first.getValue();
+        }
+        return cluster.history().isComplete() ? null : "the last change is not complete: " + cluster.history();
+    }
+
+    private void scheduleChange() {
+        faultScheduler.runWithin(pauseMillisMax, () -> {
+            IntendedChange change = changes.next();
+            if (change == null) {
+                scheduleChange();
+            } else {
+                open.put(change, "no node has answered");
+                ask(change);
+            }
+        });
+    }
+
+    private void ask(IntendedChange change) {
+        long timeoutMillis = faultScheduler.logUniform(1, 16) * cluster.config().electionTimeoutMaxMillis() / 4;
+        console.ask(
+                cluster.drawNode(faultScheduler.random()),
+                change,
+                timeoutMillis,
+                outcome -> onOutcome(change, outcome));
+    }
+
+    private void onOutcome(IntendedChange change, ChangeOutcome outcome) {
+        if (outcome instanceof ChangeOutcome.Done && !faultScheduler.hasEnded() && faultScheduler.oneIn(2)) {
+            destroyRemovedNodes(change.base());
+        }
+        if (repeats(change, outcome)) {
+            open.put(change, outcome.toString());
+            ask(change);
+        } else {
+            open.remove(change);
+            scheduleChange();
+        }
+    }
+
+    private boolean repeats(IntendedChange change, ChangeOutcome outcome) {
+        if (!(outcome instanceof ChangeOutcome.Open)) {
+            return faultScheduler.oneIn(8); // the answer was lost
+        }
+        boolean newVoterIsLost = change.wanted().voters().stream()
+                .anyMatch(voter -> !change.base().isVoter(voter)
+                        && cluster.node(voter.node()).isLostPermanently());
+        return !newVoterIsLost && (faultScheduler.hasEnded() || !faultScheduler.oneIn(4));
+    }
+
+    private void destroyRemovedNodes(Membership before) {
+        for (SimulatedNode node : cluster.nodes()) {
+            if (before.contains(node.member()) && !node.isMember() && cluster.canLose(node)) {
+                node.crash(true);
+                node.losePermanently();
+            }
+        }
+    }
+
+    /** Gives a new directory to a node that is lost or removed. */
+    private void reinstallSomeNode() {
+        SimulatedNode node = faultScheduler.oneOf(cluster.nodes());
+        if ((node.isLostPermanently() || changes.wasRemoved(node.member()))
+                && cluster.lossBudget().canLose(node)) {
+            node.reinstall();
+        }
+    }
+
+    /** Injects a fault just after a step of a change. Faults at random times seldom hit these few milliseconds. */
+    private void interrupt() {
+        RunConfig config = cluster.config();
+        SimulatedNode node = faultScheduler.oneOf(cluster.nodes());
+        if (config.has(FaultClass.POWER_LOSS_OF_ALL) && faultScheduler.oneIn(12)) {
+            cluster.nodes().forEach(each -> each.crash(true));
+        } else if (config.has(FaultClass.POWER_LOSS) && faultScheduler.oneIn(2)) {
+            node.crash(true);
+        } else if (config.has(FaultClass.KILLS) && faultScheduler.oneIn(2)) {
+            node.crash(false);
+        } else if (config.has(FaultClass.PAUSES) && node.isUp() && faultScheduler.oneIn(2)) {
+            node.pause(1_000 * faultScheduler.logUniform(10, 2_000));
+        }
+    }
+
+    private void upgrade(SimulatedNode node) {
+        if (node.runsOldRelease()) {
+            node.close();
+            node.installRelease(false);
+            node.start();
+        }
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Draws membership changes that are valid, and that leave enough intact voters. */
+final class RandomChanges {
+
+    private static final int TRIES = 20;
+
+    private final SimulatedCluster cluster;
+    private final FaultScheduler choices;
+    private final boolean flexibleQuorums;
+
+    RandomChanges(SimulatedCluster cluster, FaultScheduler choices) {
+        this.cluster = cluster;
+        this.choices = choices;
+        this.flexibleQuorums = cluster.config().allowsFlexibleQuorums() && choices.oneIn(2);
+    }
+
+    /** Returns a change of the latest membership, or null if none was found. */
+    @Nullable
+    IntendedChange next() {
+        Membership base = cluster.history().current();
+        for (int i = 0; i < TRIES; i++) {
+            IntendedChange change = drawMembers(base);
+            int voters = change.voterCount();
+            if (voters < 1 || voters > SimulationOptions.NODES_MOST) {
+                continue;
+            }
+            if (voters != base.voters().size() || choices.oneIn(3)) {
+                change.quorums(RunConfig.quorums(choices.random(), voters, flexibleQuorums));
+            }
+            if (isFeasible(base, change.wanted())) {
+                return choices.oneIn(8) ? change.forced() : change;
+            }
+        }
+        return null;
+    }
+
+    private IntendedChange drawMembers(Membership base) {
+        IntendedChange change = new IntendedChange(base);
+        List<SimulatedNode> nodes = choices.shuffled(cluster.nodes());
+        List<SimulatedNode> wiped =
+                nodes.stream().filter(SimulatedNode::hasLostItsVote).toList();
+        if (!wiped.isEmpty() && choices.oneIn(2)) {
+            return change.voter(wiped.get(0));
+        }
+        switch (choices.random().nextInt(8)) {
+            case 0 ->
+                change.onlyVoters(nodes.stream()
+                        .filter(node -> !LossBudget.namesAsVoter(base, node.id()) && mayGainVote(node))
+                        .toList());
+            case 1 -> change.onlyVoters(nodes.subList(0, choices.random().nextInt(nodes.size()) + 1));
+            case 2 -> {} // only the quorums change
+            case 3, 4 -> nodes.stream().limit(choices.random().nextInt(2, 4)).forEach(node -> changeRole(change, node));
+            default -> changeRole(change, nodes.get(0));
+        }
+        return change;
+    }
+
+    private void changeRole(IntendedChange change, SimulatedNode node) {
+        Membership base = change.base();
+        if (!base.isVoter(node.member()) && !choices.oneIn(4)) {
+            change.voter(node);
+        } else if (base.isLearner(node.id()) || (node.isMember() && choices.oneIn(2))) {
+            change.remove(node);
+        } else {
+            change.learner(node);
+        }
+    }
+
+    private boolean isFeasible(Membership base, Membership wanted) {
+        return !(wanted.votesLike(base) && wanted.learners().equals(base.learners()))
+                && wanted.voters().stream()
+                        .allMatch(voter -> base.isVoter(voter) || mayGainVote(cluster.node(voter.node())))
+                && cluster.lossBudget().survives(wanted);
+    }
+
+    private boolean mayGainVote(SimulatedNode node) {
+        return !node.isLostPermanently() && !wasRemoved(node.member());
+    }
+
+    /** Returns whether a change has removed this voter. Its directory cannot get a vote again. */
+    boolean wasRemoved(MemberId voter) {
+        MembershipHistory after = cluster.history();
+        while (after.lastChangeSlot() > 0) {
+            MembershipHistory before = cluster.recorder().historyAsOf(after.lastChangeSlot() - 1);
+            if (before.current().isVoter(voter) && !after.current().contains(voter)) {
+                return true;
+            }
+            after = before;
+        }
+        return false;
+    }
+}

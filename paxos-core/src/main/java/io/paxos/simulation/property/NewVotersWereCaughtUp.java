@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.property;
+
+import io.paxos.message.Message;
+import io.paxos.model.Command;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipCommands;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a leader proposes a new voter only if that voter has caught up, unless the operator forces the change.
+ *
+ * <p>The leader requires the slots that it knew one election timeout before its decision. The trace does not show that
+ * moment, but it follows the proposal of the previous slot. The check counts back two timeouts from there, which allows
+ * for a slow clock. It skips a leader that was paused in this time, because a pause does not count as time there.
+ */
+public final class NewVotersWereCaughtUp implements Property {
+
+    private final ObservedMemberships memberships = new ObservedMemberships();
+    private final StoredPrefixes prefixes = new StoredPrefixes();
+    private final List<TraceEvent.ChangeRequested> forcedChanges = new ArrayList<>();
+    private final Set<Membership> proposed = new HashSet<>();
+    private final DenseLongMap<Long> firstProposalMicros = new DenseLongMap<>();
+    private final Map<NodeId, Long> pausedUntilMicros = new TreeMap<>();
+    private final Map<MemberId, TreeMap<Long, Long>> prefixesByTime = new TreeMap<>();
+    private long allowedLagMicros;
+
+    /** Creates the property for one run. */
+    public NewVotersWereCaughtUp() {}
+
+    @Override
+    public Set<TraceEvent.Kind> watches() {
+        return ObservedMemberships.kindsAnd(
+                TraceEvent.Kind.CHANGE_REQUESTED,
+                TraceEvent.Kind.FORCED,
+                TraceEvent.Kind.STARTED,
+                TraceEvent.Kind.PAUSED,
+                TraceEvent.Kind.MESSAGE_SENT);
+    }
+
+    @Override
+    public @Nullable String observe(TraceEvent event) {
+        memberships.observe(event);
+        prefixes.observe(event);
+        if (event instanceof TraceEvent.MessageSent sent) {
+            if (memberships.allowsChanges() && sent.message() instanceof Message.Accept accept) {
+                firstProposalMicros.putIfAbsent(accept.proposal().slot(), sent.atMicros());
+                return check(accept.proposal());
+            }
+        } else if (event instanceof TraceEvent.Forced forced && memberships.allowsChanges()) {
+            prefixesOf(forced.member()).put(forced.atMicros(), prefixes.current(forced.member()));
+        } else if (event instanceof TraceEvent.Paused paused) {
+            pausedUntilMicros.merge(paused.node(), paused.untilMicros(), Math::max);
+        } else if (event instanceof TraceEvent.ChangeRequested request && request.forced()) {
+            forcedChanges.add(request);
+        } else if (event instanceof TraceEvent.RunBegan began) {
+            allowedLagMicros = 2_000 * began.electionTimeoutMaxMillis();
+        }
+        return null;
+    }
+
+    private TreeMap<Long, Long> prefixesOf(MemberId member) {
+        return prefixesByTime.computeIfAbsent(member, each -> new TreeMap<>());
+    }
+
+    private @Nullable String check(Proposal proposal) {
+        Command command = MembershipCommands.find(proposal.value());
+        if (command == null || command.kind() != Command.Kind.MEMBERSHIP) {
+            return null;
+        }
+        Membership next = MembershipCommands.membershipOf(command);
+        Membership before = memberships.version(next.version() - 1);
+        // Only the first proposal is a decision. A later leader must repeat a value that it finds in phase 1.
+        if (!proposed.add(next) || before == null || forcedChanges.stream().anyMatch(change -> change.isMetBy(next))) {
+            return null;
+        }
+        long required = requiredPrefix(proposal);
+        for (MemberId voter : next.voters()) {
+            if (!before.isVoter(voter) && prefixes.highest(voter) < required) {
+                return "version " + next.version() + " gives a vote to " + voter + ", which stored the slots up to "
+                        + prefixes.highest(voter) + " and needs those up to " + required;
+            }
+        }
+        return null;
+    }
+
+    private long requiredPrefix(Proposal proposal) {
+        MemberId leader = proposal.ballot().owner();
+        long sinceMicros =
+                Objects.requireNonNullElse(firstProposalMicros.get(proposal.slot() - 1), 0L) - allowedLagMicros;
+        Map.Entry<Long, Long> known = prefixesOf(leader).floorEntry(sinceMicros);
+        return known == null || pausedUntilMicros.getOrDefault(leader.node(), 0L) > sinceMicros ? 0 : known.getValue();
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.property;
+
+import io.paxos.model.DurableRecord;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that each change that a node stores raises the version by one, and follows a complete change. */
+public final class OneChangeAtATime implements Property {
+
+    private final ObservedMemberships memberships = new ObservedMemberships();
+
+    /** Creates the property for one run. */
+    public OneChangeAtATime() {}
+
+    @Override
+    public Set<TraceEvent.Kind> watches() {
+        return ObservedMemberships.kindsAnd(TraceEvent.Kind.FORCED);
+    }
+
+    @Override
+    public @Nullable String observe(TraceEvent event) {
+        memberships.observe(event);
+        if (event instanceof TraceEvent.Forced forced) {
+            for (DurableRecord record : forced.records()) {
+                String violation = checkRecord(forced.member(), record);
+                if (violation != null) {
+                    return violation;
+                }
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String checkRecord(MemberId member, DurableRecord record) {
+        if (!(record instanceof DurableRecord.MembershipUpdated updated)) {
+            return null;
+        }
+        long slot = updated.history().lastChangeSlot();
+        Membership next = updated.history().current();
+        MembershipHistory before = memberships.asOf(Math.max(0, slot - 1));
+        long version = before.current().version();
+        if (next.equals(before.current()) || (before.previous() == null && next.version() == version + 1)) {
+            return null;
+        }
+        return member + " changes to version " + next.version() + " in slot " + slot + ", where version " + version
+                + (before.previous() == null ? " is current" : " is not complete");
+    }
+}

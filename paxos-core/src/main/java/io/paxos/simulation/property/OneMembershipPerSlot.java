@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.property;
+
+import io.paxos.message.Message;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.DurableState;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.Proposal;
+import io.paxos.model.VoterSet;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that all nodes use the observer's membership in each slot (Reconfiguring a State Machine, section 2.1).
+ * <ul>
+ *   <li>A leader proposes only where the membership is known, and only where it is a voter.
+ *   <li>A stored history equals the observer's, and covers the stored commit index.
+ *   <li>The first change waits until the voters that lack the feature level cannot elect a leader. A leader of an older
+ *       release would count the founding voters in all slots.
+ * </ul>
+ */
+public final class OneMembershipPerSlot implements Property {
+
+    private final ObservedMemberships memberships = new ObservedMemberships();
+    private final BitSet chosen = new BitSet();
+
+    /** For each directory with a stored history, the slot that created this history. */
+    private final Map<MemberId, Long> stored = new TreeMap<>();
+
+    private boolean changeRequested;
+
+    /** Creates the property for one run. */
+    public OneMembershipPerSlot() {}
+
+    @Override
+    public Set<TraceEvent.Kind> watches() {
+        return ObservedMemberships.kindsAnd(
+                TraceEvent.Kind.CHANGE_REQUESTED,
+                TraceEvent.Kind.CHOSEN,
+                TraceEvent.Kind.FORCED,
+                TraceEvent.Kind.STARTED,
+                TraceEvent.Kind.MESSAGE_SENT);
+    }
+
+    @Override
+    public @Nullable String observe(TraceEvent event) {
+        memberships.observe(event);
+
+        if (event instanceof TraceEvent.MessageSent sent) {
+            return changeRequested && sent.message() instanceof Message.Accept accept
+                    ? checkProposal(accept.proposal())
+                    : null;
+        } else if (event instanceof TraceEvent.Chosen seen) {
+            chosen.set(Math.toIntExact(seen.proposal().slot()));
+        } else if (event instanceof TraceEvent.ChangeRequested) {
+            changeRequested = true;
+        } else if (event instanceof TraceEvent.MembershipChanged changed) {
+            return checkFeatureLevel(changed.history());
+        } else if (event instanceof TraceEvent.Forced forced && changeRequested) {
+            for (DurableRecord record : forced.records()) {
+                String violation = checkRecord(forced.member(), record);
+                if (violation != null) {
+                    return violation;
+                }
+            }
+        } else if (event instanceof TraceEvent.Started started && changeRequested) {
+            return checkRecovery(started.remembered());
+        }
+        return null;
+    }
+
+    private @Nullable String checkRecord(MemberId member, DurableRecord record) {
+        if (record instanceof DurableRecord.Accepted accepted) {
+            return checkProposal(accepted.proposal());
+        } else if (record instanceof DurableRecord.MembershipUpdated updated) {
+            return checkHistory(member, updated.history());
+        } else if (record instanceof DurableRecord.KnownChosen mark) {
+            return checkCovered(member, mark.slot());
+        }
+        return record instanceof DurableRecord.Trimmed trimmed ? checkCovered(member, trimmed.floor()) : null;
+    }
+
+    private @Nullable String checkRecovery(DurableState recovered) {
+        MembershipHistory history = recovered.history();
+        stored.replace(recovered.self(), 0L);
+        String violation = history == null ? null : checkHistory(recovered.self(), history);
+        return violation != null ? violation : checkCovered(recovered.self(), recovered.knownChosen());
+    }
+
+    private @Nullable String checkProposal(Proposal proposal) {
+        MemberId leader = proposal.ballot().owner();
+        Membership membership = memberships.forSlot(proposal.slot());
+        long firstOpen = chosen.nextClearBit(1);
+        if (proposal.slot() >= firstOpen + membership.alpha()) {
+            return leader + " proposes slot " + proposal.slot() + ", whose membership depends on open slot "
+                    + firstOpen;
+        }
+        return membership.isVoter(leader)
+                ? null
+                : leader + " proposes slot " + proposal.slot() + ", whose voters are " + membership.voters();
+    }
+
+    private @Nullable String checkHistory(MemberId member, MembershipHistory history) {
+        stored.put(member, history.lastChangeSlot());
+        MembershipHistory expected = memberships.asOf(history.lastChangeSlot());
+        return history.equals(expected) ? null : member + " stores " + history + ", but the log results in " + expected;
+    }
+
+    private @Nullable String checkCovered(MemberId member, long prefix) {
+        long changeSlot = memberships.asOf(prefix).lastChangeSlot();
+        return stored.getOrDefault(member, 0L) >= changeSlot
+                ? null
+                : member + " stores all slots up to " + prefix + ", but not the history of slot " + changeSlot;
+    }
+
+    private @Nullable String checkFeatureLevel(MembershipHistory history) {
+        Membership founding = memberships.forSlot(1);
+        VoterSet withoutLevel = ObservedMemberships.votersWhere(founding, voter -> !stored.containsKey(voter));
+        return history.current().version() > founding.version() && founding.isPhase1Quorum(withoutLevel)
+                ? "slot " + history.lastChangeSlot()
+                        + " changes the members, but a phase-1 quorum lacks the feature level"
+                : null;
+    }
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.property;
+
+import io.paxos.message.Message;
+import io.paxos.model.Ballot;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.MemberId;
+import io.paxos.model.MembershipHistory;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a former voter disturbs no election. A node starts no canvass (pre-vote) if it has no vote above its
+ * stored commit index. Once a node has stored the completion of a change, it promises and votes only if it is still a
+ * voter, and only at the ballot of a voter.
+ */
+public final class RemovedMembersAreSilent implements Property {
+
+    private final ObservedMemberships memberships = new ObservedMemberships();
+    private final StoredPrefixes prefixes = new StoredPrefixes();
+    private final Map<MemberId, MembershipHistory> histories = new TreeMap<>();
+
+    /** Creates the property for one run. */
+    public RemovedMembersAreSilent() {}
+
+    @Override
+    public Set<TraceEvent.Kind> watches() {
+        return ObservedMemberships.kindsAnd(
+                TraceEvent.Kind.FORCED, TraceEvent.Kind.STARTED, TraceEvent.Kind.MESSAGE_SENT);
+    }
+
+    @Override
+    public @Nullable String observe(TraceEvent event) {
+        memberships.observe(event);
+        prefixes.observe(event);
+        if (!memberships.allowsChanges()) {
+            return null;
+        }
+        if (event instanceof TraceEvent.MessageSent sent && sent.message() instanceof Message.Canvass) {
+            MemberId member = prefixes.directoryOf(sent.from());
+            long prefix = prefixes.current(member);
+            return memberships.votesAbove(prefix, member)
+                    ? null
+                    : member + " canvasses without a vote above slot " + prefix;
+        } else if (event instanceof TraceEvent.Started started) {
+            histories.compute(
+                    started.member(), (member, before) -> started.remembered().history());
+        } else if (event instanceof TraceEvent.Forced forced) {
+            for (DurableRecord record : forced.records()) {
+                String violation = checkRecord(forced.member(), record);
+                if (violation != null) {
+                    return violation;
+                }
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String checkRecord(MemberId member, DurableRecord record) {
+        if (record instanceof DurableRecord.MembershipUpdated updated) {
+            histories.put(member, updated.history());
+        } else if (record instanceof DurableRecord.Promised promised) {
+            return checkSupport(member, promised.ballot());
+        } else if (record instanceof DurableRecord.Accepted accepted) {
+            return checkSupport(member, accepted.proposal().ballot());
+        }
+        return null;
+    }
+
+    private @Nullable String checkSupport(MemberId member, Ballot ballot) {
+        MembershipHistory known = histories.get(member);
+        if (known == null) {
+            return null;
+        }
+        // The previous voters take part until the change is complete. A later change may also return a vote.
+        long slot = known.previous() == null ? known.effectiveFrom() - 1 : known.lastChangeSlot() - 1;
+        for (MemberId each : List.of(member, ballot.owner())) {
+            if (!memberships.votesAbove(slot, each)) {
+                return member + " supports ballot " + ballot + ", although it knows that " + each
+                        + " has no vote in version " + known.current().version();
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+/** Options that several tests share. */
+public final class TestRuns {
+
+    /** All faults except membership changes. The recorded seeds of tests and planted bugs belong to these options. */
+    public static final SimulationOptions FIXED_MEMBERS =
+            SimulationOptions.DEFAULT.withFaults(FaultPlan.drawn().without(FaultClass.MEMBERSHIP));
+
+    /** All faults, with membership changes in every run. */
+    public static final SimulationOptions CHANGING_MEMBERS =
+            SimulationOptions.DEFAULT.withFaults(FaultPlan.drawn().with(FaultClass.MEMBERSHIP));
+
+    private TestRuns() {}
+
+    /** Returns the options that {@code -Dsimulation.members=fixed} or {@code =changing} selects, or the default ones. */
+    static SimulationOptions selected() {
+        String members = System.getProperty("simulation.members", "");
+        return switch (members) {
+            case "" -> SimulationOptions.DEFAULT;
+            case "fixed" -> FIXED_MEMBERS;
+            case "changing" -> CHANGING_MEMBERS;
+            default ->
+                throw new IllegalArgumentException("simulation.members: " + members + " is neither fixed nor changing");
+        };
+    }
+}
