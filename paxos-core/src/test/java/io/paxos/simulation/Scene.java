@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * A cluster with snapshots and clients to which a test, and not chance, does what it wants. All properties are judged,
- * as in any other run.
+ * A cluster with clients whose faults a test scripts. It checks all properties, like any other run.
  */
 final class Scene {
 
@@ -45,7 +44,7 @@ final class Scene {
         runUntil(() -> false, millis);
     }
 
-    /** Until that is so, or for so long. */
+    /** Runs until the condition holds or the time has passed. Returns whether it holds. */
     boolean runUntil(BooleanSupplier condition, long millisMax) {
         long deadline = scheduler.nowMicros() + 1_000 * millisMax;
         while (scheduler.nowMicros() < deadline && !recorder.hasViolation() && !condition.getAsBoolean()) {
@@ -61,18 +60,18 @@ final class Scene {
         return condition.getAsBoolean();
     }
 
-    /** Whether all are up and have applied as much. */
+    /** Returns whether all members are up and have applied the same slots. */
     boolean isEqual() {
-        SimulatedProcess first = cluster.nodes().get(0).process();
+        SimulatedProcess first = cluster.liveMembers().get(0).process();
         return first != null
-                && cluster.nodes().stream().allMatch(each -> {
+                && cluster.liveMembers().stream().allMatch(each -> {
                     SimulatedProcess process = each.process();
                     return process != null && process.applied() == first.applied();
                 });
     }
 
     /**
-     * Everything is well from now on: all become equal, and every property holds. Returns what does not, or nothing.
+     * Ends the faults and waits until the members converge. Returns the first violation, or an empty string.
      */
     String endedBy(long millisMax) {
         recorder.record(new TraceEvent.FaultsEnded(scheduler.nowMicros()));
@@ -80,7 +79,7 @@ final class Scene {
         cluster.nodes().forEach(SimulatedNode::start);
         runUntil(() -> clients.isDone() && clients.hasProgressed() && isEqual(), millisMax);
         List<NodeId> all = new ArrayList<>();
-        cluster.nodes().forEach(each -> all.add(each.id()));
+        cluster.liveMembers().forEach(each -> all.add(each.id()));
         recorder.record(new TraceEvent.RunEnded(scheduler.nowMicros(), all));
         Judges.Violation violation = recorder.judges().violation();
         return violation == null ? "" : violation.toString();
