@@ -18,6 +18,7 @@ final class MembershipFaults implements FaultScheduler.Fault {
 
     private static final long REINSTALL_INTERVAL_MILLIS = 150;
     private static final long UPGRADE_MILLIS_MAX = 2_000;
+    private static final long PAUSE_MILLIS_MAX = 800;
 
     private final SimulatedCluster cluster;
     private final FaultScheduler faultScheduler;
@@ -34,7 +35,9 @@ final class MembershipFaults implements FaultScheduler.Fault {
                 new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("operators"));
         this.console = new OperatorConsole(cluster);
         this.changes = new RandomChanges(cluster, faultScheduler);
-        this.pauseMillisMax = faultScheduler.logUniform(5, 600);
+        // Each change fills alpha slots. Longer pauses keep runs with a large alpha fast.
+        this.pauseMillisMax =
+                faultScheduler.logUniform(Math.min(5L * cluster.config().alpha(), PAUSE_MILLIS_MAX), PAUSE_MILLIS_MAX);
     }
 
     @Override
@@ -46,9 +49,7 @@ final class MembershipFaults implements FaultScheduler.Fault {
             scheduleChange();
         }
         faultScheduler.repeat(REINSTALL_INTERVAL_MILLIS, this::reinstallSomeNode);
-        cluster.recorder()
-                .setMembershipListener(
-                        () -> faultScheduler.runWithin(faultScheduler.logUniform(1, 30), this::interrupt));
+        cluster.recorder().setMembershipListener(this::onMembershipChanged);
         if (faultScheduler.oneIn(6)) {
             for (SimulatedNode node : cluster.liveMembers()) {
                 node.installRelease(faultScheduler.oneIn(3));
@@ -133,6 +134,11 @@ final class MembershipFaults implements FaultScheduler.Fault {
                 && cluster.lossBudget().canLose(node)) {
             node.reinstall();
         }
+    }
+
+    private void onMembershipChanged() {
+        cluster.scheduler().after(1, () -> cluster.liveMembers().forEach(SimulatedNode::updatePlan));
+        faultScheduler.runWithin(faultScheduler.logUniform(1, 30), this::interrupt);
     }
 
     /** Injects a fault just after a step of a change. Faults at random times seldom hit these few milliseconds. */

@@ -157,6 +157,8 @@ final class SimulatedJournalWriter {
                 node.recordKnownChosen(mark.slot());
             } else if (record instanceof DurableRecord.Trimmed trim) {
                 node.recordKnownChosen(trim.floor());
+            } else if (record instanceof DurableRecord.FoundingActivated) {
+                node.recordJoin();
             }
         }
         if (!node.hasVoted() && records.stream().anyMatch(DurableRecord.Accepted.class::isInstance)) {

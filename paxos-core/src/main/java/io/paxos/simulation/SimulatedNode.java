@@ -14,6 +14,7 @@ import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
 import java.io.IOException;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,8 @@ final class SimulatedNode {
     private boolean voted;
     private long knownChosenDurably;
     private boolean joining;
+    private boolean joined;
+    private List<NodeId> configuredVoters = List.of();
     private boolean oldRelease;
     private boolean formattedByMistake;
 
@@ -89,6 +92,25 @@ final class SimulatedNode {
     /** Returns the configuration of the next start. The operator gives a joining node the latest members. */
     FoundingPlan plan() {
         return joining ? FoundingPlan.of(cluster.history().current()) : cluster.plan();
+    }
+
+    /** Restarts a node that has not joined yet, if its configuration is outdated. It would ask only former voters. */
+    void updatePlan() {
+        List<NodeId> voters = FoundingPlan.of(cluster.history().current()).voters();
+        if (joined || voters.equals(configuredVoters)) {
+            return;
+        }
+        if (joining) {
+            crash(false);
+            start();
+        } else if (isLearner()) {
+            reinstall();
+        }
+    }
+
+    /** Records that the directory has durably joined the founding. */
+    void recordJoin() {
+        joined = true;
     }
 
     /** Returns whether the node imitates a release without membership changes. */
@@ -247,6 +269,7 @@ final class SimulatedNode {
         formattedByMistake = byMistake && !isLearner() && !joining;
         oldRelease &= !joining;
         damaged = false;
+        joined = false;
         knownChosenDurably = 0;
         disk.forgetFailures();
         disk.limitCapacity(Long.MAX_VALUE);
@@ -310,6 +333,8 @@ final class SimulatedNode {
         try {
             SegmentedJournal journal = SegmentedJournal.open(disk, SimulatedCluster.NAME, id, cluster.journalOptions());
             cluster.recorder().record(new TraceEvent.Started(cluster.nowMicros(), journal.recovered()));
+            joined = journal.recovered().activated();
+            configuredVoters = plan().voters();
             SimulatedProcess started = new SimulatedProcess(this, cluster, journal);
             process = started;
             started.begin();

@@ -15,6 +15,7 @@ import io.paxos.driver.SnapshotOptions;
 import io.paxos.message.Message;
 import io.paxos.model.MembershipCommands;
 import io.paxos.model.MembershipHistory;
+import io.paxos.protocol.LeaseTerms;
 import io.paxos.protocol.ReplicaStatus.Role;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
@@ -136,7 +137,7 @@ class InterruptedChangesTest {
         MembershipScene scene = new MembershipScene(
                 3,
                 config -> config.alpha() == ALPHA
-                        && !config.driverOptions().leases().areOff()
+                        && !config.driverOptions().leases().equals(LeaseTerms.OFF)
                         && config.driftPartsPerMillion(1) < -45_000
                         && config.driftPartsPerMillion(2) > 45_000,
                 FaultClass.CLOCK_DRIFT,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
+import java.util.NavigableMap;
 
 import io.paxos.message.Message;
 import io.paxos.model.Command;
@@ -70,7 +71,7 @@ public final class NewVotersWereCaughtUp implements Property {
         return null;
     }
 
-    private TreeMap<Long, Long> prefixesOf(MemberId member) {
+    private NavigableMap<Long, Long> prefixesOf(MemberId member) {
         return prefixesByTime.computeIfAbsent(member, each -> new TreeMap<>());
     }
 

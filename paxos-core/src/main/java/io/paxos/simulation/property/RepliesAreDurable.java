@@ -50,12 +50,22 @@ public final class RepliesAreDurable implements Property {
 
     private final TreeMap<NodeId, Disk> disks = new TreeMap<>();
 
+    /**
+     * Whether the members may change. Any node then also sends {@link Message.Learned} as a hint to a node that lags.
+     * {@link CompletionIsTrue} checks the reports on which a change relies.
+     */
+    private boolean learnedIsHint;
+
     /** Creates the property for one run. */
     public RepliesAreDurable() {}
 
     @Override
     public Set<TraceEvent.Kind> watches() {
-        return EnumSet.of(TraceEvent.Kind.FORCED, TraceEvent.Kind.STARTED, TraceEvent.Kind.MESSAGE_SENT);
+        return EnumSet.of(
+                TraceEvent.Kind.FORCED,
+                TraceEvent.Kind.STARTED,
+                TraceEvent.Kind.MESSAGE_SENT,
+                TraceEvent.Kind.MEMBERSHIP_CHANGED);
     }
 
     @Override
@@ -63,6 +73,7 @@ public final class RepliesAreDurable implements Property {
         if (event instanceof TraceEvent.MessageSent sent) {
             return check(sent.from(), sent.message());
         }
+        learnedIsHint |= event instanceof TraceEvent.MembershipChanged;
         if (event instanceof TraceEvent.Forced forced) {
             Disk disk = diskOf(forced.member().node());
             for (DurableRecord record : forced.records()) {
@@ -115,7 +126,7 @@ public final class RepliesAreDurable implements Property {
         if (message instanceof Message.HeartbeatAck ack) {
             return checkPromise(from, ack.promised());
         }
-        if (message instanceof Message.Learned learned) {
+        if (message instanceof Message.Learned learned && !learnedIsHint) {
             return checkLearned(from, learned.knownChosen());
         }
         return message instanceof Message.CanvassReply reply ? checkPromise(from, reply.promised()) : null;

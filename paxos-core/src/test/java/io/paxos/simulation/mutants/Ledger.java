@@ -21,6 +21,7 @@ final class Ledger {
         all.addAll(LearnerMutants.all());
         all.addAll(SessionMutants.all());
         all.addAll(ClientSessionMutants.all());
+        all.addAll(MembershipMutants.all());
         return all;
     }
 }
