@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
-import java.util.NavigableMap;
 
 import io.paxos.message.Message;
 import io.paxos.model.Command;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;

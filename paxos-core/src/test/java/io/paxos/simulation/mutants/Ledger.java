@@ -13,6 +13,7 @@ final class Ledger {
         List<Mutant> all = new ArrayList<>();
         all.addAll(AcceptorMutants.all());
         all.addAll(ProposerMutants.all());
+        all.addAll(FastPaxosMutants.all());
         all.addAll(JournalMutants.all());
         all.addAll(DriverMutants.all());
         all.addAll(TransferMutants.all());
