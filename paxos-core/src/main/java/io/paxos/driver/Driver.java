@@ -21,6 +21,7 @@ import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
@@ -181,7 +182,8 @@ public final class Driver {
         }
         snapshots.setTime(nowMillis);
         boolean timeAdvanced = clock.advance(nowMillis);
-        if (!begun) {
+        boolean isFirst = !begun;
+        if (isFirst) {
             begun = true;
             Founding founding = outbox.founding();
             if (founding != null) {
@@ -192,6 +194,9 @@ public final class Driver {
         }
         if (timeAdvanced && !clock.wasPaused()) {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
+        }
+        if (isFirst && feed.applied() < snapshots.floor()) {
+            core.stepAndDrain(new Event.SnapshotLost());
         }
     }
 
@@ -302,6 +307,10 @@ public final class Driver {
         session.applied(report, clock.iterationMillis());
         nextExpiry(report.nothingExpiresBeforeMillis());
         members.onApplied(report.members());
+        MembershipHistory missed = members.missedByCore();
+        if (missed != null) {
+            core.stepAndDrain(new Event.MembershipApplied(missed));
+        }
         for (StateDigest digest : report.digests()) {
             divergenceDetector.onApplied(digest);
         }

@@ -102,6 +102,14 @@ final class KnownMembers {
         }
     }
 
+    /** Returns the applied history if it is newer than the core's, and otherwise null. */
+    @Nullable
+    MembershipHistory missedByCore() {
+        return history != null && table != null && table.history().lastChangeSlot() > history.lastChangeSlot()
+                ? table.history()
+                : null;
+    }
+
     /** Passes the peers to the transport if they have changed. */
     void publishPeers() {
         if (peersOutdated && history != null && table != null) {

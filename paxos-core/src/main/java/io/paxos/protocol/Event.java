@@ -144,4 +144,13 @@ public sealed interface Event {
      * @param force whether to skip the checks that the new voters are reachable and caught up
      */
     record ChangeRequested(long nonce, Membership next, boolean force) implements Event {}
+
+    /** No intact snapshot covers the trimmed part of the log. This holds until the next {@link SnapshotInstalled}. */
+    record SnapshotLost() implements Event {}
+
+    /**
+     * The applied log holds a newer membership history than the replica. This can happen only if a release without
+     * membership changes has recorded these slots as chosen, and the journal could not evaluate them at the start.
+     */
+    record MembershipApplied(MembershipHistory history) implements Event {}
 }

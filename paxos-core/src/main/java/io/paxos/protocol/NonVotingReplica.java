@@ -258,6 +258,10 @@ final class NonVotingReplica {
             return;
         }
         if (mine != null && !mine.id().equals(theirs.id())) {
+            if (memberships.allowsChanges()) {
+                return; // the sender may be a former member, or a single founder that was wiped. This cluster still
+                        // exists
+            }
             out.notice(new Notice.MustStop(from + " belongs to founding " + theirs.id() + " but this node follows "
                     + mine.id() + ": the cluster was founded again; reformat this node's directory"));
             return;

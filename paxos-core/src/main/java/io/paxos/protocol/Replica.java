@@ -157,6 +157,10 @@ public final class Replica {
                 onTransferRequested(asked, out);
             } else if (event instanceof ChangeRequested requested) {
                 onChangeRequested(requested, out);
+            } else if (event instanceof Event.SnapshotLost) {
+                shared.onSnapshotLost();
+            } else if (event instanceof Event.MembershipApplied applied) {
+                shared.memberships.adoptIfNewer(applied.history(), out);
             } else {
                 onTime(out);
             }

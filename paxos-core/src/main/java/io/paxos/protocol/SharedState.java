@@ -41,6 +41,7 @@ final class SharedState {
 
     private Ballot reportedLeader = Ballot.NONE;
     private boolean reportedLeadsHere;
+    private boolean snapshotLost;
 
     SharedState(DurableState remembered, Timing timing, ProtocolLimits limits, LeaseTerms leases, long seed) {
         this.timing = timing;
@@ -74,7 +75,12 @@ final class SharedState {
         lostValues.removeUpTo(floor);
     }
 
+    void onSnapshotLost() {
+        snapshotLost = true;
+    }
+
     void onSnapshotInstalled(Event.SnapshotInstalled installed, EffectsBuilder out) {
+        snapshotLost = false;
         MembershipHistory history = installed.history();
         if (history != null) {
             memberships.adoptIfNewer(history, out);
@@ -89,7 +95,7 @@ final class SharedState {
             return; // the disk is full, so a change must not rely on this member
         }
         learner.writeMark(out);
-        long stored = lostValues.servablePrefix(1, learner.knownChosen());
+        long stored = snapshotLost ? 0 : lostValues.servablePrefix(1, learner.knownChosen());
         int level = memberships.history().featureLevel();
         out.sendAfterWrites(from.node(), new DurableProgress(stored, level, acceptor.promised(), 0, 0));
     }

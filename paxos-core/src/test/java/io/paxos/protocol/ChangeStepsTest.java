@@ -19,6 +19,7 @@ import io.paxos.message.Message.CatchUpPage;
 import io.paxos.message.Message.CatchUpRequest;
 import io.paxos.message.Message.ChosenNotice;
 import io.paxos.message.Message.DurableProgress;
+import io.paxos.message.Message.FollowAnswer;
 import io.paxos.message.Message.Forward;
 import io.paxos.message.Message.Heartbeat;
 import io.paxos.message.Message.Prepare;
@@ -28,6 +29,7 @@ import io.paxos.model.Ballot;
 import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.Founding;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
@@ -124,11 +126,7 @@ class ChangeStepsTest {
     @Test
     void reportedProgressEndsBeforeALostValue() {
         Stepper b = Stepper.of(stored(B, CHANGING).known(3, 0).unknown(Given.slot(2)));
-        Effects effects = b.hear(A, new ProgressRequest(3));
-        assertEquals(
-                1,
-                Stepper.messageIn(effects.sendAfterWrites(), DurableProgress.class)
-                        .knownChosen());
+        assertEquals(1, reportedPrefix(b));
     }
 
     @Test
@@ -199,5 +197,36 @@ class ChangeStepsTest {
         b.hear(D, new Heartbeat(ballot(9, D), 1, true, 5));
         b.force();
         assertEquals(Role.FOLLOWER, b.replica.status().role());
+    }
+
+    @Test
+    void aVoterWithoutAnIntactSnapshotReportsNoProgress() {
+        Stepper b = Stepper.of(stored(B, CHANGING).floor(2).known(3, 0));
+        b.step(new Event.SnapshotLost());
+        assertEquals(0, reportedPrefix(b));
+        b.step(new Event.SnapshotInstalled(2, 0, CHANGING));
+        assertEquals(3, reportedPrefix(b));
+    }
+
+    @Test
+    void changesThatAnOlderReleaseHasSkippedAreTakenFromTheAppliedLog() {
+        Stepper c = Stepper.of(memory(C, OLD).promised(LEADER, 0).known(4, 0));
+        assertEquals(
+                List.of(new DurableRecord.MembershipUpdated(CHANGED)),
+                c.step(new Event.MembershipApplied(CHANGED)).writes());
+        assertEquals(Role.REMOVED, c.replica.status().role());
+    }
+
+    @Test
+    void aFormerMemberThatHasFoundedAnotherClusterStopsNoLearner() {
+        Stepper c = Stepper.of(stored(C, CHANGED).known(4, 0).chosen(LOG.get(4)));
+        c.at(0);
+        wanted().of(c.hear(A, new FollowAnswer(new Founding(new FoundingId(7, 7), members(1)), Ballot.NONE, 0)));
+    }
+
+    private static long reportedPrefix(Stepper replica) {
+        Effects effects = replica.hear(A, new ProgressRequest(3));
+        return Stepper.messageIn(effects.sendAfterWrites(), DurableProgress.class)
+                .knownChosen();
     }
 }
