@@ -39,7 +39,7 @@ class ClientSessionsTest {
     @TempDir
     Path directory;
 
-    /** Writes down what it is told. */
+    /** Records the notifications of a session. */
     private static final class Told implements SessionReceiver {
         private final List<Long> due = new CopyOnWriteArrayList<>();
         private final Map<Long, SessionResult> results = new ConcurrentSkipListMap<>();
@@ -96,7 +96,7 @@ class ClientSessionsTest {
             ClientGateway two = cluster.node(2).clients();
             Told first = new Told();
             one.attach(CLIENT, 1, first);
-            eventually("it is told how the session stands", () -> first.due.equals(List.of(1L)));
+            eventually("the attachment is confirmed", () -> first.due.equals(List.of(1L)));
             assertTrue(one.submit(List.of(open(one, 60_000))));
             eventually("the session is open", () -> first.text(1).equals("APPLIED "));
             assertTrue(one.submit(commands(2, 101)));
@@ -116,14 +116,16 @@ class ClientSessionsTest {
             assertEquals("APPLIED 102", second.text(102));
             two.submit(commands(105, 105));
             eventually("the gap is named", () -> second.due.contains(103L));
-            eventually("all have all", () -> cluster.machine(3).applied().size() == 102);
+            eventually(
+                    "n3 applies all commands",
+                    () -> cluster.machine(3).applied().size() == 102);
             Told third = new Told();
             two.attach(CLIENT, 1, third);
-            eventually("one receiver a node", () -> second.ends.size() == 1);
+            eventually("the older receiver is replaced", () -> second.ends.size() == 1);
         }
     }
 
-    /** No command moves agreed time on: the leader ticks. */
+    /** Without commands, the leader's ticks advance agreed time. */
     @Test
     void anIdleSessionExpiresAndItsCommandsHaveNoEffect() {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
@@ -170,7 +172,7 @@ class ClientSessionsTest {
                     new SessionId(status.node().number(), status.incarnation().bits());
             CommandToken token = new CommandToken(session, status.boot(), 2);
             eventually(
-                    "another node tells it too",
+                    "another node reports the same position",
                     () -> cluster.node(1).ask(token, PATIENCE).join() instanceof Outcome.Done again
                             && again.position().equals(done.position()));
             cluster.stop(2);
@@ -187,7 +189,7 @@ class ClientSessionsTest {
         }
     }
 
-    /** It is looked up where commands are applied, and one of them hangs. */
+    /** The lookup runs on the apply thread, which a command blocks. */
     @Test
     void aTokenOfWhichNothingIsFoundInTimeIsUnknown() throws Exception {
         CountDownLatch goOn = new CountDownLatch(1);
@@ -215,7 +217,7 @@ class ClientSessionsTest {
         }
     }
 
-    /** Answers as all do, and keeps something else. */
+    /** Returns the same results on every node, but has a configurable digest. */
     private record SecretlyDifferent(long secret) implements StateMachine {
         @Override
         public byte[] apply(Entry entry) {
@@ -233,7 +235,7 @@ class ClientSessionsTest {
         theOddOneOutOf(new LocalCluster(directory, 3), 3, 2);
     }
 
-    /** Its digest counts for nothing, but what it reads to callers would be wrong for ever. */
+    /** A learner's digest does not count towards the majority, but a diverged learner would serve wrong reads. */
     @Test
     void aLearnerWhoseStateIsNotThatOfAMajorityStopsToo() {
         theOddOneOutOf(new LocalCluster(directory, 3, 1), 4, 4);
@@ -259,7 +261,7 @@ class ClientSessionsTest {
                 cluster.node(1).submitAndWait(bytes("x"), PATIENCE);
             }
             eventually("it stops", () -> !cluster.node(odd).health().isLive());
-            eventually("and says why", () -> failures.size() == 1);
+            eventually("the reason is reported", () -> failures.size() == 1);
             assertTrue(failures.get(0).contains("differs from the majority's"), failures.get(0));
             assertEquals("y", text(cluster.node(3).submitAndWait(bytes("y"), Duration.ofSeconds(30))));
             assertEquals(List.of(), cluster.node(1).health().reasons());

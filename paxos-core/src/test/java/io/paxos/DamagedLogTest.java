@@ -55,8 +55,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bits flipped in the logs of real nodes: what is told of it, what is repaired, and what a cluster does about a slot
- * that nobody has any more (hazards S9 and S10).
+ * Flips bits in the logs of real nodes. Checks how damage is reported and repaired, and how a cluster handles a slot
+ * that every node has lost (hazards S9 and S10).
  */
 @Timeout(120)
 class DamagedLogTest {
@@ -88,7 +88,7 @@ class DamagedLogTest {
         ((Logger) LoggerFactory.getLogger("io.paxos")).detachAppender(listening);
     }
 
-    /** Remembers in which slot it was handed which command. */
+    /** Records the applied commands by slot. */
     private static final class Placing implements StateMachine {
         private final ConcurrentSkipListMap<Long, String> bySlot = new ConcurrentSkipListMap<>();
 
@@ -107,7 +107,7 @@ class DamagedLogTest {
         }
     }
 
-    /** Nodes in this JVM, and what each has been handed. */
+    /** Nodes in this JVM, with their state machines. */
     private final class Nodes implements AutoCloseable {
         private final int size;
         private final LocalCluster cluster;
@@ -146,7 +146,7 @@ class DamagedLogTest {
             return machines.get(number - 1);
         }
 
-        /** Each command in a slot of its own, known chosen and applied everywhere, and the needle in every log. */
+        /** Applies one command per slot on all nodes. Returns the needle's slot once every log contains it. */
         long fill() {
             node(1).submitAndWait(bytes("before"), PATIENCE);
             node(1).submitAndWait(bytes(NEEDLE), PATIENCE);
@@ -156,7 +156,7 @@ class DamagedLogTest {
             for (int number = 1; number <= size; number++) {
                 Placing machine = machine(number);
                 eventually("all is applied at n" + number, () -> machine.bySlot.containsValue("after-" + (AFTER - 1)));
-                // A node applies what the others' votes have chosen, however far its own disk is behind.
+                // A node can apply a value that the others have chosen before its own write completes.
                 Path log = directory.resolve("n" + number);
                 eventually("the needle is in the log of n" + number, () -> holdsNeedle(log));
             }
@@ -192,13 +192,13 @@ class DamagedLogTest {
         }
     }
 
-    /** Flips the same bit of each copy of the needle, and so back again; returns how many there were. */
+    /** Flips one bit in each copy of the needle and returns the number of copies. A second call undoes it. */
     private int flipNeedle(int node) throws IOException {
         int copies = 0;
         for (Path segment : segments(directory.resolve("n" + node))) {
             byte[] content = Files.readAllBytes(segment);
             String text = new String(content, StandardCharsets.ISO_8859_1);
-            // Not its first letter, which is the one that is flipped.
+            // Search without the first letter, which may already be flipped.
             for (int at = text.indexOf(NEEDLE.substring(1)); at >= 0; at = text.indexOf(NEEDLE.substring(1), at + 1)) {
                 content[at - 1] ^= 1;
                 copies++;
@@ -241,7 +241,7 @@ class DamagedLogTest {
         }
     }
 
-    /** Hazard S10: the value was chosen, so nothing else may ever stand in its slot; and nobody has it. */
+    /** Hazard S10: every node has lost a chosen value. No other value may ever fill its slot. */
     @Test
     void aSlotDamagedEverywhereStopsTheClusterThereAndNothingIsPutOverIt() throws IOException {
         long slot;
@@ -266,7 +266,7 @@ class DamagedLogTest {
                 assertStandsStill(nodes, number, slot);
             }
 
-            // One disk gets its bit back, and everybody has the value again: the one that was chosen.
+            // After one log is repaired, every node recovers the chosen value.
             nodes.cluster.stop(2);
             assertTrue(flipNeedle(2) >= 1);
             nodes.start(2);
@@ -298,7 +298,7 @@ class DamagedLogTest {
         assertTrue(
                 health.reasons().get(1).contains("journal file segment-0000000000000001.log at offset "),
                 health::toString);
-        // Its own session cannot be opened, so no command is applied; whoever waits is told what it is not ready for.
+        // The node cannot open its session, so it applies no command. A waiting caller gets the reason.
         NoLeaderException notReady =
                 assertThrows(NoLeaderException.class, () -> node.awaitReady(Duration.ofMillis(10)));
         assertTrue(notReady.getMessage().contains("slot " + slot + " "), notReady::getMessage);
@@ -354,7 +354,7 @@ class DamagedLogTest {
         Files.write(segment, content);
     }
 
-    /** The same above what is known chosen: the votes are lost, nobody can tell whether the slot was chosen. */
+    /** The damaged slot is above the known-chosen mark, so no node can determine whether a value was chosen. */
     @Test
     void aSlotWhoseVotesAreDamagedEverywhereIsNotProposedInByAnybody() throws IOException {
         for (MemberId member : List.of(A, B, C)) {
@@ -362,7 +362,7 @@ class DamagedLogTest {
             flipVote(member);
         }
         try (Nodes nodes = new Nodes(3)) {
-            eventually("somebody named slot 2", () -> IntStream.rangeClosed(1, 3)
+            eventually("a node reports slot 2", () -> IntStream.rangeClosed(1, 3)
                     .anyMatch(number -> isHeldUpAt(2, nodes.status(number))
                             && nodes.node(number).health().reasons().get(0).contains("in slot 2 to damage")));
             for (int number = 1; number <= 3; number++) {
@@ -374,7 +374,7 @@ class DamagedLogTest {
             assertThrows(NoLeaderException.class, () -> nodes.node(1)
                     .submitAndWait(bytes("in vain"), Duration.ofMillis(300)));
 
-            // One vote is not enough: a quorum's must be known, for another one may have been at a higher ballot.
+            // The leader needs the votes of a quorum, because a lost vote may have had a higher ballot.
             nodes.cluster.stop(1);
             flipVote(A);
             nodes.start(1);
@@ -388,7 +388,7 @@ class DamagedLogTest {
             for (int number = 1; number <= 3; number++) {
                 int node = number;
                 eventually(
-                        "n" + node + " has no slot in doubt",
+                        "n" + node + " has no unknown slot",
                         () -> nodes.status(node).unknownSlots().isEmpty());
             }
         }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for what other threads bring about, up to a deadline. */
+/** Polls a condition until it holds or a deadline passes. */
 public final class Eventually {
 
     private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(30);

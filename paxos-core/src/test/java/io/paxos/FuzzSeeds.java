@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What fuzzing found worth keeping, as text: one input a line in {@code src/test/resources/fuzz/NAME.hex} of the module
- * whose tests run, two hexadecimal digits a byte; {@code #} begins a comment.
+ * Loads saved fuzzing inputs from {@code src/test/resources/fuzz/NAME.hex} of the module under test. Each line holds
+ * one input in hexadecimal. A {@code #} begins a comment.
  */
 public final class FuzzSeeds {
 
     private FuzzSeeds() {}
 
-    /** The inputs of that name; at least one, so that a file that is not found is noticed. */
+    /** Returns the inputs of the named file. Throws if the file is missing or has no input. */
     public static List<byte[]> of(String name) throws IOException {
         Path file = Path.of("src", "test", "resources", "fuzz", name + ".hex");
         try (Stream<String> lines = Files.lines(file)) {

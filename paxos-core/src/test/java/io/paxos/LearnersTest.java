@@ -25,9 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three voters and a learner, n4: what the host application sees. Catches: a cluster that waits for a learner, a
- * learner that counts in a quorum, one that falls behind while it is idle, one that cannot come back without its
- * directory.
+ * Tests three voters and the learner n4 through the public API. The cluster must neither wait for the learner nor count
+ * it in a quorum. The learner must keep up while idle, and recover from a lost directory.
  */
 class LearnersTest {
 
@@ -77,11 +76,11 @@ class LearnersTest {
             for (int number = 1; number <= 3; number++) {
                 PaxosNode voter = cluster.node(number);
                 eventually(
-                        "n4 has all",
+                        "n4 has caught up",
                         () -> n4AsSeenBy(voter).lagSlots() == 0
                                 && n4AsSeenBy(voter).silentMillis().isPresent());
             }
-            eventually("and says so", () -> cluster.node(4).status().lagSlots() == 0);
+            eventually("n4 reports no lag", () -> cluster.node(4).status().lagSlots() == 0);
 
             cluster.stop(4);
             for (int i = 0; i < 5; i++) {
@@ -95,12 +94,12 @@ class LearnersTest {
                     leader.status().toString());
 
             cluster.start(4).awaitReady(PATIENCE);
-            eventually("it has all again", () -> n4AsSeenBy(leader).lagSlots() == 0);
+            eventually("n4 catches up again", () -> n4AsSeenBy(leader).lagSlots() == 0);
             assertEquals(6, cluster.machine(4).applied().size());
         }
     }
 
-    /** The founding, elections and commands wait for voters only; the learner comes when it likes. */
+    /** The founding, elections and commands need only the voters. The learner can start at any time. */
     @Test
     void nobodyWaitsForALearnerThatIsDown() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3, 1)) {
@@ -117,9 +116,8 @@ class LearnersTest {
     }
 
     /**
-     * The two voters that follow stop, so that no election is under way meanwhile: a voter that begins one just before
-     * the others are gone, as a leader that closes has it do, may still win it, and a command of its is rightly in
-     * doubt.
+     * Stops the two followers to avoid an election. A closing leader would transfer leadership, and the last voter
+     * could still win. The outcome of its command would then be unknown.
      */
     @Test
     void itCountsInNoQuorum() throws Exception {
@@ -142,7 +140,7 @@ class LearnersTest {
         }
     }
 
-    /** With one voter of two cut off from it, it pulls from the other and forwards through it. */
+    /** A learner that is cut off from the leader fetches values and forwards commands through another voter. */
     @Test
     void itFollowsALeaderThatItCannotHear() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3, 1).startAll()) {
@@ -183,7 +181,7 @@ class LearnersTest {
         }
     }
 
-    /** Remembers every command, and how much of it came as a snapshot. */
+    /** Records every command, and counts those restored from a snapshot. */
     private static final class Diary implements StateMachine {
         private final List<String> state = new ArrayList<>();
         private int restored;

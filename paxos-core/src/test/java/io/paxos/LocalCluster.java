@@ -20,7 +20,7 @@ final class LocalCluster implements Closeable {
 
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** Applies by remembering, and answers how many commands it has seen. */
+    /** Records each command and returns the number of commands applied. */
     static final class Remembering implements StateMachine {
 
         private final List<String> applied = new CopyOnWriteArrayList<>();
@@ -87,7 +87,7 @@ final class LocalCluster implements Closeable {
         return start(number, builder(number).stateMachine(machine));
     }
 
-    /** With leases, for clocks that drift by a thousandth. */
+    /** Starts a node with leases, for a clock drift of at most 0.1 %. */
     PaxosNode startLeased(int number) {
         Remembering machine = new Remembering();
         machines.put(number, machine);
@@ -115,7 +115,7 @@ final class LocalCluster implements Closeable {
     /** The number of the node that leads now. */
     int leader() {
         AtomicInteger leading = new AtomicInteger();
-        Eventually.eventually("somebody leads", () -> {
+        Eventually.eventually("a node leads", () -> {
             nodes.values().stream()
                     .map(PaxosNode::status)
                     .filter(status -> status.role() == NodeStatus.Role.LEADING)

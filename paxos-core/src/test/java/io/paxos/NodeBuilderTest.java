@@ -128,7 +128,7 @@ class NodeBuilderTest {
                         "snapshotFetchBytesPerSecond: -1 is outside the allowed range 0..1125899906842624"));
     }
 
-    /** A batch of 4 MiB is proposed in a frame that is longer, and that nobody would ever get. */
+    /** With its headers, a batch of 4 MiB exceeds the frame limit and would never be delivered. */
     @Test
     void aPageThatTheTransportDoesNotCarryIsNamedWithBothFields() {
         NodeBuilder builder = valid().transport(new Narrow());
@@ -153,7 +153,7 @@ class NodeBuilderTest {
                         .getMessage());
     }
 
-    /** Carries what {@code NettyTransport} does by default. */
+    /** A transport with the default frame limit of {@code NettyTransport}. */
     private static final class Narrow implements Transport {
         @Override
         public void start(Introduction self, Receiver receiver) {}

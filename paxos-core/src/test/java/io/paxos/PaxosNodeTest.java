@@ -101,7 +101,7 @@ class PaxosNodeTest {
                 }
             }
             eventually(
-                    "no room is held any more", () -> cluster.node(1).status().submittedCommands() == 0);
+                    "all capacity is released", () -> cluster.node(1).status().submittedCommands() == 0);
             assertEquals(0, cluster.node(1).status().submittedBytes());
         }
     }
@@ -144,8 +144,8 @@ class PaxosNodeTest {
             for (CompletableFuture<byte[]> each : meanwhile) {
                 each.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
             }
-            // What nodes say of themselves is up to a tick old.
-            eventually("the target leads, as everybody says", () -> cluster.leader() == target.number());
+            // A node's status can be up to one tick old.
+            eventually("the target leads", () -> cluster.leader() == target.number());
 
             NodeId next =
                     cluster.node(target.number()).transferLeadership().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
@@ -178,7 +178,7 @@ class PaxosNodeTest {
         }
     }
 
-    /** What a transfer is refused with; empty if it succeeded. */
+    /** Returns the reason why a transfer was refused, or an empty string if it succeeded. */
     private static String refusal(CompletableFuture<NodeId> transfer) {
         try {
             transfer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
@@ -347,7 +347,7 @@ class PaxosNodeTest {
             } catch (ExecutionException failure) {
                 boolean honest = failure.getCause() instanceof UnknownOutcomeException
                         || failure.getCause() instanceof NodeClosedException;
-                assertTrue(honest, () -> "not honest: " + failure.getCause());
+                assertTrue(honest, () -> "unexpected failure: " + failure.getCause());
             }
         }
         List<String> applied = cluster.machine(2).applied();
@@ -476,9 +476,7 @@ class PaxosNodeTest {
         }
     }
 
-    /**
-     * The disk of n3 is lost, and n3 comes back as somebody else under its id: it gets no vote, and the others go on.
-     */
+    /** Node n3 loses its disk and returns as a new incarnation. It gets no vote, and the others continue. */
     @Test
     void aMemberWhoseDirectoryWasLostIsNotTakenBack() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {

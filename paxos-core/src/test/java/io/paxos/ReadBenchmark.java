@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
 /**
- * Reads and writes per second on three nodes in this JVM, with real directories and the in-process network, at the same
- * concurrency. A program, not a test; {@code docs/performance.md} says how to run it. The argument is how many are in
- * flight.
+ * Measures reads and writes per second at equal concurrency. Three nodes run in this JVM, with real directories and the
+ * in-process network. See {@code docs/performance.md} for how to run this program. Its argument is the number of
+ * operations in flight.
  */
 final class ReadBenchmark {
 
@@ -30,7 +30,7 @@ final class ReadBenchmark {
 
     private ReadBenchmark() {}
 
-    /** Prints a line a kind. */
+    /** Prints one line per kind of operation. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int inFlight = arguments.length == 0 ? 256 : Integer.parseInt(arguments[0]);
         List<PaxosNode> nodes = start(Files.createTempDirectory("paxos-read-benchmark"));
@@ -99,7 +99,7 @@ final class ReadBenchmark {
         return rate;
     }
 
-    /** On the node's thread for completions: on two processors the common pool starts a thread for each task. */
+    /** Continues on the node's callback thread, because on two CPUs the common pool starts a thread per task. */
     private void go(IntFunction<CompletableFuture<?>> operation, int lane) {
         if (!stopped) {
             var unused = operation.apply(lane).whenComplete((done, failed) -> {

@@ -168,7 +168,7 @@ class ReadsTest {
         }
     }
 
-    /** What remote clients' queries were answered, one line each. */
+    /** Records the outcome of each remote query as one line. */
     private static final class Heard implements ReadReceiver {
         private final List<String> lines = new ArrayList<>();
         private final CountDownLatch all;
@@ -242,7 +242,7 @@ class ReadsTest {
         }
     }
 
-    /** A few hundred questions of one client could fill the heap with their answers. */
+    /** Without a limit, the answers to a few hundred queries of one client could fill the heap. */
     @Test
     void queriesWhoseAnswersAreTooLongTogetherAreAskedInPart() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 1)) {

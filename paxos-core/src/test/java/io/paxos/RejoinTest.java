@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The directory of n3 is lost, and n3 comes back (S18): what the host application sees. Catches: a node without memory
- * that counts in a quorum, one that gets its vote back by a restart, one that is refused and does not say why.
+ * Node n3 loses its directory and rejoins through the public API (S18). It must not count in a quorum or regain its
+ * vote by a restart. If the members refuse it, it must report the reason.
  */
 class RejoinTest {
 
@@ -67,10 +67,7 @@ class RejoinTest {
         }
     }
 
-    /**
-     * The voter that follows stops: a leader would hand over to the other as it closes, which then rightly says that it
-     * is in doubt.
-     */
+    /** Stops the follower. A closing leader would transfer leadership, and the command's outcome could be unknown. */
     @Test
     void itCountsInNoQuorum() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
@@ -115,7 +112,7 @@ class RejoinTest {
         }
     }
 
-    /** Formatted anew by mistake: everybody refuses it, it says what to do, and what it says helps. */
+    /** The members refuse the reformatted node. Its health report names a remedy, which this test follows. */
     @Test
     void aDirectoryThatWasFormattedAnewByMistakeRejoins() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {

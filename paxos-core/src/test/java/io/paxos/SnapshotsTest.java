@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Snapshots of running nodes. Catches: a restart that applies what a snapshot holds, or begins empty; a log that is
- * never trimmed; a member behind everybody's log that never catches up (hazards R1, R5, S22).
+ * Tests snapshots of running nodes (hazards R1, R5, S22). A restart must restore the snapshot and apply only later
+ * commands. The log must be trimmed. A member must catch up even if all others have trimmed its missing slots.
  */
 class SnapshotsTest {
 
@@ -34,7 +34,7 @@ class SnapshotsTest {
     @TempDir
     Path directory;
 
-    /** Remembers every command, in order; what it restored and what it applied since. */
+    /** Records every command in order, and counts the restored and the applied ones. */
     private static final class Diary implements StateMachine {
         private final List<String> state = new ArrayList<>();
         private int restored;
@@ -120,7 +120,7 @@ class SnapshotsTest {
             submit(node, 20);
             long first = node.snapshot().get(30, TimeUnit.SECONDS);
             assertEquals(first, node.snapshot().get(30, TimeUnit.SECONDS), "nothing was applied since");
-            eventually("status tells of it", () -> node.status().snapshotSlot() == first);
+            eventually("the status shows the snapshot", () -> node.status().snapshotSlot() == first);
             assertEquals(0, node.status().floor());
             submit(node, 20);
             long second = node.snapshot().get(30, TimeUnit.SECONDS);
@@ -159,7 +159,6 @@ class SnapshotsTest {
         }
     }
 
-    /** A damaged snapshot falls back to the one before it and the log. */
     @Test
     void aDamagedSnapshotFallsBackToTheOneBefore() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 1)) {
@@ -186,7 +185,7 @@ class SnapshotsTest {
         }
     }
 
-    /** C is down while A and B trim what it has not seen. */
+    /** Node n3 is down while n1 and n2 trim slots that it has not received. */
     @Test
     void whoFellBehindEverybodysLogGetsASnapshot() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3)) {
@@ -230,9 +229,7 @@ class SnapshotsTest {
         return diary.state().size() - diary.restored();
     }
 
-    /**
-     * The newest snapshot and the one before it are lost: the log begins behind them, and the others have the state.
-     */
+    /** Node n3 loses all its snapshots. Its log is trimmed, so it must fetch the state from another node. */
     @Test
     void whoLostItsStateAndNotItsLogGetsASnapshotAndKeepsItsVote() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3)) {
@@ -257,7 +254,7 @@ class SnapshotsTest {
         }
     }
 
-    /** The founding needs all three, and two are not there: nothing was ever applied. */
+    /** The founding needs all three nodes, but only one runs. */
     @Test
     void aNodeThatAppliedNothingHasNothingToTake() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3)) {

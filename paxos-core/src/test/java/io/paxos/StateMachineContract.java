@@ -6,13 +6,13 @@ import io.paxos.simulation.Workload;
 import org.junit.jupiter.api.Test;
 
 /**
- * What every {@link StateMachine} must do, as tests: a host application's test extends it and says what its clients
- * ask. For whole clusters under faults, and for other test frameworks, see {@link StateMachineCheck}, which does the
- * work here too.
+ * Tests the requirements on every {@link StateMachine}. An application extends this class and supplies a workload. The
+ * tests delegate to {@link StateMachineCheck}, which also supports other test frameworks and whole clusters under
+ * faults.
  */
 public abstract class StateMachineContract {
 
-    /** A fresh state machine, and what clients ask of it. */
+    /** Returns the workload, which creates the state machines and the client requests. */
     protected abstract Workload<?, ?, ?> workload();
 
     private StateMachineCheck<StateMachine> check() {
@@ -25,7 +25,7 @@ public abstract class StateMachineContract {
         check().assertDeterministic();
     }
 
-    /** Also that a snapshot that is written while apply goes on holds the state as it was captured. */
+    /** Also checks that a snapshot keeps the captured state while later commands are applied. */
     @Test
     void restoreGivesTheStateOfTheCaptureWhateverWasThereBefore() {
         check().assertRestorable();

@@ -38,9 +38,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Catches: a state machine that does not say that it is quick called on a thread that has other things to do; slots
- * applied by two threads at once, out of order, or left lying because each thread thought that another one would; a
- * read or a capture on a lent thread; anything applied behind what threw.
+ * Tests which thread calls the state machine. A borrowed thread may only apply slots, and only to a state machine that
+ * declares itself fast. Every slot must be applied in order, by one thread at a time. Nothing may be applied after an
+ * exception.
  */
 @Timeout(60)
 class ApplyWorkerTest {
@@ -55,7 +55,7 @@ class ApplyWorkerTest {
     private ApplyWorker applyWorker;
     private Thread applyThread;
 
-    /** Keeps who applied what, and does on the way what the test wants. */
+    /** Records the applied commands and the last applying thread, and runs a hook for each command. */
     private static final class Machine implements Application {
         private final List<Long> sequences = new ArrayList<>();
         private final AtomicInteger inside = new AtomicInteger();
@@ -107,11 +107,11 @@ class ApplyWorkerTest {
             try {
                 applyWorker.run();
             } catch (Throwable thrown) {
-                assertTrue(stop.isRequested(), "the node hears of it first");
+                assertTrue(stop.isRequested(), "the stop is requested first");
             }
         });
         applyThread.start();
-        // One that came to its queue late would find there what was put for others, and take it.
+        // If the apply thread started late, it would take tasks that the calling thread should run.
         eventually("the apply thread waits", () -> applyThread.getState() == Thread.State.TIMED_WAITING);
         turn(slot(1, 0));
     }
@@ -132,7 +132,7 @@ class ApplyWorkerTest {
         return new ApplyTask.Slots(List.of(new Proposal(slot, new Ballot(1, SELF), batch.encode())));
     }
 
-    /** What a turn does, and then the thread that made it. */
+    /** Enqueues tasks as a core iteration does, and then tries to apply them on the calling thread. */
     private void turn(ApplyTask... work) {
         applyWorker.enqueue(List.of(work));
         applyWorker.tryApplyHere();
@@ -167,7 +167,7 @@ class ApplyWorkerTest {
         assertSame(applyThread, machine.lastBy);
     }
 
-    /** A query may take its time: it is done by the apply thread, and the slot behind it waits for it. */
+    /** A query can be slow, so the apply thread runs it. Later slots wait for it. */
     @Test
     void whatIsNotASlotIsForTheApplyThread() throws Exception {
         start();
@@ -204,7 +204,7 @@ class ApplyWorkerTest {
                 SplittableRandom chance = new SplittableRandom(mine);
                 boolean more = true;
                 while (more) {
-                    synchronized (next) { // as the core is turned by one thread at a time
+                    synchronized (next) { // only one thread runs the core at a time
                         int slot = next.incrementAndGet();
                         more = slot <= slots;
                         if (more) {
@@ -243,7 +243,7 @@ class ApplyWorkerTest {
             }
         };
         turn(slot(2, 1));
-        assertSame(Thread.currentThread(), machine.lastBy, "it is believed until it is caught");
+        assertSame(Thread.currentThread(), machine.lastBy, "it counts as fast until it is measured");
         machine.onApply = entry -> {};
         turn(slot(3, 1));
         eventually("applied", () -> machine.count == 2);
@@ -275,7 +275,7 @@ class ApplyWorkerTest {
         assertEquals(0, machine.count);
     }
 
-    /** The node must not report its end while a lent thread is still in the state machine. */
+    /** The node must not report its end while a borrowed thread is still in the state machine. */
     @Test
     void theApplyThreadEndsAfterTheLentOneHasLeft() throws Exception {
         start();
@@ -294,14 +294,14 @@ class ApplyWorkerTest {
         assertTrue(inside.await(30, TimeUnit.SECONDS));
         stop.close();
         applyWorker.close();
-        eventually("it waits for the lent thread", () -> applyThread.getState() == Thread.State.WAITING);
+        eventually("it waits for the borrowed thread", () -> applyThread.getState() == Thread.State.WAITING);
         assertTrue(applyThread.isAlive());
         goesOn.countDown();
         lent.join();
         applyThread.join();
         assertEquals(1, machine.count);
         turn(slot(3, 1));
-        assertEquals(1, machine.count, "nobody comes in after the end");
+        assertEquals(1, machine.count, "nothing is applied after the end");
         assertNotSame(applyThread, machine.lastBy);
     }
 }

@@ -69,7 +69,7 @@ class BatchQueueTest {
         assertEquals(List.of(), queue.takeAll());
     }
 
-    /** An interrupt would close the file that a thread of ours is in, so it must not stay on the thread. */
+    /** The wait must clear the interrupt status, which would close the next file channel that the thread uses. */
     @Test
     void anInterruptOnlyEndsTheWait() {
         Thread.currentThread().interrupt();
@@ -82,7 +82,7 @@ class BatchQueueTest {
         queue.putAllWithoutWakeup(List.of(1));
         queue.putWithoutWakeup(2);
         assertFalse(queue.isEmpty());
-        queue.await(TimeUnit.SECONDS.toNanos(20)); // at once: there is something
+        queue.await(TimeUnit.SECONDS.toNanos(20)); // returns at once, because the queue is not empty
         assertEquals(List.of(1, 2), queue.poll());
         assertTrue(queue.isEmpty());
     }
@@ -101,13 +101,13 @@ class BatchQueueTest {
         assertTrue(queue.isEmpty());
     }
 
-    /** Else a wake that comes between its last look and its wait is lost, and it waits without an end. */
+    /** Otherwise a wakeup between the consumer's last check and its wait would be lost. */
     @Test
     void aTakerThatIsWokenBeforeItWaitsDoesNotWait() {
         queue.wakeConsumer();
         queue.await(Long.MAX_VALUE);
         long began = System.nanoTime();
-        queue.await(TimeUnit.MILLISECONDS.toNanos(5)); // once
+        queue.await(TimeUnit.MILLISECONDS.toNanos(5)); // the first wait has consumed the wakeup
         assertTrue(System.nanoTime() - began >= TimeUnit.MILLISECONDS.toNanos(5));
     }
 }

@@ -31,10 +31,7 @@ class CoreInboxTest {
         assertEquals(0, inbox.takeDropped());
     }
 
-    /**
-     * Simulator, seed 490: a page of values that is as long as the inbox, with its headers longer, was dropped each
-     * time it came, and its receiver never caught up.
-     */
+    /** With its headers, a catch-up page can exceed the inbox limit. If dropped, the node would never catch up. */
     @Test
     void aFrameLongerThanTheBoundIsTakenWhenNothingElseWaits() {
         CoreInbox narrow = new CoreInbox(1, false, stop);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class CoreLockTest {
 
-    private static final CoreInbox.Input SOMETHING = Driver::endIteration; // counted here, never given
+    private static final CoreInbox.Input SOMETHING = Driver::endIteration; // only counted, never run
 
     private final StopSignal stop = new StopSignal();
     private final CoreInbox inbox = new CoreInbox(1_000, false, stop);
@@ -42,9 +42,7 @@ class CoreLockTest {
         assertEquals(List.of(Thread.currentThread()), turnedBy);
     }
 
-    /**
-     * Threads bring things in as fast as they can and wake nobody: whatever they brought is taken, by one at a time.
-     */
+    /** Several threads enqueue at full speed. Every input must be consumed, by one thread at a time. */
     @Test
     void nothingIsLeftLyingAndTurnsNeverMeet() throws Exception {
         int threads = 4;
@@ -60,7 +58,7 @@ class CoreLockTest {
         AtomicBoolean over = new AtomicBoolean();
         Thread core = new Thread(() -> {
             while (!over.get()) {
-                inbox.await(TimeUnit.SECONDS.toNanos(30)); // no tick helps: it turns only when it is woken
+                inbox.await(TimeUnit.SECONDS.toNanos(30)); // no ticks, so this thread depends on wakeups
                 coreLock.runWhenFree();
             }
         });
@@ -79,7 +77,7 @@ class CoreLockTest {
             thread.join();
         }
         while (taken.get() < threads * each) {
-            Thread.onSpinWait(); // the core's thread was woken for the rest
+            Thread.onSpinWait(); // the core thread consumes the remaining inputs
         }
         over.set(true);
         inbox.put(SOMETHING);
@@ -95,7 +93,7 @@ class CoreLockTest {
             inbox.putWithoutWakeup(SOMETHING); // there is always more to do
         });
         inbox.putAndRun(SOMETHING);
-        assertTrue(turns.get() < 10, turns + " turns");
+        assertTrue(turns.get() < 10, turns + " iterations");
     }
 
     @Test
@@ -112,7 +110,7 @@ class CoreLockTest {
         assertEquals(List.of(1, 1), taken);
     }
 
-    /** Between the throw and the stop nobody may turn a core whose last turn was not ended. */
+    /** An exception leaves the iteration unfinished, so no thread may run the core again. */
     @Test
     void aCoreThatThrewIsTurnedNoMore() {
         AtomicInteger turns = new AtomicInteger();
@@ -127,7 +125,7 @@ class CoreLockTest {
         assertFalse(coreLock.isHeldByCurrentThread());
     }
 
-    /** B throws inside while the core's thread waits outside: it may not go on with what B left half done. */
+    /** An iteration throws while the core thread waits for the lock. That thread must not use the partial state. */
     @Test
     void whoWaitedOutsideWhileTheCoreThrewDoesNotTurnIt() throws Exception {
         CountDownLatch inside = new CountDownLatch(1);
@@ -144,7 +142,7 @@ class CoreLockTest {
         assertTrue(inside.await(30, TimeUnit.SECONDS));
         Thread core = new Thread(coreLock::runWhenFree);
         core.start();
-        eventually("the core's thread waits outside", () -> core.getState() == Thread.State.WAITING);
+        eventually("the core thread waits for the lock", () -> core.getState() == Thread.State.WAITING);
         throwsNow.countDown();
         core.join();
         in.join();

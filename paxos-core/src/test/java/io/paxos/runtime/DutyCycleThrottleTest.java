@@ -25,7 +25,7 @@ class DutyCycleThrottleTest {
         assertEquals(0, DutyCycleThrottle.pauseNanos(25, -1));
     }
 
-    /** At 1 % a step of 250 ms would be followed by 25 s of rest. */
+    /** At 1 %, a step of 250 ms would be followed by a pause of 25 s. */
     @Test
     void aNodeThatStopsIsNotKeptWaiting() {
         StopSignal stop = new StopSignal();

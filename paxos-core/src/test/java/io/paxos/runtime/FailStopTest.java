@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Hazard V7: whatever is thrown, wherever: within a second no frame leaves any more, every caller is told,
- * the listener is told once, and the node stays dead.
+ * Hazard V7: any throwable from a component stops the node permanently within a second. The node sends no more frames,
+ * completes every open command, and notifies the listener once.
  */
 @Timeout(60)
 class FailStopTest {
@@ -57,7 +57,7 @@ class FailStopTest {
     @ParameterizedTest(name = "{1} from {0}")
     @MethodSource("everyThrowableEverywhere")
     void anythingThrownStopsTheNodeWithinASecond(Place place, Throwable throwable) throws Exception {
-        // Frames leave only if there are others; something is read only if there is something to replay.
+        // A node sends frames only if it has peers, and reads its log only if it has slots to replay.
         boolean needsOthers = place == Place.SEND || place == Place.FLUSH;
         RecordLog log = place == Place.READ ? logOfAnEarlierBoot() : new RecordLog();
         FaultyParts parts = new FaultyParts(needsOthers ? 3 : 1, log, 2);
@@ -69,13 +69,13 @@ class FailStopTest {
         if (place == Place.APPLY || place == Place.APPEND) {
             assertTrue(node.awaitReady(PATIENCE_MILLIS));
         }
-        // A node that has failed already refuses at once instead.
+        // If the node has already failed, submit returns the outcome directly.
         Stream.ofNullable(submit(node, "x")).forEach(outcomes::add);
         parts.arm(place, throwable);
         Stream.ofNullable(submit(node, "y")).forEach(outcomes::add);
 
         assertTrue(parts.thrown.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
-        assertTrue(parts.failed.await(1, TimeUnit.SECONDS), "the listener was told within a second");
+        assertTrue(parts.failed.await(1, TimeUnit.SECONDS), "the listener is notified within a second");
         assertEquals(1, parts.failedCalls.get());
         assertSame(throwable, parts.cause);
         CommandOutcome outcome = lastOutcome();
@@ -190,9 +190,9 @@ class FailStopTest {
 
     /** The outcome of the second command; the first may have been applied before the node failed. */
     private CommandOutcome lastOutcome() throws InterruptedException {
-        assertNotNull(outcomes.poll(1, TimeUnit.SECONDS), "the first caller was told within a second");
+        assertNotNull(outcomes.poll(1, TimeUnit.SECONDS), "the first command ends within a second");
         CommandOutcome second = outcomes.poll(1, TimeUnit.SECONDS);
-        assertNotNull(second, "the second caller was told within a second");
+        assertNotNull(second, "the second command ends within a second");
         return second;
     }
 

@@ -36,10 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/**
- * The parts of one node over a journal in memory, any of which throws when it is told to, and which count what they
- * saw.
- */
+/** The components of one node, with an in-memory journal. They count calls, and a test can make each one throw. */
 final class FaultyParts implements Journal, Transport, Application, RuntimeListener {
 
     /** Where to throw. */
@@ -79,7 +76,7 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
         this.recovered = log.recover(new MemberId(new NodeId(1), new Incarnation(4_711)), boot);
     }
 
-    /** From now on, that place throws that. */
+    /** Makes all later calls at the given place throw. */
     void arm(Place where, Throwable what) {
         throwable = what;
         place = where;
@@ -184,7 +181,7 @@ final class FaultyParts implements Journal, Transport, Application, RuntimeListe
         return false;
     }
 
-    /** Both the journal's and the transport's. */
+    /** The first call closes the transport, and the second closes the journal. */
     @Override
     public void close() {
         journalClosed = transportClosed;

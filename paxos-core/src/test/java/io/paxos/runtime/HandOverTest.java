@@ -25,10 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Three running nodes in one process, with disks that hang when they are told to: leadership moves, and nothing is
- * lost.
- */
+/** Three nodes in one process transfer leadership without loss when a disk hangs or fills, or the leader closes. */
 @Timeout(120)
 class HandOverTest {
 
@@ -67,11 +64,11 @@ class HandOverTest {
         applied(sick.runtime(), "from the sick node");
         assertFalse(disk(sick).fitToLead());
         assertTrue(disk(sick).reasons().get(0).startsWith("disk slow: oldest write "), disk(sick)::toString);
-        eventually("its listener was told", () -> sick.disks().size() == 1);
+        eventually("its listener is notified", () -> sick.disks().size() == 1);
 
         sick.goOn();
-        eventually("it is well again", () -> disk(sick).equals(DiskStatus.HEALTHY));
-        eventually("its listener was told", () -> sick.disks().size() == 2);
+        eventually("its disk is healthy again", () -> disk(sick).equals(DiskStatus.HEALTHY));
+        eventually("its listener is notified", () -> sick.disks().size() == 2);
         assertEquals(DiskStatus.HEALTHY, sick.disks().get(1));
         applied(sick.runtime(), "after");
         eventually("everyone applied all", () -> cluster.nodes().stream()
@@ -79,7 +76,7 @@ class HandOverTest {
                         && other.commands().size() == 4));
     }
 
-    /** Nothing is written by a member that may not vote: it has to look for space by itself. */
+    /** A member that may not vote writes nothing, so it must poll for free space. */
     @Test
     void leadershipLeavesANodeWhoseDiskIsFullAndItVotesAgainOnceThereIsSpace() throws Exception {
         cluster.start();
@@ -92,7 +89,7 @@ class HandOverTest {
         assertTrue(disk(full).reasons().get(0).startsWith("disk full: no next segment"), disk(full)::toString);
 
         full.free();
-        eventually("it is well again", () -> disk(full).equals(DiskStatus.HEALTHY));
+        eventually("its disk is healthy again", () -> disk(full).equals(DiskStatus.HEALTHY));
         applied(full.runtime(), "after");
         eventually("everyone applied all", () -> cluster.nodes().stream()
                 .allMatch(node -> node.commands().equals(List.of("meets the full disk", "after"))));
@@ -103,14 +100,14 @@ class HandOverTest {
         cluster.start();
         HangingDisks.Node closing = cluster.leader();
         eventually(
-                "the others have said that they are well",
+                "the followers have reported healthy disks",
                 () -> closing.runtime().status().replica().knownChosen() > 3);
         Ballot before = closing.runtime().status().replica().leader();
         closing.runtime().close();
         DriverStatus last = closing.runtime().status();
         assertFalse(last.replica().leader().isNone(), "it closed when it had a successor");
         assertTrue(last.replica().leader().isAbove(before));
-        // An election would have begun with silence, and so with no leader known at the followers for a timeout.
+        // Without a transfer, the followers would have no leader until an election timeout expires.
         applied(cluster.anyBut(closing).runtime(), "after");
         closing.runtime().close();
     }

@@ -36,7 +36,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 
-/** Several running nodes over journals in memory whose force can be made to hang, and to go on. */
+/** Running nodes with in-memory journals. A test can block and resume their forces. */
 final class HangingDisks {
 
     private static final Timing TIMING = new Timing(20, 200, 300, 50);
@@ -90,7 +90,7 @@ final class HangingDisks {
             return runtime;
         }
 
-        /** What the listener was told of the disk. */
+        /** Returns the disk statuses that the listener has received. */
         List<DiskStatus> disks() {
             return disks;
         }
@@ -99,7 +99,7 @@ final class HangingDisks {
             return List.copyOf(commands);
         }
 
-        /** From now on no force returns. */
+        /** Blocks every force until {@link #goOn} is called. */
         void hang() {
             hanging = new CountDownLatch(1);
         }
@@ -183,7 +183,7 @@ final class HangingDisks {
         public void failed(String reason, Throwable cause) {}
     }
 
-    /** Starts all, and waits until everyone is ready. */
+    /** Starts all nodes and waits until they are ready. */
     void start() throws IOException, InterruptedException {
         for (Node node : nodes) {
             node.runtime.start();
@@ -200,7 +200,7 @@ final class HangingDisks {
     }
 
     Node leader() {
-        eventually("somebody leads", () -> nodes.stream().anyMatch(HangingDisks::leads));
+        eventually("a node leads", () -> nodes.stream().anyMatch(HangingDisks::leads));
         return nodes.stream().filter(HangingDisks::leads).findFirst().orElseThrow();
     }
 

@@ -31,13 +31,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Whether a thread may append itself depends on how long appends took by the clock, and so on what else the machine
- * does: where a test needs such a thread, it tries until there is one.
+ * Tests which thread appends to the journal. A calling thread may append only if recent appends were fast, which
+ * depends on the machine's load. Tests that need such an append retry until it happens.
  */
 @Timeout(60)
 class JournalWriterTest {
 
-    private static final CoreInbox.Input SOMETHING = Driver::endIteration; // looked at here, never given
+    private static final CoreInbox.Input SOMETHING = Driver::endIteration; // only compared, never run
     private static final Ballot BALLOT = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(1)));
 
     private final StopSignal stop = new StopSignal();
@@ -69,14 +69,14 @@ class JournalWriterTest {
         return List.of(new JournalWriter.Write(sequence, List.of(new DurableRecord.Accepted(proposal))));
     }
 
-    /** A turn of the core that writes that much; returns who appended it, once somebody has. */
+    /** Writes as one core iteration does, waits for the append, and returns the appending thread. */
     private Thread turn(int bytes, boolean mayWait) throws IOException {
         long mine = ++sequence;
         writer.append(write(mine, bytes), mayWait);
         writer.appendReserved();
         Thread by = journal.whoAppended(mine);
         while (by == null) {
-            assertFalse(Thread.interrupted(), "nobody appended write " + mine); // by the test's timeout
+            assertFalse(Thread.interrupted(), "no thread appended write " + mine); // set by the test's timeout
             Thread.onSpinWait();
             by = journal.whoAppended(mine);
         }
@@ -89,7 +89,7 @@ class JournalWriterTest {
         }
     }
 
-    /** A thread that was lent and hangs in an append of its own; it ends when that has ended. */
+    /** Returns a borrowed thread that is blocked in an append. The thread ends after that append. */
     private Thread lentThatHangs() throws InterruptedException {
         Thread lent = new Thread(() -> {
             journal.hangFor(Thread.currentThread());
@@ -133,7 +133,7 @@ class JournalWriterTest {
     void aForceThatHangsCostsTheTrustAtOnce() throws Exception {
         thread.start();
         Thread lent = lentThatHangs();
-        // Long enough by the clock to take away whatever was earned.
+        // Block long enough to use up even the highest latency score.
         assertFalse(stop.requested().await(LatencyTracker.SCORE_MAX, TimeUnit.MILLISECONDS));
         journal.goesOn.countDown();
         lent.join();
@@ -150,7 +150,7 @@ class JournalWriterTest {
                 stop,
                 mayWait -> {
                     inbox.poll();
-                    // Not for what it appended before: that it may bring in late.
+                    // Do not block in an iteration that reports an earlier append late.
                     if (hangsBehind.get() > 0
                             && journal.whoAppended(hangsBehind.get()) != null
                             && Thread.currentThread() == thread) {
@@ -163,7 +163,7 @@ class JournalWriterTest {
         turnUntilOneAppendsItself();
         hangsBehind.set(sequence + 1);
         assertSame(thread, turn(1, false));
-        assertTrue(turning.await(30, TimeUnit.SECONDS)); // the journal's thread turns the core, and takes nothing
+        assertTrue(turning.await(30, TimeUnit.SECONDS)); // the journal thread is blocked in the core
         long last = sequence;
         writer.append(write(++sequence, 1), false);
         writer.append(write(++sequence, 1), true);
@@ -194,7 +194,7 @@ class JournalWriterTest {
         thread.start();
         turn(1, false);
         long marks = journal.times("mark");
-        turn(1, false); // a mark of idleness may have come before it, and may come after it
+        turn(1, false); // an idle mark may precede or follow this write
         stop.close();
         writer.close();
         thread.join();
@@ -227,7 +227,7 @@ class JournalWriterTest {
             inARow = step.by() == thread ? 0 : inARow + step.bytes();
             assertTrue(inARow <= (256 << 10) + (16 << 10), () -> "in a row, before " + step);
         }
-        eventually("space was seen to", () -> journal.times("prepare") > prepared);
+        eventually("the journal prepares space", () -> journal.times("prepare") > prepared);
     }
 
     @Test
@@ -244,20 +244,20 @@ class JournalWriterTest {
         }
     }
 
-    /** It looks again only after the force, which may take long: what comes in meanwhile is the core's own thread's. */
+    /** A force can take long, so the appending thread must wake the core thread for pending inputs. */
     @Test
     void whoGoesToAppendLeavesTheInboxToTheCoresThread() throws Exception {
         inbox.setCoreLock(new CoreLock(inbox, stop, mayWait -> {}, () -> {}));
         thread.start();
         turnUntilOneAppendsItself();
         Thread core = new Thread(() -> {
-            do { // it may be woken for what was forced, too
+            do { // completed forces also wake this thread
                 inbox.await(Long.MAX_VALUE);
             } while (!inbox.poll().contains(SOMETHING));
         });
         core.start();
         eventually("the core's thread waits", () -> core.getState() == Thread.State.TIMED_WAITING);
-        inbox.putWithoutWakeup(SOMETHING); // by a thread that found the core turning
+        inbox.putWithoutWakeup(SOMETHING); // as from a thread that found the core busy
         Thread lent = lentThatHangs();
         core.join(TimeUnit.SECONDS.toMillis(30));
         assertFalse(core.isAlive(), "the core's thread was not woken");
@@ -265,7 +265,7 @@ class JournalWriterTest {
         lent.join();
     }
 
-    /** A write behind a hole would be taken for a sign that what is missing was forced. */
+    /** Recovery would treat a write after a gap as proof that the missing write was forced. */
     @Test
     void anAppendByALentThreadThatFailsStopsTheNodeBeforeAnybodyElseAppends() throws Exception {
         thread.start();
@@ -277,7 +277,7 @@ class JournalWriterTest {
         assertSame(planted, stop.reason().cause());
         long last = sequence;
         writer.append(write(last + 1, 1), false);
-        thread.join(); // and so the lock is free
+        thread.join(); // shows that the lock was released
         assertEquals(upTo(last - 1), journal.appended());
     }
 
@@ -305,7 +305,7 @@ class JournalWriterTest {
         stop.close();
         writer.close();
         thread.join(20);
-        assertTrue(thread.isAlive(), "an append is under way");
+        assertTrue(thread.isAlive(), "an append is in progress");
         journal.goesOn.countDown();
         lent.join();
         thread.join();
@@ -316,7 +316,7 @@ class JournalWriterTest {
         assertEquals(upTo(last), journal.appended());
     }
 
-    /** Three threads that were lent, the core's and the journal's: each write is appended once, and in sequence. */
+    /** Three borrowed threads compete with the core thread and the journal thread. */
     @Test
     void howeverThreadsMeetEachWriteIsAppendedOnceAndInSequence() throws Exception {
         int threads = 3;

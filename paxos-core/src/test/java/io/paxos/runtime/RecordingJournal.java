@@ -15,15 +15,14 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A journal that keeps nothing but what was done with it and by whom; it hangs and throws for one thread when it is
- * told to.
- */
+/** A journal that only records its operations and their threads. It can block or throw for a selected thread. */
 final class RecordingJournal implements Journal {
 
     /**
-     * @param slot of the record, for an append; each record is one of its own here
-     * @param bytes of its value
+     * One journal operation. Each appended record is a separate step.
+     *
+     * @param slot the slot of the appended record, or 0 for other operations
+     * @param bytes the size of the record's value
      */
     record Step(String what, long slot, long bytes, Thread by) {}
 
@@ -44,7 +43,7 @@ final class RecordingJournal implements Journal {
         hangsFor = thread;
     }
 
-    /** The next append by that thread throws, and is not latched shut. */
+    /** Makes the next append by that thread throw. Unlike a real journal, this one accepts later appends. */
     void throwFor(Thread thread, Error what) {
         thrown = what;
         throwsFor = thread;
@@ -59,7 +58,7 @@ final class RecordingJournal implements Journal {
                 hangsFor = null;
                 hangs.countDown();
                 if (!goesOn.await(30, TimeUnit.SECONDS)) {
-                    throw new IllegalStateException("it was to go on within 30 s");
+                    throw new IllegalStateException("the append was not resumed within 30 s");
                 }
             }
             if (by == throwsFor) {
@@ -146,7 +145,7 @@ final class RecordingJournal implements Journal {
                 .toList();
     }
 
-    /** Who appended that slot, or null. */
+    /** Returns the thread that appended the slot, or null. */
     synchronized Thread whoAppended(long slot) {
         return appendedBy.get(slot);
     }
@@ -155,7 +154,7 @@ final class RecordingJournal implements Journal {
         return steps().stream().filter(step -> step.what().equals(what)).count();
     }
 
-    /** Whether two threads were in it at once. */
+    /** Returns whether two threads have used the journal concurrently. */
     synchronized boolean threadsMet() {
         return met;
     }

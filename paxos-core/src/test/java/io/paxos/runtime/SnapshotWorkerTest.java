@@ -22,10 +22,7 @@ class SnapshotWorkerTest {
     @TempDir
     Path directory;
 
-    /**
-     * A sends half of a snapshot and dies; B has a newer one. The half of A's was still open, and the thread that
-     * stores snapshots died of beginning with B's.
-     */
+    /** A sends half of a snapshot and fails. The worker must close that file before it receives a snapshot from B. */
     @Test
     void aTransferThatIsGivenUpMakesRoomForTheNext() throws IOException, InterruptedException {
         StopSignal stop = new StopSignal();
@@ -45,7 +42,7 @@ class SnapshotWorkerTest {
         snapshotWorker.receive(first);
         snapshotWorker.store(first, 0, Value.of(new byte[10]));
         snapshotWorker.receive(second);
-        snapshotWorker.store(first, 10, Value.of(new byte[10])); // late, and of the wrong one
+        snapshotWorker.store(first, 10, Value.of(new byte[10])); // a late piece of the abandoned snapshot
         snapshotWorker.receive(first);
         snapshotWorker.stopReceiving();
         snapshotWorker.store(first, 20, Value.of(new byte[10])); // not answered: its file is closed

@@ -38,13 +38,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What {@link Transport} promises, as a test. Whoever writes a transport extends this class and says, in
- * {@link #newWorld}, how transports of that kind are made. Order is not promised, and neither is delivery; but what
- * this test sends again and again over a whole network must arrive before a deadline.
+ * Tests the contract of {@link Transport}. To test an implementation, extend this class and implement
+ * {@link #newWorld}. The contract guarantees neither order nor delivery. On a healthy network, however, a frame that is
+ * sent repeatedly must arrive before a deadline.
  */
 public abstract class TransportContract {
 
-    /** Longer than anything here takes on a busy machine; never waited for in full unless something is broken. */
+    /** Long enough for a busy machine. Only a failing test waits this long. */
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     private static final String HANGING = "the sender's thread calls the receiver, and would hang with it";
@@ -57,37 +57,29 @@ public abstract class TransportContract {
     private final List<Transport> opened = new ArrayList<>();
     private World world;
 
-    /** Transports of one kind that find each other. */
+    /** Creates and describes transports that can reach each other. */
     public interface World {
 
-        /**
-         * A transport for that node, not started, that knows the nodes n1 to n5. A node that restarts gets a new one.
-         */
+        /** Creates an unstarted transport that knows the nodes n1 to n5. A restarted node gets a new transport. */
         Transport transport(NodeId node);
 
-        /** What the message must name when the node's address is taken. */
+        /** Returns the text that the error message must contain when the node's address is in use. */
         String address(NodeId node);
 
-        /** Frames that this transport was asked to send and dropped. */
+        /** Returns the number of outgoing frames that the transport has dropped. */
         long framesDropped(Transport transport);
 
         /** Size of the largest frame that is carried, in bytes. */
         int frameBytesMax();
 
-        /**
-         * Whether a receiver that hangs, as it must not, holds up its own node alone. Not so where the sender's thread
-         * calls it.
-         */
+        /** Returns whether a blocking receiver stalls only its own node. False if the sender's thread calls it. */
         boolean survivesHangingReceivers();
 
-        /**
-         * Most bytes that can be on their way to a peer that takes none: the peer's budget and whatever the system
-         * holds.
-         */
+        /** Returns the maximum bytes in flight to a peer that does not read: its budget plus the system's buffers. */
         long inFlightBytesMax();
     }
 
-    /** A world of its own for each test. */
+    /** Creates an isolated environment for one test. */
     protected abstract World newWorld();
 
     @BeforeEach
@@ -156,7 +148,7 @@ public abstract class TransportContract {
         a.transport.flush();
 
         Set<Frame> seen = ConcurrentHashMap.newKeySet();
-        until("all frames of the turn", () -> {
+        until("all frames of the flush", () -> {
             b.arrived.drainTo(seen);
             for (int i = 2; i <= 200; i++) {
                 if (!seen.contains(heartbeat(a, i))) {
@@ -243,7 +235,7 @@ public abstract class TransportContract {
             long onTheirWay = (sent - (world.framesDropped(a.transport) - before)) * size;
             assertTrue(
                     onTheirWay <= world.inFlightBytesMax(),
-                    () -> onTheirWay + " bytes are on their way, the bound is " + world.inFlightBytesMax());
+                    () -> onTheirWay + " bytes are in flight, the bound is " + world.inFlightBytesMax());
         } finally {
             stuck.countDown();
         }
@@ -487,9 +479,7 @@ public abstract class TransportContract {
         hangs.countDown();
     }
 
-    // ---- what the tests are written with ---------------------------------------------------------------------
-
-    /** A node, as far as a transport can tell. */
+    /** A transport with its identity and its received frames. */
     protected static final class Node {
         public final Introduction self;
         public final Transport transport;
@@ -534,7 +524,7 @@ public abstract class TransportContract {
         return node;
     }
 
-    /** Sends the frame again and again, as the protocol does, until it arrives. */
+    /** Resends the frame until it arrives, as the protocol does. */
     private Frame deliver(Node from, Node to, Frame frame) {
         List<Frame> found = new ArrayList<>();
         until(
@@ -580,7 +570,7 @@ public abstract class TransportContract {
         return new Frame(new FoundingId(1, 2), 0, from.self.self(), from.self.boot(), new Message.Accept(proposal));
     }
 
-    /** Asks until it is so. */
+    /** Polls until the condition holds, and fails at the deadline. */
     protected static void until(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + DEADLINE.toNanos();
         while (!condition.getAsBoolean()) {

@@ -10,8 +10,8 @@ import java.util.PriorityQueue;
 import java.util.Random;
 
 /**
- * A simulated object that does one operation at a moment, and clients that talk to it over slow links: its histories
- * are linearizable because of how they come about. Each event has its own time.
+ * Simulates an atomic object whose clients use slow links. Its histories are linearizable by construction. Each event
+ * has a distinct time.
  */
 final class AtomicObject<S, I, O> {
     private final Load<S, I, O> load;
@@ -36,8 +36,10 @@ final class AtomicObject<S, I, O> {
     }
 
     /**
-     * @param openPerKeyMax operations of one key whose outcome stays unknown, at most
-     * @param openChance that an operation is one, as long as there are fewer
+     * Generates a linearizable history.
+     *
+     * @param openPerKeyMax maximum number of operations per key whose outcome stays unknown
+     * @param openChance probability of an unknown outcome while the key is below that maximum
      */
     static <S, I, O> List<Operation<I, O>> history(
             Load<S, I, O> load, long seed, int clients, int operations, int openPerKeyMax, double openChance) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The second implementation, as dumb as can be: every order that keeps real time, all keys together, nothing
- * remembered. For about seven operations.
+ * A naive reference checker for about seven operations. It tries every order that respects real time, over all keys
+ * together and without memoization.
  */
 final class BruteForce<S, I, O> {
     private final Model<S, I, O> model;

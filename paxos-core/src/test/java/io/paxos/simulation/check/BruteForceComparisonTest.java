@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The search and the dumb one agree on small histories: true ones, true ones with a lie or two, and noise. */
+/** Compares the checker with brute force on small histories: valid, slightly corrupted and random ones. */
 class BruteForceComparisonTest {
     private static final int HISTORIES = Effort.of(1_500, 5_000);
     private static final int OPERATIONS_MAX = 7;
@@ -69,8 +69,8 @@ class BruteForceComparisonTest {
     }
 
     /**
-     * What the verdict says of a key: without the responses from the stuck one on there is an order. (The operations
-     * that respond later are open then, so this is the weaker half of it.)
+     * Checks that the key's history is linearizable without the stuck response and all later ones. This does not show
+     * that the stuck response itself is impossible.
      */
     private static <S, I, O> void theStuckResponseIsTheFirstThatCannotBeExplained(
             Model<S, I, O> model, History<I, O> history, Verdict<I, O> verdict, int seed) {
@@ -101,7 +101,7 @@ class BruteForceComparisonTest {
         return History.ofTimes(operations);
     }
 
-    /** Another output, or another moment of the response: true or not, nobody knows. */
+    /** Randomizes the output and sometimes the response time. The result may still be valid. */
     private static <S, I, O> Operation<I, O> lie(Load<S, I, O> load, Random random, Operation<I, O> operation) {
         if (operation.isOpen()) {
             return operation;

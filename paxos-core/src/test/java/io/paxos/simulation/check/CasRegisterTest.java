@@ -42,7 +42,7 @@ class CasRegisterTest {
 
     @Test
     void aLostUpdateIsRefused() {
-        // A and B both read 0 and swap to 1; both are told that they did.
+        // A and B both read 0 and swap to 1. Both swaps report success.
         Judged.refused(
                 REGISTER, read(1, 0, 0, 1), read(2, 0, 0, 1), cas(1, 0, 1, true, 2, 3), cas(2, 0, 1, true, 4, 5));
     }

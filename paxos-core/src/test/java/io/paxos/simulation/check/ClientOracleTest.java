@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Each rule refuses a trace forged against it and nothing else does; an honest run pleases all. */
+/** Each invalid trace is reported by the rule that it targets. Valid traces satisfy all rules. */
 class ClientOracleTest {
     private static final Observation.Identity A1 = new Observation.Identity(1, 1);
     private static final Observation.Identity A2 = new Observation.Identity(1, 2);
@@ -297,7 +297,7 @@ class ClientOracleTest {
         }
     }
 
-    /** Some observation of the trace breaks a rule, first this one. */
+    /** Asserts that the trace causes exactly the expected violation. */
     private void assertViolation(String expected, List<Observation> trace) {
         List<String> found = new ArrayList<>();
         for (Observation observation : trace) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 
-/** What tests expect of a verdict: not only which, but that what it shows is true. */
+/** Assertions that check both a verdict and the order that it gives as evidence. */
 final class Judged {
     /** Up to this many operations every verdict is compared with brute force. */
     private static final int BRUTE_FORCE_MAX = 8;
@@ -56,7 +56,7 @@ final class Judged {
         return refusal;
     }
 
-    /** Every answered operation is in an order, once, and each order is one that the model and real time allow. */
+    /** Checks that each answered operation appears once, in an order that the model and real time allow. */
     static <S, I, O> void ordersAreTrue(
             Model<S, I, O> model, History<I, O> history, Verdict.Linearizable<I, O> verdict) {
         List<Operation<I, O>> placed = new ArrayList<>();

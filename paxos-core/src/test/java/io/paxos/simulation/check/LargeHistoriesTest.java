@@ -15,8 +15,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Ten thousand operations over 10 keys by 20 clients with up to 5 unknown outcomes a key: true histories are accepted,
- * one lie is found, both in time. Time is that of the processor, so that a busy machine does not fail the test.
+ * Checks histories of 10,000 operations by 20 clients on 10 keys, with up to 5 unknown outcomes per key. The checker
+ * must accept valid histories and detect a single wrong answer. The limit applies to CPU time, so that a busy machine
+ * does not fail the test.
  */
 class LargeHistoriesTest {
     private static final int OPERATIONS = 10_000;
@@ -56,7 +57,7 @@ class LargeHistoriesTest {
         measured("one register, 20 clients", load, operations, true);
     }
 
-    /** Makes one answer impossible; empty if this operation offers no way to. */
+    /** Replaces an answer with an impossible one. The result is empty if the operation is unsuitable. */
     private interface Lie<I, O> {
         Optional<Operation<I, O>> about(Operation<I, O> operation, List<Operation<I, O>> sameKey);
     }
@@ -85,7 +86,7 @@ class LargeHistoriesTest {
         System.out.println(name + ": " + operations.size() + " operations judged in " + millis
                 + " ms of processor time, " + (verdict.isLinearizable() ? "linearizable" : "refused"));
         if (verdict instanceof Verdict.Linearizable<I, O> proof) {
-            assertTrue(expected, () -> name + ": the lie was not found");
+            assertTrue(expected, () -> name + ": the wrong answer was not detected");
             Judged.ordersAreTrue(load.model(), history, proof);
         } else {
             assertTrue(
@@ -95,7 +96,7 @@ class LargeHistoriesTest {
         assertTrue(millis < CPU_MILLIS_MAX, () -> name + ": took " + millis + " ms of processor time");
     }
 
-    /** The first lie of the list that some operation offers a way to. */
+    /** Corrupts one answer, using the first corruption in the list that suits some operation. */
     private static <I, O> List<Operation<KeyValue.At<Integer, I>, O>> withOneLie(
             List<Operation<KeyValue.At<Integer, I>, O>> operations, List<Lie<I, O>> lies, int seed) {
         List<Operation<I, O>> unkeyed = new ArrayList<>();
@@ -118,7 +119,7 @@ class LargeHistoriesTest {
                 }
             }
         }
-        throw new AssertionError("no operation offers a way to lie");
+        throw new AssertionError("no operation can be corrupted");
     }
 
     private static <I, O> Operation<I, O> unkeyed(Operation<KeyValue.At<Integer, I>, O> operation) {
@@ -187,7 +188,7 @@ class LargeHistoriesTest {
         return Optional.empty();
     }
 
-    /** A swap that lost claims to have won from a value that nobody wrote. */
+    /** A failed swap reports success, although no client wrote its expected value. */
     private static Optional<Operation<CasRegister.Input<Integer>, CasRegister.Output<Integer>>> winnerFromNowhere(
             Operation<CasRegister.Input<Integer>, CasRegister.Output<Integer>> operation,
             List<Operation<CasRegister.Input<Integer>, CasRegister.Output<Integer>>> others) {
@@ -207,7 +208,7 @@ class LargeHistoriesTest {
         return input instanceof CasRegister.CompareAndSet<Integer> cas ? Optional.of(cas.update()) : Optional.empty();
     }
 
-    /** An increment tells the sum that another increment told. */
+    /** An increment returns the same sum as another increment. */
     private static Optional<Operation<Counter.Input, Long>> sumToldTwice(
             Operation<Counter.Input, Long> operation, List<Operation<Counter.Input, Long>> others) {
         if (operation.input() instanceof Counter.Add && !operation.isOpen()) {

@@ -174,7 +174,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    @SuppressWarnings("NullableOptional") // As Register itself.
+    @SuppressWarnings("NullableOptional") // Matches the signature in Register.
     void aModelThatDoesNotSayWhatChangesNothingIsOnlySlower() {
         Register<Integer> register = new Register<>();
         Model<Optional<Integer>, Register.Input<Integer>, Optional<Integer>> terse = new Model<>() {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * What clients ask an object of one of the models, what it answers, and what a bad one might answer.
+ * Generates inputs, correct outputs and random outputs for a model.
  *
  * @param <S> states
  * @param <I> inputs
@@ -16,13 +16,13 @@ import java.util.Random;
 interface Load<S, I, O> {
     Model<S, I, O> model();
 
-    /** The next question; {@code number} is different for each. */
+    /** Returns the next input. Each call gets a distinct {@code number}. */
     I ask(Random random, int number);
 
-    /** The true answer in this state, empty if the input has none. */
+    /** Returns the correct output in this state, or empty if the input has no output. */
     Optional<O> answer(S state, I input);
 
-    /** Some answer of the right kind, true or not, empty if the input has none. */
+    /** Returns a random output of the right type, or empty if the input has no output. */
     Optional<O> guess(Random random, I input);
 
     /** Values below {@code values}, or all different ones if that is 0. */

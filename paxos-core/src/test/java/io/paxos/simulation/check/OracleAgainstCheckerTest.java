@@ -12,18 +12,18 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Random small histories of one versioned register, true and with a lie: what the oracle refuses has no order. */
+/** Checks on small random histories of a versioned register that the oracle rejects no linearizable history. */
 class OracleAgainstCheckerTest {
 
     private static final int HISTORIES = Effort.of(5_000, 20_000);
 
-    /** Null asks for a read; an identity is written. */
+    /** A write with its identity, or a read if the identity is null. */
     private record Asked(Observation.@Nullable Identity write) {}
 
     /** The version, and the write that made it. */
     private record Told(long version, Optional<Observation.Identity> write) {}
 
-    /** All writes so far, the last one visible. */
+    /** The state is the list of all writes. A read returns the last one. */
     private static final class Versioned implements Model<List<Observation.Identity>, Asked, Told> {
         @Override
         public List<Observation.Identity> initial() {
@@ -47,7 +47,7 @@ class OracleAgainstCheckerTest {
         return new Told(version, version == 0 ? Optional.empty() : Optional.of(state.get(version - 1)));
     }
 
-    /** One client's operation: what it asks, and once it has taken effect, what it will be told. */
+    /** An operation in flight. Its output is set when it takes effect. */
     private static final class Running {
         private final Asked asked;
         private final int recorded;
@@ -104,7 +104,7 @@ class OracleAgainstCheckerTest {
         return Optional.empty();
     }
 
-    /** Three clients; each operation is invoked, takes effect, and is answered at moments of their own, or never. */
+    /** Generates a history of three clients. Invocation, effect and answer are separate steps. */
     private void make(Random random, boolean lies) {
         seen.clear();
         history = History.builder();
@@ -119,7 +119,7 @@ class OracleAgainstCheckerTest {
             if (now == null) {
                 running[client] = invoke(random, client, ++number, at);
             } else if (now.told == null && random.nextInt(8) == 0) {
-                // Nobody hears of it again, and it never took effect: the checker may think what it likes.
+                // The operation never takes effect, but its outcome is unknown to the checker.
                 history.leaveOpen(now.recorded);
                 abandon(client, now);
                 running[client] = null;
@@ -166,7 +166,7 @@ class OracleAgainstCheckerTest {
         }
     }
 
-    /** An older version, as a replica that lags would tell it, or one that nobody made yet. */
+    /** Returns a random version up to the current one, as a lagging replica would. */
     private static Told lie(Random random, List<Observation.Identity> state, Told truth) {
         if (state.isEmpty()) {
             return truth;

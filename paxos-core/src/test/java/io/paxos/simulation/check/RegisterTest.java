@@ -86,7 +86,7 @@ class RegisterTest {
 
     @Test
     void aWriteOfTheValueThatIsThereMayUndoAnother() {
-        // The write of 5 in flight meets a 5, and must not be thought done for that.
+        // The second write of 5 begins while the register holds 5. The checker must still try it after the 7.
         Judged.accepted(
                 REGISTER, write(1, 5, 0, 1), write(2, 5, 2, 20), write(3, 7, 3, 4), read(1, 7, 5, 6), read(1, 5, 7, 8));
     }

@@ -35,8 +35,8 @@ class ControlCodecTest {
     @Test
     void theHelloIsFrozen() {
         String golden = "f1505843" + "0001" + "0001" + "00000043" // magic, version, kind, length
-                + "00000002" + "0123456789abcdef" + "0000000000000003" + "1122334455667788" // who
-                + "00000001" + "00000000" + "0001" + "0001" + "00400000" // to whom, group, versions, frame limit
+                + "00000002" + "0123456789abcdef" + "0000000000000003" + "1122334455667788" // sender
+                + "00000001" + "00000000" + "0001" + "0001" + "00400000" // target, group, versions, frame limit
                 + "06" + "6f7264657273" // cluster
                 + "c4266bdb";
         byte[] encoded = ControlCodec.encode(new ControlFrame.Hello(GREETING));

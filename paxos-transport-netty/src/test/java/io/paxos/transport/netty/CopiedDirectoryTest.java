@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node's directory is copied to another host, and both are started (S21). Whole nodes over real sockets; the copy
- * listens on a port of its own, as the other host would at another address.
+ * Starts a node and a copy of its directory, over real sockets (S21). The copy listens on its own port, as if it ran on
+ * another host.
  */
 class CopiedDirectoryTest {
 
@@ -41,7 +41,6 @@ class CopiedDirectoryTest {
     private final List<Integer> ports = new ArrayList<>();
     private final List<PaxosNode> started = new ArrayList<>();
 
-    /** Why nodes failed. */
     private final List<String> failures = new CopyOnWriteArrayList<>();
 
     @BeforeEach

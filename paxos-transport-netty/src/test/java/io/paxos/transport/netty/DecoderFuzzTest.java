@@ -23,8 +23,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Streams that were right before something happened to them. Whatever happened: nothing is thrown at the event
- * loop, no frame is delivered that was not sent, and no buffer is larger than the bytes that came.
+ * Feeds mutations of a valid stream to the decoder. No exception may reach the event loop, and only original frames may
+ * be delivered. The input size must bound the buffer sizes.
  */
 class DecoderFuzzTest {
     private static final int STREAMS = Effort.of(5_000, 100_000);
@@ -59,7 +59,7 @@ class DecoderFuzzTest {
         } finally {
             stopListening(Wire.class, silenced);
         }
-        assertTrue(whole > 0 && closed > STREAMS / 4, "the mutations reach both ends: " + whole + ", " + closed);
+        assertTrue(whole > 0 && closed > STREAMS / 4, "streams accepted and closed: " + whole + ", " + closed);
     }
 
     private static Wire run(long seed) {

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that listens where a peer should: it reads one hello from each connection, gives the answer it was told to
- * give, and keeps the connection open without reading on.
+ * A fake peer that reads one hello from each connection and sends a configured answer. It then keeps the connection
+ * open, but stops reading.
  */
 final class FakePeer implements AutoCloseable {
     private static final int RECEIVE_BUFFER_BYTES = 64 << 10;
@@ -29,16 +29,18 @@ final class FakePeer implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "fake-peer");
 
     /**
-     * @param answer what to say to a hello, or null for nothing
+     * Binds a free loopback port.
+     *
+     * @param answer returns the answer to a hello, or null to send none
      */
     FakePeer(Function<HandshakeInfo, byte @Nullable []> answer) throws IOException {
         this.server = new ServerSocket();
         this.answer = answer;
-        server.setReceiveBufferSize(RECEIVE_BUFFER_BYTES); // what a slow link would not have taken yet
+        server.setReceiveBufferSize(RECEIVE_BUFFER_BYTES); // a small buffer simulates a slow link
         server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50);
     }
 
-    /** The only connection there was, behind its hello. */
+    /** Returns the input of the first connection, positioned after the hello. */
     InputStream connection() throws IOException {
         return connections.get(0).getInputStream();
     }
@@ -52,7 +54,7 @@ final class FakePeer implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    /** How many hellos came so far. */
+    /** Returns the number of hellos received. */
     int hellos() {
         return hellos.get();
     }
@@ -76,7 +78,7 @@ final class FakePeer implements AutoCloseable {
                 }
             }
         } catch (IOException closed) {
-            // The end of the test, or of a connection that was closed before it said anything.
+            // The test has ended, or a connection closed before its hello.
         }
     }
 

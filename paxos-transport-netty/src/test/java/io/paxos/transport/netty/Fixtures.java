@@ -51,7 +51,7 @@ public final class Fixtures {
         return new Introduction(CLUSTER, member(number), boot);
     }
 
-    /** What a member says when it dials n1. */
+    /** Returns the greeting that a member sends when it connects to n1. */
     static HandshakeInfo greeting(int number, long boot) {
         return HandshakeInfo.of(introduction(number, boot), 1_000L * number + boot, N1, FRAME_BYTES_MAX);
     }
@@ -133,7 +133,7 @@ public final class Fixtures {
         return all.array();
     }
 
-    /** What a logger says from now on; to be given back to {@link #stopListening}. */
+    /** Captures the output of a logger. Pass the result to {@link #stopListening}. */
     static ListAppender<ILoggingEvent> listenTo(Class<?> logger) {
         ListAppender<ILoggingEvent> appender = new ListAppender<>();
         appender.start();

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What may overtake what. Catches: what is of one order, however small, sent ahead of what it belongs behind. */
+/** Checks which frames may overtake others. Frames whose order matters must share a priority, even if small. */
 class FramePriorityTest {
 
     private static FramePriority of(Frame frame) {
@@ -99,7 +99,7 @@ class FramePriorityTest {
                         new Message.ChosenValues(List.of(((Message.Accept) nine.message()).proposal()), 9), 60));
     }
 
-    /** Those of one session: the leader would take the later ones, and all would be sent again. */
+    /** If the commands of a session were reordered, all of them would have to be resent. */
     @Test
     void commandsStayInOrderHoweverFew() {
         assertEquals(FramePriority.VALUES, FramePriority.of(new Message.Forward(1, List.of(Command.tick())), 60));

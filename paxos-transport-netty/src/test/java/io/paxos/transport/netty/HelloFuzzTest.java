@@ -28,8 +28,8 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Any bytes at all from a stranger: as a hello, and as everything that a connection carries. In {@code mvn verify}
- * Jazzer runs the seeds; how to let it look for more is in {@code docs/testing.md}.
+ * Fuzzes the hello and the whole stream of an unidentified connection. In {@code mvn verify}, Jazzer runs only the
+ * seeds. See {@code docs/testing.md} for how to search for new inputs.
  */
 class HelloFuzzTest {
 
@@ -51,7 +51,7 @@ class HelloFuzzTest {
     void aHelloIsReadOrRefused(byte[] bytes) {
         decode(bytes);
         if (bytes.length >= ControlCodec.HEADER_BYTES + Integer.BYTES) {
-            // With magic, version, length and checksum right, so that only the fields lie.
+            // Repair magic, version, length and checksum, so that the decoder reaches the fields.
             ByteBuffer sealed = ByteBuffer.wrap(bytes.clone())
                     .putInt(0, ControlCodec.MAGIC)
                     .putShort(4, (short) ControlCodec.VERSION)
@@ -70,7 +70,7 @@ class HelloFuzzTest {
         } catch (MalformedFrameException refused) {
             return;
         }
-        // What a later version appends is skipped, so it is the frame that comes back, not the bytes.
+        // The decoder skips fields of later versions, so the result can differ from the input bytes.
         byte[] again = ControlCodec.encode(frame);
         assertArrayEquals(again, ControlCodec.encode(ControlCodec.decode(ByteBuffer.wrap(again))));
     }
@@ -81,7 +81,7 @@ class HelloFuzzTest {
         return seeds.stream();
     }
 
-    /** In two pieces, wherever the first byte says. */
+    /** Feeds the input in two pieces. Its last byte selects the split. */
     @MethodSource("streams")
     @FuzzTest(maxDuration = "3m")
     void aStreamOfAnythingThrowsNothingAndKeepsNoBuffer(byte[] bytes) {
@@ -94,7 +94,7 @@ class HelloFuzzTest {
             wire.pass(10_000);
             wire.finish();
             assertTrue(wire.received.size() <= bytes.length / MAGIC_AND_VERSION_BYTES);
-            assertTrue(wire.allocator.largestBytes() <= 2 * bytes.length + 4_096, "a buffer beyond what came");
+            assertTrue(wire.allocator.largestBytes() <= 2 * bytes.length + 4_096, "a buffer exceeds the input");
             assertEquals(0, wire.local.unidentified().size());
         } finally {
             stopListening(Wire.class, silenced);

@@ -203,7 +203,7 @@ class InboundConnectionTest {
             Wire wire = new Wire();
             wire.feed(hello(greeting(2, 3)));
             wire.feed(concat(encoded(genuine), encoded(frame), encoded(genuine)));
-            assertEquals(List.of(genuine), wire.received, "nothing is heard from the forged frame on");
+            assertEquals(List.of(genuine), wire.received, "delivery stops at the forged frame");
             assertFalse(wire.channel.isActive());
             wire.finish();
         }
@@ -259,7 +259,7 @@ class InboundConnectionTest {
 
     private static void assertStrangerClosed(Wire wire) {
         assertFalse(wire.channel.isActive());
-        assertEquals(List.of(), wire.answers(), "a stranger gets no answer");
+        assertEquals(List.of(), wire.answers(), "an unknown sender gets no answer");
         assertEquals(List.of(), wire.received);
         assertEquals(1, wire.local.metrics().counters().strangersClosed());
         assertEquals(0, wire.local.unidentified().size());

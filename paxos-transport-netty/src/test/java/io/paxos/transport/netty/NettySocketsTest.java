@@ -53,7 +53,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What can only be seen with real sockets. */
+/** Tests the transport behaviour that needs real sockets. */
 class NettySocketsTest {
     private static final String LOOPBACK = "127.0.0.1";
     private static final int STRANGERS = 50;
@@ -114,7 +114,7 @@ class NettySocketsTest {
             NettyTransport node =
                     start(1, 1, builder().deadPeerMillis(1_000).peer(N2, LOOPBACK, silent.port()), frame -> {});
             until("connected", () -> node.isReachable(N2));
-            until("dialled anew", () -> {
+            until("reconnected", () -> {
                 node.send(N2, heartbeat(1, 1, 1));
                 node.flush();
                 return silent.hellos() >= 2;
@@ -210,14 +210,14 @@ class NettySocketsTest {
                     frame -> {});
             until("connected", () -> node.isReachable(N2));
             Frame bulk = accept(1, 1, 60_000);
-            until("bulk has no room", () -> {
+            until("the bulk budget is full", () -> {
                 for (int i = 0; i < 100; i++) {
                     node.send(N2, bulk);
                 }
                 node.flush();
                 return node.counters().framesDropped() > 1_000;
             });
-            // Small ones that wait behind it must not take the room that heartbeats need.
+            // Small frames that queue behind the values must not use the space reserved for heartbeats.
             long withoutNotices = node.counters().framesDropped();
             for (int i = 0; i < 10_000 && node.counters().framesDropped() == withoutNotices; i++) {
                 node.send(N2, notice(1, 1));
@@ -233,9 +233,8 @@ class NettySocketsTest {
     }
 
     /**
-     * B fetches a snapshot from the leader A over a link that has come to a standstill: everything that A can get rid
-     * of is under way. A's next heartbeat overtakes the rest, and is behind no more than a link of 100 Mbit/s carries
-     * in one heartbeat interval, 50 ms.
+     * Leader A sends a snapshot to B over a stalled link. A's next heartbeat overtakes the queued pieces. At 100
+     * Mbit/s, the bytes still ahead of it take at most one heartbeat interval (50 ms).
      */
     @Test
     void aHeartbeatOvertakesThePiecesOfASnapshotOnASlowLink() throws Exception {
@@ -243,9 +242,9 @@ class NettySocketsTest {
     }
 
     /**
-     * A has a window full of values for B. B's vote would be late, and that is all; without A's heartbeats B would
-     * stand against it. It is behind half of the least election timeout, 150 ms, at most. The word that they were
-     * chosen stays behind them: B would ask for each of them once more.
+     * Leader A has queued a full window of values for B. Without heartbeats, B would start an election. A heartbeat may
+     * therefore wait at most half of the minimum election timeout (150 ms). The chosen notice must follow the values,
+     * or B would request them again.
      */
     @Test
     void aHeartbeatOvertakesTheValuesOfAFullWindowOnASlowLink() throws Exception {
@@ -262,7 +261,7 @@ class NettySocketsTest {
                 node.send(N2, large);
                 node.flush();
             }
-            until("the link takes no more", standsStill(node));
+            until("the link is stalled", standsStill(node));
             Frame notice = notice(1, 1);
             Frame heartbeat = heartbeat(1, 1, 1);
             if (large.message() instanceof Message.Accept) {
@@ -288,7 +287,7 @@ class NettySocketsTest {
         }
     }
 
-    /** That nothing was taken by the operating system for a while, although there is more. */
+    /** Returns a condition that holds once sending has begun and then stalled for 100 ms. */
     private static BooleanSupplier standsStill(NettyTransport node) {
         long[] last = {-1, System.nanoTime()};
         return () -> {
@@ -350,7 +349,7 @@ class NettySocketsTest {
         }
     }
 
-    /** Hazards V13 and V14; the leak gate looks at the buffers when the class is done. */
+    /** Hazards V13 and V14. The leak gate checks the buffers after the last test of this class. */
     @Test
     void twoHundredRestartsUnderLoadLeaveNothingBehind() throws Exception {
         int first = Ports.free();
@@ -362,7 +361,7 @@ class NettySocketsTest {
             long boot = restart;
             NettyTransport peer =
                     start(2, boot, builder().bind(LOOPBACK, second).peer(N1, LOOPBACK, first), frame -> {});
-            until("boot " + boot + " is heard, and hears", () -> {
+            until("boot " + boot + " is connected in both directions", () -> {
                 for (int i = 0; i < 5; i++) {
                     peer.send(N1, accept(2, boot, 10_000));
                     node.send(N2, accept(1, 1, 10_000));
@@ -474,7 +473,7 @@ class NettySocketsTest {
         until("the first is connected", () -> there.isReachable(N1));
         Told sameBoot = new Told();
         NettyTransport copy = start(2, 4, builder().peer(N1, LOOPBACK, port), sameBoot);
-        until("the copy is told", () -> !sameBoot.refusals.isEmpty());
+        until("the copy is refused", () -> !sameBoot.refusals.isEmpty());
         assertEquals(CopyRefusal.Why.SAME_BOOT, sameBoot.refusals.get(0).why());
         assertEquals(N1, sameBoot.refusals.get(0).by());
         assertFalse(copy.isReachable(N1));
@@ -483,11 +482,11 @@ class NettySocketsTest {
         assertEquals(List.of(), first.refusals);
         NettyTransport newer = start(2, 5, builder().peer(N1, LOOPBACK, port), new Told());
         until("the newer one is connected", () -> newer.isReachable(N1));
-        until("the older one is told", () -> !first.refusals.isEmpty());
+        until("the older one is refused", () -> !first.refusals.isEmpty());
         assertEquals(CopyRefusal.Why.NEWER_BOOT, first.refusals.get(0).why());
     }
 
-    /** Keeps what peers say of copies. */
+    /** Records the refusals that identify this node as a copy. */
     private static final class Told implements Transport.Receiver {
         private final List<CopyRefusal> refusals = new CopyOnWriteArrayList<>();
 
@@ -523,8 +522,6 @@ class NettySocketsTest {
         assertTrue(node.localAddress().getPort() > 0);
     }
 
-    // ---- what the tests are written with ---------------------------------------------------------------------
-
     private NettyTransport start(int number, long boot, NettyTransportBuilder builder, Transport.Receiver receiver)
             throws IOException {
         NettyTransport transport = builder.reconnectMillis(1, 100).build();
@@ -533,7 +530,7 @@ class NettySocketsTest {
         return transport;
     }
 
-    /** Listens on loopback, on any port unless the test says which. */
+    /** Binds any free loopback port, unless the test sets one. */
     private static NettyTransportBuilder builder() {
         return NettyTransport.builder().bind(LOOPBACK, 0);
     }

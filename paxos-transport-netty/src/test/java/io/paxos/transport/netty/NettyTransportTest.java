@@ -12,7 +12,7 @@ class NettyTransportTest extends TransportContract {
     private static final int NODES = 5;
     private static final int BUDGET_BYTES = 8 << 20;
 
-    /** What Linux lets one connection hold on both ends, at its usual settings; and one read of Netty's. */
+    /** Covers the default Linux socket buffers at both ends of a connection, plus one Netty read. */
     private static final int SYSTEM_BYTES = 16 << 20;
 
     NettyTransportBuilder configure(NettyTransportBuilder builder, NodeId node) {

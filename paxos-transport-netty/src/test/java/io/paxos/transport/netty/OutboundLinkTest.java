@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
-/** What is sent by threads that take turns, one of which is the event loop itself. */
+/** Tests a link on which the event loop and other threads send alternately. */
 @Timeout(60)
 class OutboundLinkTest {
     private final FakePeer peer = new FakePeer(hello -> Fixtures.welcomeOf(2, 1, 1, FRAME_BYTES_MAX));
@@ -58,7 +58,7 @@ class OutboundLinkTest {
         node.flush();
     }
 
-    /** Hazard P16: a link that dials for ever hears its peer and never speaks to it again. */
+    /** Hazard P16: if a connection attempt never ends, the node receives from its peer but never sends to it. */
     @Test
     void aResolverThatThrowsAnErrorIsAskedAgain() throws Exception {
         CountDownLatch asked = new CountDownLatch(3);
@@ -72,7 +72,7 @@ class OutboundLinkTest {
                 throw new OutOfMemoryError("planted: no thread can be made");
             });
             link.wake();
-            assertTrue(asked.await(20, TimeUnit.SECONDS), () -> asked.getCount() + " times more it should be asked");
+            assertTrue(asked.await(20, TimeUnit.SECONDS), () -> asked.getCount() + " resolver calls are missing");
             link.close();
         } finally {
             loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
@@ -89,7 +89,7 @@ class OutboundLinkTest {
                 .get(30, TimeUnit.SECONDS);
     }
 
-    /** A turn by another thread is on its way to the loop when the loop makes the next: it must not overtake. */
+    /** The event loop flushes while an earlier flush of another thread is still in its task queue. */
     @Test
     void twoFlushesOneOfThemOnTheLoopLeaveInOrder() throws Exception {
         CountDownLatch onLoop = new CountDownLatch(1);

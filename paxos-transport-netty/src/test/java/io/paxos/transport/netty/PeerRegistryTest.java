@@ -24,7 +24,7 @@ import io.paxos.transport.netty.ControlFrame.Reason;
 import io.paxos.transport.netty.ControlFrame.Refusal;
 import org.junit.jupiter.api.Test;
 
-/** Node n1 decides whom to listen to; its peers are n2 and n3. */
+/** Checks which connections node n1 admits. Its peers are n2 and n3. */
 class PeerRegistryTest {
     private static final long RUN = 77;
     private static final long OTHER_RUN = 78;
@@ -186,7 +186,7 @@ class PeerRegistryTest {
         assertNull(registry.verify(from(member(2), 5, OTHER_RUN), N2, "/10.0.0.9:7001"));
     }
 
-    /** n2's directory was copied; the copy listens where n2 is dialled, the first one dialled here. */
+    /** The original n2 has connected to n1, but a copy of its directory listens at the address of n2. */
     @Test
     void welcomeOfACopyIsRefused() {
         Connection first = new Connection();

@@ -24,7 +24,7 @@ final class RawConnection implements AutoCloseable {
         socket.setTcpNoDelay(true);
     }
 
-    /** @param context null for plain TCP */
+    /** Connects with TLS, or with plain TCP if {@code context} is null. */
     static RawConnection to(int port, SSLContext context) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         return new RawConnection(

@@ -28,9 +28,7 @@ final class Wire {
         this(null);
     }
 
-    /**
-     * @param receiver who gets the frames, or null to keep them
-     */
+    /** Passes frames to {@code receiver}, or collects them in {@link #received} if it is null. */
     Wire(Transport.Receiver receiver) {
         RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(Wire.class), System::nanoTime);
         local = Fixtures.local(receiver == null ? received::add : receiver, warnings);
@@ -44,7 +42,7 @@ final class Wire {
         return another;
     }
 
-    /** What comes after the connection was closed is read by nobody. */
+    /** Passes bytes to the connection, or discards them if it is closed. */
     void feed(byte[] bytes) {
         if (channel.isActive()) {
             channel.writeInbound(Unpooled.wrappedBuffer(bytes));
@@ -62,7 +60,7 @@ final class Wire {
         channel.runScheduledPendingTasks();
     }
 
-    /** What the other end has read so far. */
+    /** Returns the control frames that n1 has sent since the last call. */
     List<ControlFrame> answers() {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (ByteBuf next = channel.readOutbound(); next != null; next = channel.readOutbound()) {
@@ -83,6 +81,6 @@ final class Wire {
     /** Closes the connection, after which every buffer must have been released. */
     void finish() {
         channel.finishAndReleaseAll();
-        assertEquals(0, allocator.live(), "buffers that nobody released");
+        assertEquals(0, allocator.live(), "unreleased buffers");
     }
 }

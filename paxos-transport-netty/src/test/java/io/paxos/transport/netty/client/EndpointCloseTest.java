@@ -20,9 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Whom an endpoint has still to do with when it closes, on two loops: one accepts, the other gets the first connection.
- */
+/** Closes an endpoint that runs on two event loops. One loop accepts, and the other gets the first connection. */
 @Timeout(30)
 class EndpointCloseTest {
     private static final int MILLIS_MAX = 10_000;
@@ -45,7 +43,7 @@ class EndpointCloseTest {
                 .start();
     }
 
-    /** Connects, and returns when the connection is on its way to the loop that is held. */
+    /** Blocks the second loop, connects, and returns when the new connection is in that loop's task queue. */
     private Socket connectedOnItsWay(NettyClientEndpoint endpoint) throws Exception {
         SingleThreadEventExecutor second = (SingleThreadEventExecutor) loops.get(1);
         CountDownLatch isHeld = new CountDownLatch(1);

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Gateways in front of a {@link ModelLog}, all on one thread, that lead, lag, refuse and lose as they are told. */
+/** Gateways to one {@link ModelLog}, on one thread. A test can make them lead, lag, refuse or lose commands. */
 final class FakeCluster implements AutoCloseable {
     static final int COMMAND_BYTES_MAX = 100_000;
 
@@ -89,7 +89,7 @@ final class FakeCluster implements AutoCloseable {
         thread.shutdown();
     }
 
-    /** One node's way in. */
+    /** The gateway of one node. */
     final class Node implements ClientGateway {
         private final NodeId id;
         private final ModelLog.Replica replica = log.new Replica();
@@ -202,7 +202,7 @@ final class FakeCluster implements AutoCloseable {
             return Optional.ofNullable(clientAddresses.get(node));
         }
 
-        /** The node stops. */
+        /** Ends all attachments, as a stopping node does. */
         void stop() throws Exception {
             thread.submit(() -> replica.endAll("the node stops")).get();
         }

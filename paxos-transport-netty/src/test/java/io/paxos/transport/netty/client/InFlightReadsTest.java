@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Which read a number stands for. */
+/** Tests the mapping from request numbers to reads. */
 class InFlightReadsTest {
 
     private static PendingRead read(int length) {

@@ -15,7 +15,7 @@ class NodeSelectorTest {
     private static final NodeId B = new NodeId(2);
     private static final NodeId C = new NodeId(3);
 
-    /** Takes the last one where it may take any. */
+    /** Every random choice selects the last candidate. */
     private final NodeSelector choice = new NodeSelector(100, bound -> bound - 1);
 
     @BeforeEach
@@ -78,9 +78,7 @@ class NodeSelectorTest {
         assertEquals(0, choice.choose(1, 2_100));
     }
 
-    /**
-     * It was left while nobody led; to stay away from it for a while longer would leave the client without an answer.
-     */
+    /** The client left the node while there was no leader. Avoiding the new leader would delay its answers. */
     @Test
     void whoWasLeftIsChosenAtOnceWhenItBeginsToLead() {
         choice.opened(0, A, NodeId.NONE);
@@ -90,7 +88,7 @@ class NodeSelectorTest {
         assertEquals(0, choice.choose(NONE, 1_010));
         choice.avoid(0, 1_020);
         choice.onLeaderReported(0, A);
-        assertEquals(NONE, choice.choose(NONE, 1_030)); // it led already, and was of no use
+        assertEquals(NONE, choice.choose(NONE, 1_030)); // it already led when the client left it
         choice.closed(0);
         choice.opened(0, A, A);
         assertEquals(NONE, choice.choose(NONE, 1_040));

@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Stands between clients and an endpoint: passes bytes on, holds them up, or cuts the connections. */
+/** A proxy between clients and an endpoint. It can delay bytes and cut connections. */
 final class Proxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final int target;
@@ -42,7 +42,7 @@ final class Proxy implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    /** Nothing passes from now on, or does again; connections stay. */
+    /** Pauses or resumes forwarding. The connections stay open. */
     void hold(boolean on) {
         lock.lock();
         try {
@@ -53,7 +53,7 @@ final class Proxy implements AutoCloseable {
         }
     }
 
-    /** Ends all connections, with what is on them. */
+    /** Closes all connections and discards the bytes in flight. */
     void cut() {
         List<Socket> all = List.copyOf(sockets);
         sockets.removeAll(all);
@@ -98,7 +98,7 @@ final class Proxy implements AutoCloseable {
                 out.write(buffer, 0, read);
             }
         } catch (IOException | InterruptedException cut) {
-            // As it was meant to be.
+            // Expected when a connection is cut.
         } finally {
             closeQuietly(from);
             closeQuietly(to);
@@ -120,7 +120,7 @@ final class Proxy implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException alreadyGone) {
-            // Nothing is left to be closed.
+            // The socket is already unusable.
         }
     }
 

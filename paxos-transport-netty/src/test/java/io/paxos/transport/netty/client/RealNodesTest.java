@@ -45,7 +45,7 @@ class RealNodesTest {
     private final Map<Integer, NettyClientEndpoint> endpoints = new TreeMap<>();
     private final List<Integer> ports = new ArrayList<>();
 
-    /** Adds up what it is sent. */
+    /** Sums the first bytes of its commands. */
     private static final class Sum implements StateMachine {
         private long sum;
 

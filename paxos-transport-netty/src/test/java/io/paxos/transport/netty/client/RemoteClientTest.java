@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients and endpoints on real sockets, in front of gateways that do what they are told. */
+/** Tests clients and endpoints over real sockets, with fake gateways. */
 @Timeout(60)
 class RemoteClientTest {
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -200,9 +200,7 @@ class RemoteClientTest {
         assertEquals(names(0, 100), cluster.effects());
     }
 
-    /**
-     * The home passes commands on to a leader that is gone; then it leads itself, so that the client stays where it is.
-     */
+    /** The client's node forwards commands to a dead leader. It then becomes leader, so the client stays there. */
     @Test
     void whatWentToALeaderThatIsGoneIsSentAgainWhenTheHomeBeginsToLead() throws Exception {
         cluster.leads(3);
@@ -314,7 +312,7 @@ class RemoteClientTest {
         cluster.node(1).loses = false;
         assertInstanceOf(Outcome.Done.class, asked.get(30, TimeUnit.SECONDS));
         assertInstanceOf(Outcome.Done.class, client.ask(token, LONG).get(30, TimeUnit.SECONDS));
-        // It was sent, so it is sent on until it is applied: what comes after it in the session waits for that.
+        // The client resends a sent command until it is applied, because later commands of the session wait for it.
         assertAllDone(2, execute(client, 2, 3));
         assertEquals(names(0, 3), cluster.effects());
     }
@@ -396,7 +394,7 @@ class RemoteClientTest {
         assertEquals(ReadRefusal.THREW, threw.reason());
     }
 
-    /** Sent, it would end the connection for all that is under way on it, again and again until its deadline. */
+    /** An oversized frame would close the connection for all requests in flight, on every retry. */
     @Test
     void whatIsLongerThanTheFramesOfANodeFailsAndNothingElseDoes() throws Exception {
         NettyClientEndpoint small = opened(endpoint(1).frameBytesMax(8_192).start());
@@ -413,7 +411,7 @@ class RemoteClientTest {
         assertTrue(client.queryAndWait(ReadLevel.LOCAL, new byte[8_127], LONG).value().length > 8_127);
     }
 
-    /** It waited for the thread that it was called on. */
+    /** Closing must not wait for the calling thread to end. */
     @Test
     void aClientIsClosedByAContinuationOnItsOwnThread() throws Exception {
         PaxosClient client = opened(builder(port(1)).completeInline().connect());

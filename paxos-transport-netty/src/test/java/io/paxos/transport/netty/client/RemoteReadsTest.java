@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which node is asked, and when again. A read is told apart by the length of its query; times are in milliseconds. */
+/** Tests the routing and retrying of reads. The query length identifies a read. Times are in milliseconds. */
 class RemoteReadsTest {
     private static final int QUERY_BYTES_MAX = 10_000;
 
@@ -68,7 +68,7 @@ class RemoteReadsTest {
         told.clear();
     }
 
-    /** To the attempt that was sent as so many. */
+    /** Answers an attempt. Attempts are numbered from 1 in sending order. */
     private void answer(int attempt, ReadStatus status, long now) {
         reads.answered(new ReadAnswer(numbers.get(attempt - 1), status, 1, 0, new byte[0]), now);
         reads.flush(now);
@@ -107,7 +107,7 @@ class RemoteReadsTest {
                 "5: 5 to 1 in 1000");
     }
 
-    /** Sent, it would end the connection, and the next one. */
+    /** An oversized query would close each connection on which it is sent. */
     @Test
     void aQueryGoesWhereItFitsAndFailsAtOnceIfItFitsNowhere() {
         reads.opened(0, 2, 10);
@@ -120,9 +120,9 @@ class RemoteReadsTest {
         assertSent("1: 30 to 1 in 1000", "2: 20 to 2 in 1000");
         assertTold("31 TOO_LARGE");
         assertEquals("query: 31 bytes are outside the allowed range 0..30", said);
-        answer(2, ReadStatus.TOO_LARGE, 5); // the answer is: no other node's would be shorter
+        answer(2, ReadStatus.TOO_LARGE, 5); // the answer would be too large on any node
         assertTold("20 TOO_LARGE");
-        reads.addNode(); // which may take more; whether it does, it says in time or not
+        reads.addNode(); // its limit is unknown until it connects, so the query waits
         give(ReadLevel.LINEARIZABLE, 31, 6);
         assertTold();
         reads.opened(3, 2, 40);
@@ -175,7 +175,7 @@ class RemoteReadsTest {
         assertSent();
         reads.flush(15);
         assertSent("2: 1 to 2 in 985");
-        answer(1, ReadStatus.ANSWERED, 16); // of the first attempt: too late
+        answer(1, ReadStatus.ANSWERED, 16); // a late answer to the first attempt
         assertTold();
         answer(2, ReadStatus.THREW, 17); // another node would throw, too
         assertTold("1 THREW");

@@ -122,10 +122,7 @@ class SharedLoopsTest {
         bereft.close(Duration.ofMillis(10));
     }
 
-    /**
-     * A loop that hears of its end amid its tasks ended with the sockets of others open, and an endpoint waited for
-     * them.
-     */
+    /** A loop that is shut down during a task must still close its sockets, or the endpoint would wait for them. */
     @Test
     void anEndpointWhoseNodeClosedWhileTheLoopWasBusyClosesAtOnceAndItsPortIsFree() throws Exception {
         int port = endpoint.localAddress().getPort();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members, an endpoint and a client on the kind of sockets that a host hands in. */
+/** Runs members, an endpoint and a client on sockets that the application provides. */
 @Timeout(60)
 class SocketsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -37,7 +37,7 @@ class SocketsTest {
     @TempDir
     private Path directory;
 
-    /** Sockets of NIO that count what is made of them. */
+    /** NIO factories that count the handlers and channels that they create. */
     private static final class Counted {
         final AtomicInteger handlers = new AtomicInteger();
         final AtomicInteger dialled = new AtomicInteger();
@@ -96,14 +96,14 @@ class SocketsTest {
         }
         assertEquals(2, members.handlers.get(), "one loop each");
         assertEquals(2, members.listening.get());
-        assertTrue(members.dialled.get() >= 2, "each dialled the other: " + members.dialled);
+        assertTrue(members.dialled.get() >= 2, "connection attempts: " + members.dialled);
         assertEquals(1, serving.handlers.get());
         assertEquals(1, serving.listening.get());
         assertEquals(1, asking.handlers.get());
         assertTrue(asking.dialled.get() >= 1);
     }
 
-    /** Too many files may be open for a while: links of members and of clients dial on. */
+    /** Members and clients retry while the process has too many open files. */
     @Test
     void whereNoSocketCanBeHadForAWhileItIsDialledAgain() throws Exception {
         AtomicInteger lacking = new AtomicInteger(6);
@@ -133,7 +133,7 @@ class SocketsTest {
                 assertInstanceOf(Outcome.Done.class, client.executeAndWait(command, PATIENCE));
             }
         }
-        assertTrue(lacking.get() < 0, "dialled again: " + lacking);
+        assertTrue(lacking.get() < 0, "remaining failures: " + lacking);
     }
 
     @Test

@@ -113,7 +113,7 @@ class TlsTest {
         return keys;
     }
 
-    /** Shows one certificate, and trusts another one. */
+    /** Returns a context that presents one certificate and trusts another. */
     private SSLContext context(String own, String trusted) throws Exception {
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(store(own), PASSWORD.toCharArray());

@@ -43,8 +43,8 @@ class EventLoopsTest {
     }
 
     /**
-     * A loop looks for the end before its tasks, closes its sockets then, and leaves behind them: one of them may bring
-     * the end.
+     * Netty closes the sockets of a stopping loop before it runs the tasks, and exits after them. A shutdown that
+     * begins during a task would skip the closing.
      */
     @Test
     void loopsThatAreToldToEndAmidTheirTasksCloseTheirSockets() throws Exception {
@@ -65,7 +65,7 @@ class EventLoopsTest {
         assertFalse(server.isOpen());
     }
 
-    /** The loop is so busy that a delay is over before it hears of it. */
+    /** The loop is so busy that the delay of a scheduled task expires before the loop sees the task. */
     @Test
     void thePortIsFreeBehindAWaitThatABusyLoopHearsOfLate() throws Exception {
         Channel server = listening();

@@ -18,12 +18,12 @@ import jdk.jfr.consumer.RecordedFrame;
 import jdk.jfr.consumer.RecordingFile;
 
 /**
- * Which lines allocate how much for a command, on its way from a remote client through the leader and a follower. A
- * program, not a test; {@code docs/performance.md} says how to run it.
+ * Ranks source lines by the bytes that they allocate per command, in a remote client, the leader and a follower. See
+ * {@code docs/performance.md} for how to run this program.
  *
- * <p>How much each thread allocates is exact. How that is shared out among lines comes from Flight Recorder, which sees
- * what is allocated outside a thread-local buffer, and what makes a new one necessary: run it with
- * {@code -XX:TLABSize=2k -XX:MinTLABSize=2k -XX:-ResizeTLAB}, so that it sees much.
+ * <p>The totals per thread are exact. The shares of the lines come from Flight Recorder. It samples only allocations
+ * that bypass a thread-local buffer or need a new one. For more samples, run with {@code -XX:TLABSize=2k
+ * -XX:MinTLABSize=2k -XX:-ResizeTLAB}.
  */
 final class AllocationRanking {
 
@@ -36,7 +36,7 @@ final class AllocationRanking {
 
     private AllocationRanking() {}
 
-    /** Arguments: how many commands are under way, and their size in bytes. */
+    /** Takes two optional arguments: the number of commands in flight, and their size in bytes. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int outstanding = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 256;
         int bytes = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 256;
@@ -57,7 +57,7 @@ final class AllocationRanking {
             recording.dump(file);
             List<RecordedEvent> samples = RecordingFile.readAllEvents(file);
             double commands = (double) COMMANDS / scale;
-            System.out.printf("%d commands of %d bytes under way; bytes allocated per command%n", outstanding, bytes);
+            System.out.printf("%d commands of %d bytes in flight; bytes allocated per command%n", outstanding, bytes);
             for (String thread : added.threads()) {
                 double each = added.allocatedBytes(thread::equals) / commands;
                 if (each >= 1) {
@@ -97,7 +97,7 @@ final class AllocationRanking {
         return type.replaceAll("(\\w)\\w*\\.(?=\\w+\\.\\w)", "$1.");
     }
 
-    /** Where it was allocated; and if that is not in our own code, the line of ours that led there. */
+    /** Returns the allocation site. For a site outside this project, adds the project's line that led to it. */
     private static String place(RecordedEvent sample) {
         if (sample.getStackTrace() == null) {
             return "?";

@@ -25,9 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Three nodes with real directories and sockets between them, and one remote client, all in this JVM. Each node serves
- * clients, and the client goes to whichever leads: the leadership may change while they start, and what goes through a
- * follower costs more.
+ * Three nodes with real directories and sockets, and one remote client, all in this JVM. Every node serves clients, so
+ * that the client can follow a leader change. A command costs more if it passes through a follower.
  */
 final class SocketCluster implements Closeable {
 
@@ -58,8 +57,7 @@ final class SocketCluster implements Closeable {
                     .voters(List.copyOf(ports.keySet()))
                     .directory(directory.resolve(id.toString()))
                     .formatIfEmpty(true)
-                    // Quieter than usual, so that a slow machine sees no more heartbeats for each command than a fast
-                    // one.
+                    // Rare heartbeats keep the frames per command similar on slow and fast machines.
                     .heartbeat(Duration.ofMillis(400))
                     .electionTimeout(Duration.ofMillis(1_500), Duration.ofMillis(2_000))
                     .transport(transports.get(transports.size() - 1))
@@ -80,7 +78,7 @@ final class SocketCluster implements Closeable {
                 .connect();
     }
 
-    /** Whether a thread of that name is one of the leader's, as of now. */
+    /** Returns whether the named thread belongs to the current leader. */
     boolean isLeaders(String thread) {
         return nodes.stream()
                 .map(PaxosNode::status)
@@ -88,7 +86,7 @@ final class SocketCluster implements Closeable {
                         each.role() == NodeStatus.Role.LEADING && thread.startsWith("paxos-" + each.node() + "-"));
     }
 
-    /** Whether a thread of that name is one of a follower's. */
+    /** Returns whether the named thread belongs to a follower. */
     boolean isFollowers(String thread) {
         return thread.startsWith("paxos-n") && !isLeaders(thread);
     }
@@ -107,7 +105,7 @@ final class SocketCluster implements Closeable {
         return transports.stream().map(NettyTransport::counters).toList();
     }
 
-    /** Has the client execute so many commands, with that many under way all the time, and waits for their end. */
+    /** Executes the commands, keeps {@code outstanding} of them in flight, and waits until all are done. */
     void load(int commands, int outstanding, int bytes) throws InterruptedException {
         Lanes lanes = new Lanes(commands, bytes);
         for (int lane = 0; lane < outstanding; lane++) {

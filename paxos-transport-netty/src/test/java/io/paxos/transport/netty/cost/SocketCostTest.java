@@ -15,9 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a command of a remote client costs on all its way: the client, the leader, a follower, and the wires between
- * members. How commands fall into batches depends on who runs when, so the bounds leave more room than those of
- * {@code StepCostTest}.
+ * Bounds the cost of a remote command in the client, the leader, a follower and the network between members. Batching
+ * depends on thread scheduling, so the bounds are looser than those of {@code StepCostTest}.
  */
 class SocketCostTest {
 
@@ -33,7 +32,7 @@ class SocketCostTest {
 
     private SocketCluster cluster;
 
-    /** Watched buffers take note of each station, which is a hundred times what they cost otherwise. */
+    /** Leak detection records every access to a buffer, which multiplies its cost by about 100. */
     @BeforeAll
     static void buffersAreNotWatched() {
         level = ResourceLeakDetector.getLevel();
@@ -55,10 +54,10 @@ class SocketCostTest {
         cluster.close();
     }
 
-    /** What one command may cost, as recorded on JDK 17 on 2026-11-21, times 1.4. */
+    /** Cost limits per command: 1.4 times the values measured on JDK 17 on 2026-11-21. */
     private record Bounds(Bound client, Bound leader, Bound follower, Bound frames, Bound bytes) {
         static Bounds of(int outstanding, double client, double leader, double follower, double frames, double bytes) {
-            String name = outstanding + " under way";
+            String name = outstanding + " in flight";
             return new Bounds(
                     new Bound(name + ", client", ALLOCATED, client, RANKING),
                     new Bound(name + ", leader", ALLOCATED, leader, RANKING),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a command costs when it comes over a socket: {@code SocketCostTest} holds it under bounds,
- * {@code AllocationRanking} tells which lines allocate. The same for the parts without a socket is in
- * {@code io.paxos.cost}, where it is also said how bounds are recorded anew.
+ * Measures the cost of a command that arrives over a socket. {@code SocketCostTest} enforces the bounds, and
+ * {@code AllocationRanking} shows which lines allocate. The package {@code io.paxos.cost} covers the parts without
+ * sockets, and explains how to update the bounds.
  */
 package io.paxos.transport.netty.cost;

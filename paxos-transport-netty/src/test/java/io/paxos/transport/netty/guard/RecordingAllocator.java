@@ -5,7 +5,7 @@ import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
-/** Remembers the largest buffer that was asked for, and knows how many have not been released. */
+/** Records the largest requested buffer size and counts the unreleased buffers. */
 public final class RecordingAllocator extends AbstractByteBufAllocator {
     private int largestBytes;
     private int live;

@@ -9,16 +9,14 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Fails the test class during which a Netty buffer was lost, with Netty's report of where it had been. Nested classes
- * are looked at with the class around them. Registered as a service with Jupiter and with jqwik, so that no test can
- * forget it.
+ * Fails a test class that leaks a Netty buffer, and shows Netty's leak report. Nested classes are checked with their
+ * enclosing class. The gate is registered as a service with Jupiter and jqwik, so it covers every test.
  *
- * <p>A class is where the line is drawn because a server or client that a class shares may keep buffers until its end.
- * A buffer lost by something that outlives the class is blamed on a later one; the report's stations still tell where
- * it came from.
+ * <p>The check runs once per class, because a shared server or client may hold buffers until the class ends. If the
+ * leaking object outlives the class, a later class fails. The access records in the report still show the origin.
  */
 public final class LeakGate implements AfterAllCallback, AfterContainerHook {
-    /** Listens from before the first test: the engines make the gate when they start. */
+    /** Records leaks from the first test on, because the engines create the gate at startup. */
     private final LeakLog log = LeakLog.instance();
 
     @Override

@@ -10,7 +10,7 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineExecutionResults;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** The gate itself is tested: one that never closes would be noticed by nobody. */
+/** Checks that the gate detects leaks, because a broken gate would fail no other test. */
 class LeakGateTest {
     @Test
     void aClassThatLosesABufferFailsWithTheStationsOfTheBuffer() {
@@ -65,7 +65,7 @@ class LeakGateTest {
                 .orElseThrow();
     }
 
-    /** As the build runs the tests: the gate comes by itself. */
+    /** Runs a test class with extension auto-detection, as the build does. */
     private static EngineExecutionResults run(String engine, Class<?> testClass) {
         return EngineTestKit.engine(engine)
                 .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")

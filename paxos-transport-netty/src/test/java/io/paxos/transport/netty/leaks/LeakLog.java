@@ -17,12 +17,12 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * Netty's reports of lost buffers, taken from where Netty puts them: its log. A report is an ERROR of
- * {@link ResourceLeakDetector} that starts with {@code LEAK:}, and it comes only when the collector has found the lost
- * buffer <em>and</em> another one is allocated afterwards; {@link #assertNothingLost} sees to both.
+ * Collects Netty's leak reports from the log. A report is an ERROR of {@link ResourceLeakDetector} that starts with
+ * {@code LEAK:}. Netty logs it only after a garbage collection <em>and</em> a further allocation.
+ * {@link #assertNothingLost} triggers both.
  */
 final class LeakLog {
-    /** Each round frees what only the objects freed in the round before still held. */
+    /** The second round frees objects that were reachable only from objects freed in the first. */
     private static final int ROUNDS = 2;
 
     private static final long COLLECTION_MILLIS_MAX = 10_000;
@@ -34,9 +34,9 @@ final class LeakLog {
     private LeakLog() {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         Logger detector = context.getLogger(ResourceLeakDetector.class);
-        // Whatever the module's logback-test.xml says: a report that is not made cannot be counted.
+        // Override the module's logback-test.xml, which could suppress the reports.
         detector.setLevel(Level.ERROR);
-        // The failure shows the report; shown twice, it would read as two leaks.
+        // The test failure shows the report. A copy in the log would look like a second leak.
         detector.setAdditive(false);
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
         AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
@@ -62,19 +62,19 @@ final class LeakLog {
     }
 
     /**
-     * Asks whether anything was lost since the last call. Takes about a tenth of a second.
+     * Checks for leaks since the last call. Takes about 100 ms.
      *
-     * @throws AssertionError with Netty's reports, if so
+     * @throws AssertionError with Netty's reports, if a buffer has leaked
      */
     void assertNothingLost(Class<?> testClass) {
         List<String> lost = drain();
         if (!lost.isEmpty()) {
             throw new AssertionError(lost.size() + " Netty buffer(s) lost by the end of " + testClass.getSimpleName()
-                    + "; whoever has a buffer last must release it:\n" + String.join("\n", lost));
+                    + "; the last owner of a buffer must release it:\n" + String.join("\n", lost));
         }
     }
 
-    /** Has the collector find what is lost by now, and returns the reports since the last call. */
+    /** Triggers leak detection, and returns the reports since the last call. */
     private List<String> drain() {
         for (int round = 0; round < ROUNDS; round++) {
             collect();
@@ -89,9 +89,7 @@ final class LeakLog {
         }
     }
 
-    /**
-     * Returns once the collector has cleared an object that was lost just now, hence also those that were lost before.
-     */
+    /** Runs the garbage collector until it clears a new unreachable object, and with it the older ones. */
     private static void collect() {
         ReferenceQueue<Object> cleared = new ReferenceQueue<>();
         WeakReference<Object> witness = new WeakReference<>(new Object(), cleared);

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import org.junit.jupiter.api.Test;
 
-/** Run by {@link LeakGateTest} alone; its name keeps it from the build's own run. */
+/** Only {@link LeakGateTest} runs this class. Its name does not match the build's test patterns. */
 class ReleasesItsBuffer {
     @Test
     void releases() {

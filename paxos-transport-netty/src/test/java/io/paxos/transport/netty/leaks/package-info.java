@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes a test class fail that lost a Netty buffer. In force for every test of this module and of every module that has
- * this module's test jar, without a line in the tests: the build turns JUnit's auto-detection of extensions on.
+ * Fails every test class that leaks a Netty buffer. This covers this module and every module that uses its test jar.
+ * Tests need no annotation, because the build enables JUnit's extension auto-detection.
  */
 package io.paxos.transport.netty.leaks;

@@ -19,10 +19,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a client is told, and what is read from it, while the node can take no more. Its pings wait behind its commands:
- * a client that is not read has to be told unasked that the node is there, or it would take it for dead, and go round
- * from node to node with everything that it has under way. One that has as much under way as it may is read on, since
- * what a leader took with it has to be sent again.
+ * Tests backpressure while the node accepts no more commands.
+ *
+ * <p>The client's pings queue behind its commands, so the endpoint sends unsolicited pongs. Otherwise the client would
+ * consider the node dead and move all its commands to the next one.
+ *
+ * <p>The endpoint keeps reading from a client that is exactly at its in-flight limit. That client must be able to
+ * resend the commands that a failed leader has lost.
  */
 class BusyNodeTest {
     private static final int COMMANDS_MAX = 2;
@@ -121,7 +124,7 @@ class BusyNodeTest {
         assertEquals(List.of(), node.taken);
     }
 
-    /** Node 1 passed them to a leader that is gone, and nobody will ever answer. */
+    /** Node 1 has forwarded the commands to a dead leader, so no answer will arrive. */
     @Test
     void aClientWithAllItsCommandsUnderWayIsHeardAndMaySendThemAgain() {
         client.send(commands(1, 2));
@@ -148,7 +151,7 @@ class BusyNodeTest {
         assertEquals(List.of(1L, 2L, 3L, 4L), node.taken);
     }
 
-    /** What came together need not be answered together. */
+    /** Commands that arrive together can be answered separately. */
     @Test
     void eachThatIsAnsweredMakesRoomForAnother() {
         client.send(commands(1, 2, 3));
@@ -162,12 +165,12 @@ class BusyNodeTest {
         node.attached.results(List.of(gone(3), gone(2)));
         client.received();
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), node.taken);
-        client.send(commands(6, 7)); // and 4 and 5, which have no answer: each counts, once
+        client.send(commands(6, 7)); // 4 and 5 are still unanswered, and each counts once
         client.send(commands(8));
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L), node.taken);
     }
 
-    /** They begin anew with what is due, which counts again. */
+    /** After a gap, the client resends from the expected sequence number. */
     @Test
     void behindAGapTheSameCommandsCountAgain() {
         client.send(commands(1, 2));

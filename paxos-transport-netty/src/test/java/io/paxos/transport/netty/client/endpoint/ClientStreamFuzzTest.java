@@ -34,9 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams and frames that were right before something happened to them, as clients and nodes may send them.
- * Whatever happened: nothing is thrown at the event loop, no command reaches the node that was not sent, no buffer is
- * larger than the bytes that came, and what is read as a message is written as the same bytes.
+ * Tests mutations of valid streams and frames of the client protocol. No exception may reach the event loop, and only
+ * original commands may reach the node. The input size must bound the buffer sizes. A decoded message must encode to
+ * the same bytes.
  */
 class ClientStreamFuzzTest {
     private static final int STREAMS = Effort.of(5_000, 100_000);
@@ -80,7 +80,7 @@ class ClientStreamFuzzTest {
             whole += recorder.commands.size() == 2 * SUBMIT.commands().size() ? 1 : 0;
             closed += recorder.closed ? 1 : 0;
         }
-        assertTrue(whole > STREAMS / 100 && closed > STREAMS / 4, "both ends are reached: " + whole + ", " + closed);
+        assertTrue(whole > STREAMS / 100 && closed > STREAMS / 4, "accepted, closed: " + whole + ", " + closed);
     }
 
     private static Recorder run(long seed) {
@@ -131,7 +131,7 @@ class ClientStreamFuzzTest {
             SplittableRandom random = new SplittableRandom(seed + i);
             byte[] frame = mutate(frames.get(random.nextInt(frames.size())), random);
             if (frame.length >= ClientCodec.HEADER_BYTES) {
-                // With magic, version, length and checksums right, so that only the fields lie.
+                // Repair magic, version, length and checksums, so that the decoder reaches the fields.
                 ByteBuffer.wrap(frame)
                         .putInt(0, ClientCodec.MAGIC)
                         .putShort(4, (short) 1)
@@ -143,7 +143,7 @@ class ClientStreamFuzzTest {
                 assertArrayEquals(frame, ClientCodec.encode(message), "replay with -Dpaxos.fuzz.seed=" + (seed + i));
                 read++;
             } catch (MalformedFrameException refused) {
-                // As it should be.
+                // Expected for an invalid frame.
             } catch (RuntimeException thrown) {
                 throw new AssertionError("replay with -Dpaxos.fuzz.seed=" + (seed + i), thrown);
             }

@@ -20,10 +20,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
-/**
- * A client that is connected to a node without a socket or a thread: it was welcomed, and time stands still unless it
- * is told to go on.
- */
+/** A client that has completed its handshake. It uses no socket or thread, and runs in virtual time. */
 final class EmbeddedClient implements AutoCloseable {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -54,7 +51,7 @@ final class EmbeddedClient implements AutoCloseable {
         channel.writeInbound(Unpooled.wrappedBuffer(ClientCodec.encode(message)));
     }
 
-    /** Everything that the client was told since it was asked last. */
+    /** Returns the messages received since the last call. */
     List<ClientMessage> received() {
         channel.runPendingTasks();
         List<ClientMessage> said = new ArrayList<>();
@@ -71,7 +68,7 @@ final class EmbeddedClient implements AutoCloseable {
         return said;
     }
 
-    /** Time goes by, a millisecond at a time, and everything that falls due in it is done when it does. */
+    /** Advances time in steps of one millisecond, runs the due tasks, and returns the received messages. */
     List<ClientMessage> receivedWithin(int millis) {
         List<ClientMessage> said = new ArrayList<>();
         for (int i = 0; i < millis; i++) {

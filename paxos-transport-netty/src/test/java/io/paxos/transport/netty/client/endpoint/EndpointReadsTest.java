@@ -16,10 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * How the reads of a client come to the node, and its answers to the client. A read is told apart by the length of its
- * query.
- */
+/** Tests how the endpoint passes reads to the node and answers to the client. The query length identifies a read. */
 class EndpointReadsTest {
     private static final int READS_MAX = 300;
 
@@ -86,14 +83,14 @@ class EndpointReadsTest {
         assertEquals(List.of("256 of [0] LOCAL in 1000", "44 of [0] LOCAL in 1000"), asked);
     }
 
-    /** Its client may be gone, and nobody tells the node. */
+    /** The node is not notified when the client of a read disconnects. */
     @Test
     void noReadWaitsAtTheNodeForLongerThanItMay() {
         client.send(new ClientMessage.Reads(List.of(read(1, ReadLevel.LOCAL, 86_400_000))));
         assertEquals(List.of("1 of [1] LOCAL in " + EndpointLimits.READ_MILLIS_MAX), asked);
     }
 
-    /** The answers before them are long: they are asked when the client has taken those, and nothing overtakes them. */
+    /** After large answers, the node refuses the remaining queries of a group. The endpoint resubmits them. */
     @Test
     void whatTheNodeDidNotComeToIsAskedAgain() {
         client.send(new ClientMessage.Reads(List.of(
@@ -106,7 +103,7 @@ class EndpointReadsTest {
         assertEquals(List.of("3 of [1, 2, 3] LOCAL in 1000", "2 of [2, 3] LOCAL in 1000"), asked);
         receivers.get(1).refused(0, ReadRefusal.OVERLOADED, "no room");
         receivers.get(1).refused(1, ReadRefusal.OVERLOADED, "no room");
-        assertEquals(List.of("12 OVERLOADED", "13 OVERLOADED"), received(), "nothing of it was asked");
+        assertEquals(List.of("12 OVERLOADED", "13 OVERLOADED"), received(), "no query of the group ran");
         assertEquals(2, asked.size());
     }
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A way into a node that takes everything and answers nothing. */
+/** A gateway that accepts every request and never answers. */
 public class SilentGateway implements ClientGateway {
 
     @Override

@@ -31,8 +31,8 @@ public class ClientCodecTest {
     private static final Path GOLDEN = Path.of("src", "test", "resources", "golden", "client");
 
     /**
-     * One file a kind; written by {@code write.py} beside them, which knows {@code docs/client-protocol.md} and no
-     * Java.
+     * Each message kind has one golden file. The script {@code write.py} in their directory generates them. It follows
+     * {@code docs/client-protocol.md} and is independent of the Java code.
      */
     @Test
     void theGoldenFilesAreWhatIsWrittenAndRead() throws IOException {
@@ -131,7 +131,7 @@ public class ClientCodecTest {
         assertTrue(refused.getMessage().contains(expected), refused.getMessage());
     }
 
-    /** Makes both checksums right again. */
+    /** Recomputes both checksums. */
     public static void seal(byte[] frame) {
         ByteBuffer out = ByteBuffer.wrap(frame);
         out.putInt(12, crc(frame, 20, frame.length)).putInt(16, crc(frame, 0, 16));

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Holds {@code docs/client-protocol.md} to the code: codes, names and fields of every message, in order. */
+/** Checks the codes, names and field order of the messages in {@code docs/client-protocol.md} against the code. */
 class ClientProtocolPageTest {
     private static final Path PAGE = Path.of("..", "docs", "client-protocol.md");
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class FramePackerTest {
 
-    /** Of {@link #command} with no payload, three of which fill a frame to its last byte. */
+    /** Three commands without payload fill a frame of this size exactly. */
     private static final int FRAME_BYTES_MAX =
             ClientCodec.HEADER_BYTES + ClientFields.LIST_BYTES + 3 * command(0).encodedLength();
 
