@@ -330,10 +330,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
             return null;
         }
         boolean configured = link < settings.addresses().size();
-        boolean connected = links.stream().anyMatch(NodeConnection::isOpen);
-        if (!configured
-                || welcome.leader().node().isNone()
-                || !cluster.mayChangeTo(name, connected, settings.nowMillis())) {
+        if (!configured || welcome.leader().node().isNone() || !cluster.mayChangeTo(name, settings.nowMillis())) {
             return "it belongs to cluster " + name + ", but this client uses cluster " + cluster.current();
         }
         String change = "cluster " + name + " has replaced cluster " + cluster.current();

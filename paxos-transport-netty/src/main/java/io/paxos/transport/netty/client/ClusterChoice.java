@@ -7,9 +7,10 @@ import java.util.Deque;
 /**
  * Keeps a client with one cluster, and decides when a cluster of another name replaces it, as after a restore.
  *
- * <p>The other cluster must have a leader. The current one must be unreachable, or without a leader for longer than an
- * election takes. A wrong address therefore cannot draw the client away from a working cluster. The client does not
- * return to a cluster that it has left, because old members would serve outdated state. Not thread-safe.
+ * <p>The other cluster must have a leader. The current one must have had no reachable leader for longer than an
+ * election or a reconnect takes. A wrong address therefore cannot draw the client away from a working cluster. The
+ * client does not return to a cluster that it has left, because old members would serve outdated state. Not
+ * thread-safe.
  */
 final class ClusterChoice {
 
@@ -33,14 +34,9 @@ final class ClusterChoice {
         leaderSeenMillis = nowMillis;
     }
 
-    /**
-     * Returns whether the client may change to another cluster that has a leader.
-     *
-     * @param connected whether a node of the current cluster is connected
-     */
-    boolean mayChangeTo(String name, boolean connected, long nowMillis) {
-        return !former.contains(name)
-                && (!connected || !hadLeader || nowMillis - leaderSeenMillis >= LEADERLESS_MILLIS_MIN);
+    /** Returns whether the client may change to another cluster that has a leader. */
+    boolean mayChangeTo(String name, long nowMillis) {
+        return !former.contains(name) && (!hadLeader || nowMillis - leaderSeenMillis >= LEADERLESS_MILLIS_MIN);
     }
 
     void changeTo(String name) {

@@ -112,13 +112,13 @@ class ChangingClusterTest {
     }
 
     @Test
-    void reachableClusterIsLeftOnlyAfterALongTimeWithoutALeader() {
+    void aClusterIsLeftOnlyAfterALongTimeWithoutALeader() {
         ClusterChoice choice = new ClusterChoice();
         choice.changeTo("a");
-        assertTrue(choice.mayChangeTo("b", true, 0));
+        assertTrue(choice.mayChangeTo("b", 0));
         choice.onLeaderKnown(0);
-        assertFalse(choice.mayChangeTo("b", true, ClusterChoice.LEADERLESS_MILLIS_MIN - 1));
-        assertTrue(choice.mayChangeTo("b", true, ClusterChoice.LEADERLESS_MILLIS_MIN));
+        assertFalse(choice.mayChangeTo("b", ClusterChoice.LEADERLESS_MILLIS_MIN - 1));
+        assertTrue(choice.mayChangeTo("b", ClusterChoice.LEADERLESS_MILLIS_MIN));
     }
 
     @Test
