@@ -32,9 +32,8 @@ class DutyCycleThrottleTest {
         DutyCycleThrottle pace = new DutyCycleThrottle(1, stop);
         stop.close();
         assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
-            for (int step = 0; step < 1_000; step++) {
-                pace.stepDone();
-            }
+            Thread.sleep(250); // a step this long would be followed by a pause of 25 s
+            pace.stepDone();
         });
     }
 }
