@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,6 +57,7 @@ final class DemoCommand implements Callable<Integer> {
 
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final LinkedBlockingQueue<DemoNode> exited = new LinkedBlockingQueue<>();
+    private final Set<Integer> usedPorts = new HashSet<>();
 
     @Option(
             names = "--dir",
@@ -79,6 +81,13 @@ final class DemoCommand implements Callable<Integer> {
     private int basePort;
 
     @Option(
+            names = "--admin-port",
+            paramLabel = "PORT",
+            description = "HTTP port of n1 for metrics and a status page. The other nodes use the next ports"
+                    + " (default: 0, disabled).")
+    private int adminPort;
+
+    @Option(
             names = "--tls",
             description = "Connect the nodes with mutual TLS. Each start creates new certificates in DIR/"
                     + CERTIFICATES + ".")
@@ -97,8 +106,11 @@ final class DemoCommand implements Callable<Integer> {
         try {
             ClusterOption cluster = cluster(chooseNodes(home));
             for (NodeId id : cluster.voters()) {
-                requireFree(portOf(id));
-                requireFree(portOf(id) + PEER_PORT_OFFSET);
+                requireFree("--base-port", portOf(id));
+                requireFree("--base-port", portOf(id) + PEER_PORT_OFFSET);
+                if (adminPort != 0) {
+                    requireFree("--admin-port", adminPortOf(id));
+                }
             }
             run(home.path(), members(cluster, home.path()));
         } finally {
@@ -156,6 +168,7 @@ final class DemoCommand implements Callable<Integer> {
             home.requireNodes(ids);
         }
         nodes = ids.size();
+        require("--admin-port", adminPort, 0, 65_535 - ids.get(nodes - 1).number() + 1);
         require(
                 "--base-port",
                 basePort,
@@ -167,6 +180,10 @@ final class DemoCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), invalid.getMessage());
         }
         return ids;
+    }
+
+    private int adminPortOf(NodeId id) {
+        return adminPort + id.number() - 1;
     }
 
     private int portOf(NodeId id) {
@@ -186,18 +203,25 @@ final class DemoCommand implements Callable<Integer> {
         List<DemoNode> members = new ArrayList<>();
         for (NodeId id : cluster.voters()) {
             TlsFiles files = ca == null ? null : ca.issue(home.resolve(CERTIFICATES), DemoNode.CLUSTER_NAME, id);
-            members.add(DemoNode.of(id.toString(), cluster, protocol, home, portOf(id), files));
+            List<String> options = new ArrayList<>(protocol.arguments());
+            if (adminPort != 0) {
+                options.addAll(List.of("--admin-port", Integer.toString(adminPortOf(id))));
+            }
+            members.add(DemoNode.of(id.toString(), cluster, options, home, portOf(id), files));
         }
         return members;
     }
 
-    private static void requireFree(int port) throws OperatorException {
+    private void requireFree(String option, int port) throws OperatorException {
+        if (!usedPorts.add(port)) {
+            throw new OperatorException("the demo would use port " + port + " twice; choose others with " + option);
+        }
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         } catch (IOException e) {
             throw new OperatorException("port " + port + " on 127.0.0.1 cannot be used (" + e.getMessage()
-                    + "); choose others with --base-port");
+                    + "); choose others with " + option);
         }
     }
 
@@ -259,6 +283,10 @@ final class DemoCommand implements Callable<Integer> {
         print("  %-36s # role, leader, slots and peers of a node%n", "redis-cli -p " + first + " info");
         if (tls) {
             print("  %-36s # the TLS state of each peer%n", "redis-cli -p " + first + " info | grep tls");
+        }
+        if (adminPort != 0) {
+            NodeId shown = NodeId.parse(order.get(0).id());
+            print("%nThe status page of %s is at http://127.0.0.1:%d/%n", shown, adminPortOf(shown));
         }
         print("%nCtrl-C stops the nodes.%n");
     }

@@ -38,12 +38,7 @@ final class DemoNode {
 
     /** Prepares a node with its data in {@code home/id}. Without TLS files, it uses plain TCP. */
     static DemoNode of(
-            String id,
-            ClusterOption cluster,
-            ProtocolOptions protocol,
-            Path home,
-            int clientPort,
-            @Nullable TlsFiles tls)
+            String id, ClusterOption cluster, List<String> options, Path home, int clientPort, @Nullable TlsFiles tls)
             throws IOException {
         List<String> command = ThisProgram.command(List.of());
         command.addAll(List.of("server", "--id", id, "--cluster", cluster.toString()));
@@ -53,7 +48,7 @@ final class DemoNode {
                 "--data",
                 home.resolve(id).toString()));
         command.addAll(List.of("--port", Integer.toString(clientPort)));
-        command.addAll(protocol.arguments());
+        command.addAll(options);
         if (tls != null) {
             command.addAll(List.of("--tls-certificate", tls.certificate().toString()));
             command.addAll(List.of("--tls-key", tls.privateKey().toString()));

@@ -338,7 +338,8 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
         return head != null && head.reply != null;
     }
 
-    private long waitingBytes() {
+    /** Returns the size of the unanswered requests and unsent replies. Other threads get an estimate. */
+    long waitingBytes() {
         return requestBytes + replyBudget.bytes();
     }
 

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** Listens for Redis clients. Closing the listener closes their connections. */
 final class KvListener implements AutoCloseable {
@@ -219,6 +220,18 @@ final class KvListener implements AutoCloseable {
                         .addLast(new RespDecoder(limits), new FlowControlHandler(), new KvConnection(table, log));
             }
         };
+    }
+
+    int connections() {
+        return admitted.get();
+    }
+
+    /** Estimates the size of the unanswered requests and unsent replies of all clients. */
+    long waitingBytes() {
+        return clients.stream()
+                .flatMap(client -> Stream.ofNullable(client.pipeline().get(KvConnection.class)))
+                .mapToLong(KvConnection::waitingBytes)
+                .sum();
     }
 
     /** Returns the first bound address. */

@@ -4,6 +4,8 @@ package io.paxos.examples.kv;
 import io.paxos.NodeListener;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.examples.admin.AdminOptions;
+import io.paxos.examples.admin.AdminServer;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.model.ClusterId;
@@ -83,16 +85,19 @@ final class KvServer implements AutoCloseable {
     private final NettyTransport transport;
     private final KvStateMachine stateMachine = new KvStateMachine();
     private final NodeLog log;
+    private final InfoPage page;
     private final AtomicReference<@Nullable PaxosNode> node = new AtomicReference<>();
     private final CompletableFuture<String> ended = new CompletableFuture<>();
     private @Nullable KvListener listener;
     private @Nullable OnceSessions once;
     private @Nullable NettyClientEndpoint endpoint;
+    private @Nullable AdminServer admin;
 
     private KvServer(Settings settings, NettyTransport transport) {
         this.settings = settings;
         this.log = new NodeLog(stateMachine, settings.store());
         this.transport = transport;
+        this.page = new InfoPage(settings, node::get, log, stateMachine::storeBytes, transport);
     }
 
     /**
@@ -102,12 +107,13 @@ final class KvServer implements AutoCloseable {
      * @throws io.paxos.NodeStartException if the node cannot start
      * @throws OperatorException if the directory or a TLS file cannot be used
      */
-    static KvServer start(Settings settings, TlsOptions tls) throws IOException, OperatorException {
+    static KvServer start(Settings settings, TlsOptions tls, AdminOptions admin) throws IOException, OperatorException {
         boolean needsFormatting = isEmptyOrAbsent(settings.data());
         NettyTransport transport = tls.build(transportOf(settings));
         KvServer server = new KvServer(settings, transport);
         try {
             server.listen();
+            server.admin = admin.open(server.page::health, server.page::fields).orElse(null);
             server.serve(server.startNode());
         } catch (Throwable thrown) { // errors too, or the port would stay open
             server.close();
@@ -143,7 +149,6 @@ final class KvServer implements AutoCloseable {
     }
 
     private void listen() throws IOException {
-        InfoPage page = new InfoPage(settings, node::get, log, stateMachine::storeBytes, transport);
         CommandTable table = new CommandTable(
                 new HandshakeCommands(settings.version(), page::text),
                 new Saves(node::get, settings.data()),
@@ -199,6 +204,18 @@ final class KvServer implements AutoCloseable {
             endpoint = opened;
             LOG.info("{}: PaxosClient connects to {}", settings.id(), opened.localAddress());
         }
+        monitor(started);
+    }
+
+    private void monitor(PaxosNode started) {
+        started.metrics(); // starts the measurements for the figures in INFO
+        if (admin != null && listener != null) {
+            admin.watch(started);
+            admin.watchClients(address().getPort(), listener::connections, listener::waitingBytes);
+            if (endpoint != null) {
+                admin.watchClients(settings.clientPort(), endpoint::connections, () -> Double.NaN);
+            }
+        }
     }
 
     /** Returns the address of the Redis port. */
@@ -225,6 +242,7 @@ final class KvServer implements AutoCloseable {
      */
     @Override
     public synchronized void close() {
+        page.beginClosing();
         if (listener != null) {
             listener.stopAccepting();
         }
@@ -246,6 +264,10 @@ final class KvServer implements AutoCloseable {
         if (listener != null) {
             listener.close();
             listener = null;
+        }
+        if (admin != null) {
+            admin.close();
+            admin = null;
         }
     }
 

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.PaxosException;
+import io.paxos.examples.admin.StatusCommand;
 import io.paxos.examples.backup.BackupCommand;
 import io.paxos.examples.backup.RestoreCommand;
 import io.paxos.examples.bench.BenchCommand;
@@ -35,6 +36,7 @@ public final class Main implements Runnable {
     private static final List<Class<?>> COMMANDS = List.of(
             DemoCommand.class,
             ServerCommand.class,
+            StatusCommand.class,
             MemberCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -199,6 +200,9 @@ final class ServerCommand implements Callable<Integer> {
     @Mixin
     private TlsOptions tls = new TlsOptions();
 
+    @Mixin
+    private AdminOptions admin = new AdminOptions();
+
     @Option(names = "--parent", hidden = true, description = "Stop when the process with this id exits.")
     private long parent;
 
@@ -245,7 +249,7 @@ final class ServerCommand implements Callable<Integer> {
                 store,
                 new KvServer.SnapshotSettings(snapshotEvery, snapshotRate, snapshotWritePercent, snapshotRetained),
                 Main.Version.text());
-        return KvServer.start(settings, tls);
+        return KvServer.start(settings, tls, admin);
     }
 
     private void checkRanges() {
@@ -306,6 +310,7 @@ final class ServerCommand implements Callable<Integer> {
         if (clientPort == port || (self.port() == clientPort && self.host().equals(host))) {
             throw invalidOption("--client-port", clientPort + " is already the Redis port or the member port");
         }
+        admin.apply(spec.commandLine(), List.of(port, clientPort, self.port()));
     }
 
     private ClusterOption withLearners() {

@@ -173,7 +173,7 @@ class CommandLineIT {
         List<String> lines = run.err().lines().toList();
         // Beside the line itself there may be the log's, with their time; there is no stack trace.
         List<String> said = lines.stream()
-                .filter(line -> !line.matches("\\d\\d:\\d\\d:\\d\\d.\\d{3} (INFO|WARN) .*"))
+                .filter(line -> !line.matches("[\\d-]{10}T[\\d:.]{12}(Z|[+-][\\d:]{5}) (INFO|WARN) .*"))
                 .toList();
         assertEquals(1, said.size(), shown);
         assertTrue(said.get(0).startsWith("paxos-kv") && said.get(0).contains(named), shown);

@@ -4,10 +4,12 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.admin.HttpAnswer;
 import io.paxos.examples.kv.KvClient.Outcome;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +30,7 @@ class FullDiskIT {
     Path home;
 
     private final List<LoopDisk> disks = new ArrayList<>();
+    private final int[] adminPorts = KvCluster.freePorts(KvCluster.NODES);
 
     @Test
     void theLeaderHandsOverBeforeItsDiskIsFullAndComesBackWhenThereIsSpace() {
@@ -35,10 +38,15 @@ class FullDiskIT {
             for (int node = 0; node < KvCluster.NODES; node++) {
                 disks.add(LoopDisk.mountOrSkip("FullDiskIT", home.resolve(id(node)), DISK_BYTES));
             }
-            try (KvCluster cluster = KvCluster.start(home);
-                    CountingClients clients = CountingClients.start(cluster, "FullDiskIT")) {
-                clients.awaitProgress();
-                fillTheLeadersDisk(cluster, clients);
+            try (KvCluster cluster = new KvCluster(home)) {
+                for (int node = 0; node < KvCluster.NODES; node++) {
+                    cluster.start(node, List.of("--admin-port=" + adminPorts[node]));
+                }
+                IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
+                try (CountingClients clients = CountingClients.start(cluster, "FullDiskIT")) {
+                    clients.awaitProgress();
+                    fillTheLeadersDisk(cluster, clients);
+                }
             }
         } finally {
             disks.forEach(LoopDisk::close);
@@ -60,6 +68,8 @@ class FullDiskIT {
         assertTrue(cluster.isAlive(leader), () -> cluster.logText(leader));
         assertEquals(votes, cluster.info(leader, "highest_vote_slot"));
         assertEquals("no", cluster.info(leader, "ready"));
+        assertTrue(HttpAnswer.get(adminPorts[leader], "/ready").is(503, "disk full"));
+        assertEquals(200, HttpAnswer.get(adminPorts[leader], "/live").code());
         String error = ".* ERROR " + id(leader) + ": disk full: journal directory "
                 + home.resolve(id(leader)) + ": cannot reserve space or files for the log: "
                 + "No space left on device\\. This node does not vote until the disk has free space";

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kv;
+
+import static io.paxos.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.examples.admin.HttpAnswer;
+import io.paxos.transport.netty.Ports;
+import java.io.File;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Watches three servers as an operator does: over HTTP and JMX, with {@code status}, and with a real Prometheus. */
+class MonitoringTest {
+    private static final Path ALERTS = Path.of("..", "docs", "alerts.yml").toAbsolutePath();
+
+    @TempDir
+    Path home;
+
+    private final int[] adminPorts = KvCluster.freePorts(KvCluster.NODES);
+    private KvCluster cluster;
+
+    @BeforeEach
+    void prepare() {
+        cluster = new KvCluster(home);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void probesPageAndStatusFollowFoundingHandOverAndFailures() {
+        assertStatus(4, "no answer from 127.0.0.1:" + cluster.port(0));
+        start(0);
+        await(0, "/ready", 503, "not founded yet");
+        await(0, "/live", 200, "");
+        await(0, "/", 200, "Not ready");
+        startAll();
+        cluster.makeLeader(2);
+        assertStatus(0, "n3 +leader +yes +\\d+ +0 +no");
+
+        cluster.stop(2);
+        await(0, "/ready", 200, "");
+        await(0, "/", 200, "n3 is unreachable");
+        await(0, "/status", 200, "\"member_n3\":{\"role\":\"voter\",\"reachable\":false");
+        assertStatus(3, "n3 +- +no +- +- +- +no answer");
+
+        cluster.stop(1);
+        await(0, "/ready", 503, "no leader is known");
+        await(0, "/live", 200, "");
+        assertStatus(4, "n1 .* no leader is known");
+    }
+
+    @Test
+    void aScrapeHasExactlyTheDocumentedMetricsAndAgreesWithJmx() throws Exception {
+        startAll();
+        for (int node = 0; node < KvCluster.NODES; node++) {
+            assertEquals("+OK\r\n", RespProbe.ask(cluster.port(node), "SET key value"));
+            await(node, "/metrics", 200, "paxos_member_lag");
+            String scrape = scrape(node);
+            assertEquals(
+                    documentedMetrics(),
+                    findAll(
+                            "# TYPE paxos_(\\S+?)(?:_max)? ",
+                            scrape.replaceAll("transport_\\w+", "transport_*_total")));
+            findAll("(paxos_\\w+)", Files.readString(ALERTS))
+                    .forEach(name -> assertTrue(scrape.contains(name + "{"), name));
+            assertSamePositiveValue(node, "commands.done", "commands_total{outcome=\"done\"}");
+            assertSamePositiveValue(node, "slots.applied", "slots_applied{}");
+            assertSamePositiveValue(node, "member.reachable.n2", "member_reachable{member=\"n2\"}");
+            assertSamePositiveValue(node, "consensus.latency.ms.p50", "consensus_latency_ms{percentile=\"p50\"}");
+            assertSamePositiveValue(node, "availability.pct", "availability_pct{}");
+        }
+
+        cluster.member(0, "remove n3").assertSucceeded();
+        eventually("the metrics of n3 disappear", () -> !scrape(0).contains("member=\"n3\""));
+    }
+
+    @Test
+    void promtoolAcceptsTheAlertRules() {
+        Tools.Run check = Tools.run(program("promtool"), "check", "rules", ALERTS.toString());
+
+        assertTrue(check.isFine() && check.output().contains("12 rules found"), check.output());
+    }
+
+    @Test
+    void prometheusScrapesThreeNodesAndNoticesALostMember() throws IOException {
+        String program = program("prometheus");
+        int port = Ports.free();
+        Path configuration = Files.writeString(
+                home.resolve("prometheus.yml"), """
+                global: {scrape_interval: 500ms, evaluation_interval: 200ms}
+                rule_files: ['%s']
+                scrape_configs:
+                  - job_name: paxos
+                    static_configs: [{targets: ['127.0.0.1:%s', '127.0.0.1:%s', '127.0.0.1:%s']}]
+                """.formatted(ALERTS, adminPorts[0], adminPorts[1], adminPorts[2]));
+        Process prometheus = new ProcessBuilder(
+                        program,
+                        "--config.file=" + configuration,
+                        "--storage.tsdb.path=" + home.resolve("tsdb"),
+                        "--web.listen-address=127.0.0.1:" + port,
+                        "--scrape.discovery-reload-interval=100ms")
+                .redirectErrorStream(true)
+                .redirectOutput(new File("target", "prometheus.log"))
+                .start();
+        try {
+            startAll();
+            awaitResult(port, "sum(paxos_ready) == 3 and sum(paxos_leader) == 1 and sum(paxos_member_reachable) == 9");
+            awaitResult(port, "histogram_quantile(0.99, paxos_journal_force_seconds_bucket) > 0");
+            cluster.stop(2);
+            awaitResult(port, "count(ALERTS{alertname='PaxosMemberUnreachable', member='n3'}) == 2");
+            awaitResult(port, "count(ALERTS{alertname='PaxosNodeDown'}) == 1");
+        } finally {
+            KvCluster.kill(prometheus);
+        }
+    }
+
+    @Test
+    void badOptionsAndUnusablePortsAreNamed() throws IOException {
+        server("--admin-port=65536").assertFailed(2, "--admin-port: 65536 is outside");
+        server("--admin-port=" + cluster.port(0)).assertFailed(2, "already a port for members or clients");
+        server("--log-format=xml").assertFailed(2, "'xml' is not text or json");
+        CommandRun.of("status", "localhost").assertFailed(2, "not of the form host:port");
+        CommandRun.of("status", ",").assertFailed(2, "not of the form host:port");
+        try (ServerSocket silent = new ServerSocket(adminPorts[0], 1, InetAddress.getLoopbackAddress())) {
+            server("--admin-port=" + silent.getLocalPort()).assertFailed(1, "is taken");
+            CommandRun status = CommandRun.of("status", "--timeout-millis=50", "127.0.0.1:" + silent.getLocalPort());
+            assertTrue(status.exitCode() == 4 && status.out().contains("timed out"), status::toString);
+        }
+        assertFalse(Files.exists(home.resolve("n1")));
+    }
+
+    private CommandRun server(String option) {
+        return CommandRun.of(Stream.concat(cluster.serverArguments(0).stream(), Stream.of(option))
+                .toArray(String[]::new));
+    }
+
+    private void start(int node) {
+        cluster.embed(node, List.of("--admin-port=" + adminPorts[node]));
+    }
+
+    private void startAll() {
+        IntStream.range(0, KvCluster.NODES)
+                .filter(node -> !cluster.isAlive(node))
+                .forEach(this::start);
+        IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
+    }
+
+    private String scrape(int node) {
+        return HttpAnswer.get(adminPorts[node], "/metrics").body();
+    }
+
+    private void await(int node, String path, int code, String text) {
+        KvCluster.await(code + " " + text + " at " + path, () -> HttpAnswer.get(adminPorts[node], path)
+                .is(code, text));
+    }
+
+    private void assertStatus(int exitCode, String pattern) {
+        String addresses = IntStream.range(0, KvCluster.NODES)
+                .mapToObj(node -> "127.0.0.1:" + cluster.port(node))
+                .collect(Collectors.joining(","));
+        KvCluster.await("exit code " + exitCode + " with " + pattern, () -> {
+            CommandRun run = CommandRun.of("status", addresses);
+            return run.exitCode() == exitCode
+                    && Pattern.compile(pattern).matcher(run.out()).find();
+        });
+    }
+
+    private void assertSamePositiveValue(int node, String attribute, String series) {
+        eventually(attribute + " equals " + series, () -> {
+            String scrape =
+                    scrape(node).replaceAll("(cluster|node)=\"[^\"]*\",?", "").replace(",}", "}");
+            double value = attribute(node, "paxos." + attribute);
+            return value > 0
+                    && findAll(Pattern.quote("paxos_" + series) + " (\\S+)", scrape).stream()
+                            .anyMatch(text -> Double.parseDouble(text) == value);
+        });
+    }
+
+    private static double attribute(int node, String name) {
+        try {
+            ObjectName bean = new ObjectName("io.paxos:type=Node,cluster=paxos-kv,node=n" + (node + 1));
+            return (Double) ManagementFactory.getPlatformMBeanServer().getAttribute(bean, name);
+        } catch (JMException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static Set<String> documentedMetrics() throws IOException {
+        String page = Files.readString(ALERTS.resolveSibling("monitoring.md"));
+        int start = page.indexOf("| Metric |");
+        Set<String> firstCells = findAll("(?m)^\\|([^|]+)", page.substring(start, page.indexOf("\n\n", start)));
+        return findAll("`([^`]+)`", String.join(" ", firstCells));
+    }
+
+    private static Set<String> findAll(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static void awaitResult(int port, String query) {
+        String path = "/api/v1/query?query=" + URLEncoder.encode(query, UTF_8);
+        KvCluster.await("result for " + query, () -> HttpAnswer.get(port, path).is(200, "\"value\""));
+    }
+
+    /** Finds a program of the Prometheus package, or skips the test. */
+    private static String program(String name) {
+        Path unpacked = Path.of("target", "prometheus", "usr", "bin", name);
+        String program = Files.isExecutable(unpacked) ? unpacked.toString() : name;
+        if (!Tools.run(program, "--version").isFine()) {
+            Tools.skip("test with " + name, "it is not installed; run .ci/install-prometheus");
+        }
+        return program;
+    }
+}
