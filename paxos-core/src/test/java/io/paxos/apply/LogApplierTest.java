@@ -52,7 +52,7 @@ class LogApplierTest {
         return ("r" + text(entry.command())).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** 5 is in slot 10 and 6 in slot 11; the leader dies, slot 10 becomes a no-op; 5 comes again, then 6. */
+    /** A leader change replaces command 5 with a no-op, but command 6 is chosen. The session then resends both. */
     @Test
     void aLostCommandIsNotOvertakenByTheOneBehindIt() {
         sequence.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2), command(3), command(4))));
@@ -99,7 +99,7 @@ class LogApplierTest {
         assertEquals(OTHER, entries.get(0).session());
     }
 
-    /** L0 stamped slot 2 and died, L1 stamped slot 1 later and died too, and a third leader had to propose both. */
+    /** Timestamps can decrease along the log when a new leader recovers the values of two earlier leaders. */
     @Test
     void agreedTimeStandsStillWhereAStampLiesBehindTheOneBefore() {
         sequence.apply(List.of(slot(1, 500, open(OTHER, 9), commandOf(OTHER, 9, 2))));
@@ -109,7 +109,7 @@ class LogApplierTest {
                 entries.stream().map(Entry::agreedTimeMillis).toList());
     }
 
-    /** The core's thread reads a report while another one applies the next slots already. */
+    /** The core thread reads a report while the apply thread already applies the next slots. */
     @Test
     void aReportThatHasLeftIsNotAddedTo() {
         LogApplier digesting = new LogApplier(this::apply, OWN, 1, 2);
@@ -137,7 +137,7 @@ class LogApplierTest {
         assertEquals(first.value().length() + second.value().length(), report.bytes());
     }
 
-    // ---- what ends the node ---------------------------------------------------------------------------------
+    // ---- fatal errors ---------------------------------------------------------------------------------------
 
     @Test
     void aSlotOutOfOrderIsRefused() {
@@ -164,7 +164,7 @@ class LogApplierTest {
         assertThrows(IllegalStateException.class, () -> sequence.apply(List.of(proposal)));
     }
 
-    /** The applied slot stays, and nothing is applied any more: not the rest, not the same slot again. */
+    /** After the failure, the applier refuses both the remaining slots and a retry of the failed slot. */
     @Test
     void whatTheStateMachineThrowsLeavesTheAppliedSlotAndEndsApplying() {
         StackOverflowError bug = new StackOverflowError("bug");
@@ -190,8 +190,6 @@ class LogApplierTest {
         LogApplier broken = new LogApplier(entry -> null, OWN, BOOT);
         assertThrows(IllegalStateException.class, () -> broken.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2)))));
     }
-
-    // ---- helpers --------------------------------------------------------------------------------------------
 
     // ---- snapshots ------------------------------------------------------------------------------------------
 
@@ -233,10 +231,7 @@ class LogApplierTest {
                 new DataInputStream(new ByteArrayInputStream(written(from))));
     }
 
-    /**
-     * A captured at slot 2; the next slots bring the retry of 3 and then 4. Were the sessions not in it, 3 took effect
-     * twice.
-     */
+    /** The slot after the snapshot contains a retry of command 3. Without the sessions, it would be applied twice. */
     @Test
     void aSnapshotHoldsTheSessionsAndTheAgreedTimeToo() throws IOException {
         Keeping first = new Keeping();
@@ -270,7 +265,7 @@ class LogApplierTest {
         assertEquals(List.of("2@0", "3@0"), first.kept);
         assertEquals(2, one.applied());
         SnapshotContent same = one.capture();
-        assertTrue(restored(one, same).older(), "nor does one of the very slot");
+        assertTrue(restored(one, same).older(), "a snapshot of the applied slot is also skipped");
     }
 
     @Test

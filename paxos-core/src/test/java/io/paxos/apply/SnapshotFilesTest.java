@@ -31,7 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Restoring from a file, at a start and while the node runs, and which one a start takes. */
+/** Tests which snapshot a node selects at startup, and how it restores a snapshot file. */
 class SnapshotFilesTest {
 
     private static final MemberId SELF = new MemberId(new NodeId(1), new Incarnation(11));
@@ -45,7 +45,7 @@ class SnapshotFilesTest {
     private final Machine machine = new Machine();
     private final LogApplier logApplier = new LogApplier(machine, SessionId.ofNode(SELF), 1);
 
-    /** Its state is a hundred bytes of which it reads as many as it is told to. */
+    /** A state machine with 100 bytes of state. The test sets how many of them a restore reads. */
     private static final class Machine implements Application {
         private int reads = STATE_BYTES;
         private int restores;
@@ -80,7 +80,7 @@ class SnapshotFilesTest {
         return new SnapshotFiles(SnapshotStore.open(storage));
     }
 
-    /** Snapshots of these slots, of a machine that is thrown away. */
+    /** Writes snapshots of these slots, using a temporary state machine. */
     private SnapshotFiles with(Founding founding, long... slots) throws IOException {
         LogApplier writing = new LogApplier(new Machine(), SessionId.ofNode(SELF), 1);
         SnapshotFiles files = files();
@@ -98,8 +98,8 @@ class SnapshotFilesTest {
     }
 
     /**
-     * The state machine got to the slot by itself while the last pieces came. Its unread bytes were taken for a restore
-     * that forgot some, and the node stopped.
+     * The state machine passes the snapshot's slot during the transfer. The skipped snapshot must not count as an
+     * incomplete restore, which would stop the node.
      */
     @Test
     void aSnapshotThatIsNotNewerIsLeftAloneAndEndsNothing() throws IOException {
@@ -122,7 +122,7 @@ class SnapshotFilesTest {
         assertEquals(10, logApplier.applied());
     }
 
-    /** Hazard R7: a transfer that takes longer than the next two snapshots would begin anew for ever. */
+    /** Hazard R7: without the hold, a transfer that outlasts the next two snapshots would restart indefinitely. */
     @Test
     void theOneThatIsHeldIsReadToItsEndWhileNewerOnesAreWritten() throws IOException {
         LogApplier writing = new LogApplier(new Machine(), SessionId.ofNode(SELF), 1);
@@ -142,7 +142,7 @@ class SnapshotFilesTest {
 
         files.hold(written.get(4));
         assertEquals(SnapshotFiles.Piece.NONE, files.read(last));
-        files.hold(written.get(1)); // gone long since
+        files.hold(written.get(1)); // already deleted
         files.hold(SnapshotId.NONE);
         assertEquals(written.subList(3, 5), files.store().kept());
     }
@@ -155,10 +155,7 @@ class SnapshotFilesTest {
         assertTrue(refused.getMessage() != null && refused.getMessage().contains("left 1 bytes"), refused.toString());
     }
 
-    /**
-     * Who restores it elsewhere goes on with the members that are in force at its slot, not with older ones (hazard
-     * R8).
-     */
+    /** Hazard R8: a node that restores the snapshot must continue with the membership of the snapshot's slot. */
     @Test
     void aSnapshotHoldsTheMembershipInForceAndItsFounding() throws IOException {
         Membership three = new Membership(
@@ -200,13 +197,13 @@ class SnapshotFilesTest {
 
         storage.remove(storage.list().get(0));
         StartupState none = StartupState.find(files().store(), remembered(10));
-        assertTrue(none.isLost(), "the log begins behind slot 10");
+        assertTrue(none.isLost(), "the log begins after slot 10");
         assertTrue(none.snapshot().isNone());
-        assertEquals(1, none.damaged().size(), "what was set aside is told as long as there is nothing good");
+        assertEquals(1, none.damaged().size(), "damage is reported until a valid snapshot exists");
         assertFalse(StartupState.find(files().store(), remembered(0)).isLost(), "the whole log is there");
     }
 
-    /** Below the floor even a whole snapshot is of no use: what is between it and the log is in neither. */
+    /** A snapshot below the floor is unusable, because the slots between it and the log are missing. */
     @Test
     void aSnapshotThatDoesNotReachTheLogIsNotTaken() throws IOException {
         SnapshotFiles files = with(FOUNDING, 10);

@@ -4,12 +4,12 @@ package io.paxos.cost;
 import java.util.Locale;
 
 /**
- * What something may cost at most.
+ * An upper bound on one cost.
  *
- * @param what of which load, and of whom
- * @param unit as in {@code bytes allocated per command}
- * @param most the bound: about 1.3 times what was recorded
- * @param look where to look if it costs more
+ * @param what the load and the measured component
+ * @param unit the unit, such as {@code bytes allocated per command}
+ * @param most the limit, about 1.3 times the recorded cost
+ * @param look the code to inspect if the cost exceeds the limit
  */
 public record Bound(String what, String unit, double most, String look) {
 
@@ -17,7 +17,7 @@ public record Bound(String what, String unit, double most, String look) {
         return measured <= most;
     }
 
-    /** One line for a person: what was measured, what is allowed, and where to look. */
+    /** Returns a failure message with the measured cost, the limit, and the code to inspect. */
     String explain(double measured) {
         return String.format(
                 Locale.ROOT,

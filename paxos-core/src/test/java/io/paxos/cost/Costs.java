@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What a load was seen to cost, against {@link Bound}s.
+ * Checks the measured costs of a load against {@link Bound}s.
  *
- * <p>The least of several blocks counts. Compilers, which run when they like, only ever take costs away, and what a
- * block has too many of (a segment that began, a mark that came because the machine stood still) the next one has not.
- * So a good build passes at its first warm block, and a bad one fails however often it is measured.
+ * <p>The load runs in blocks, and the lowest measurement counts. JIT compilation only lowers costs, and one-time costs
+ * such as a new segment affect only one block. A good build therefore passes at its first warm block, and a regression
+ * fails in every block.
  *
- * <p>To record bounds anew, run the tests with {@code -Dcosts.record=true}: nothing fails then, all blocks are
- * measured, and each figure is printed with its bound.
+ * <p>To record new bounds, run the tests with {@code -Dcosts.record=true}. They then run all blocks, and print each
+ * measurement with its bound instead of failing.
  */
 public final class Costs {
 
@@ -23,17 +23,17 @@ public final class Costs {
 
     private final Map<Bound, Double> least = new LinkedHashMap<>();
 
-    /** One block's figure. */
+    /** Records a measurement of the current block. */
     public void saw(Bound bound, double measured) {
         least.merge(bound, measured, Math::min);
     }
 
     /**
-     * Runs a block of load until all that it saw is within its bounds, or so many times.
+     * Repeats a block of load until every cost has met its bound.
      *
-     * @param blocksMax at most; enough that the last ones run compiled
-     * @param block the load; tells what it saw
-     * @throws AssertionError if something never was within its bound
+     * @param blocksMax the maximum number of blocks, high enough that the last ones run compiled code
+     * @param block runs the load and records its measurements
+     * @throws AssertionError if a cost exceeds its bound in every block
      */
     public static void of(int blocksMax, Consumer<Costs> block) {
         Costs costs = new Costs();

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The guard itself: it lets pass what is within its bounds, and says what is not. */
+/** Tests that {@link Costs} accepts costs within their bounds and reports the others. */
 class CostsTest {
 
     private static final int COMMANDS = 1_000;
@@ -25,7 +25,7 @@ class CostsTest {
         assumeFalse(Boolean.getBoolean("costs.record"), "bounds are being recorded: nothing fails");
     }
 
-    /** An array of 24 bytes has a header of 16, too. */
+    /** Allocates one array per command. Each array has an additional header of 16 bytes. */
     private void block(Costs costs, int bytes) {
         blocks++;
         kept.clear();

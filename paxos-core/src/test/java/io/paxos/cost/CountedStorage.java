@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Another storage, with a count of what is asked of it. */
+/** Wraps a storage and counts its writes and forces. */
 public final class CountedStorage extends ForwardingStorage {
 
     private final boolean forces;
@@ -21,19 +21,21 @@ public final class CountedStorage extends ForwardingStorage {
     }
 
     /**
-     * @param forces whether a force is passed on; if not, files are as fast as memory, and nothing is durable
+     * Wraps the given storage.
+     *
+     * @param forces whether forces reach the storage; without them, writes are fast but not durable
      */
     public CountedStorage(Storage storage, boolean forces) {
         super(storage);
         this.forces = forces;
     }
 
-    /** Forces of files; those of the directory are not counted. */
+    /** Returns the number of file forces. Directory forces are not counted. */
     public long forces() {
         return forced.sum();
     }
 
-    /** Calls that wrote. */
+    /** Returns the number of write calls. */
     public long writes() {
         return writes.sum();
     }

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a command costs three whole nodes: allocations of all their threads, forces, wake-ups. So many commands are
- * submitted at once, and the next ones when all are answered. How they fall into batches depends on who runs when, so
- * the bounds of forces and wake-ups leave room for it.
+ * Measures allocations, forces and thread wake-ups per command on three complete nodes. Each round submits a fixed
+ * number of commands and waits for all results. Batching depends on thread scheduling, so the bounds on forces and
+ * wake-ups include a margin.
  */
 class NodeCostTest {
 
@@ -33,21 +33,21 @@ class NodeCostTest {
         nodes.close();
     }
 
-    /** What one command may cost, as recorded on JDK 17 on 2026-11-21, times 1.3. */
+    /** The bounds per command: 1.3 times the costs recorded on JDK 17 on 2026-11-21. */
     private record Bounds(Bound leader, Bound followers, Bound leaderForces, Bound followerForces, Bound waits) {
 
         static Bounds of(int commands, double leader, double follower, double forces, double waits) {
             String name = commands + " at once";
             String allocated = "bytes allocated per command";
             String look = "StepCostTest first, which knows the part; else CoreLoop, Applier, OpenSubmissions";
-            String disk = "JournalWriter, and what goes to DriverPorts.append by itself";
+            String disk = "JournalWriter, and unbatched calls of DriverPorts.append";
             String wakes = "waits in queues and locks per command, of all threads of the three nodes";
             return new Bounds(
                     new Bound(name + ", leader", allocated, leader, look),
                     new Bound(name + ", follower", allocated, follower, look),
                     new Bound(name + ", leader", "forces per command", forces, disk),
                     new Bound(name + ", follower", "forces per command", forces, disk),
-                    new Bound(name, wakes, waits, "BatchQueue: who hands what to another thread"));
+                    new Bound(name, wakes, waits, "BatchQueue: transfers between threads"));
         }
     }
 

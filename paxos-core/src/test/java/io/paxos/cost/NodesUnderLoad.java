@@ -35,9 +35,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three nodes with all their threads, files that are forced, and the in-process network. They hardly ever say anything
- * by themselves: with heartbeats at their usual rate a busy machine would see more of them for each command than an
- * idle one.
+ * Three nodes with real threads, forced files, and the in-process network. Heartbeats are rare, because at the usual
+ * rate a busy machine would count more of them per command than an idle one.
  */
 final class NodesUnderLoad implements Closeable {
 
@@ -59,7 +58,7 @@ final class NodesUnderLoad implements Closeable {
             NodeRuntime node = new NodeRuntime(new NodeComponents(
                     CLUSTER,
                     plan,
-                    // As in TurnedMember: what is written and forced is what commands ask for.
+                    // No preallocation, so only commands cause writes and forces.
                     SegmentedJournal.open(storage, CLUSTER, voter, new JournalOptions(512 << 20)),
                     SnapshotStore.open(storage),
                     network.transport(voter),
@@ -107,7 +106,7 @@ final class NodesUnderLoad implements Closeable {
         return storages.stream().mapToLong(CountedStorage::forces).sum() - leaderForces();
     }
 
-    /** Submits so many commands at the leader at once, and waits until all are answered. */
+    /** Submits the given number of commands to the leader, and waits until all are applied. */
     void round(int commands, int bytes) throws InterruptedException {
         CountDownLatch answered = new CountDownLatch(commands);
         for (int i = 0; i < commands; i++) {
@@ -131,7 +130,7 @@ final class NodesUnderLoad implements Closeable {
         nodes.forEach(NodeRuntime::close);
     }
 
-    /** What goes wrong shows in commands that are not applied. */
+    /** Ignores all events. A failure is detected when commands are not applied. */
     private static final class Silent implements RuntimeListener {
         @Override
         public void leaderChanged(Ballot leader, boolean leadsHere) {}

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a command costs in each part of a leader and of a follower, when one, 16 or 256 commands of 256 bytes come at
- * once. One thread does it all, and time stands still, so what is counted is the same in every run, and what is
- * allocated differs only by what the compiler takes away.
+ * Measures the cost per command in each part of a leader and a follower. A round has 1, 16 or 256 commands of 256
+ * bytes. One thread does all work and the clock is stopped, so the counts are equal in every run. Allocations vary only
+ * with JIT optimizations.
  */
 class StepCostTest {
 
@@ -24,8 +24,8 @@ class StepCostTest {
     private Path directory;
 
     /**
-     * What one command may cost when so many come at once. Allocations as recorded on JDK 17 on 2026-11-21, times 1.3;
-     * what is counted exactly, a little above that.
+     * The bounds per command for one round size. Allocation bounds are 1.3 times the costs recorded on JDK 17 on
+     * 2026-11-21. The other bounds are slightly above the exact counts.
      */
     private static final class Load {
 
@@ -53,7 +53,7 @@ class StepCostTest {
         }
 
         Load forces(double most) {
-            String look = "what goes to DriverPorts.append by itself and could ride along";
+            String look = "calls of DriverPorts.append that could be combined";
             figures.add(new Figure(
                     new Bound(name + ", leader", "forces per command", most, look),
                     members -> members.leader().storage.forces(),
@@ -70,7 +70,7 @@ class StepCostTest {
                     name + ", all members",
                     "frames per command",
                     most,
-                    "what is sent that could be said along the way");
+                    "messages that could be combined with other ones");
             figures.add(new Figure(bound, members -> sum(members.members(), each -> each.framesSent), 1));
             return this;
         }
@@ -80,7 +80,7 @@ class StepCostTest {
                     name + ", to one follower and back",
                     "bytes on the wire per byte of payload",
                     most,
-                    "FrameCodec and Batch: what is said more than once");
+                    "FrameCodec and Batch: redundant fields");
             figures.add(new Figure(bound, members -> sum(members.members(), each -> each.bytesSent), 2.0 * BYTES));
             return this;
         }
@@ -135,8 +135,8 @@ class StepCostTest {
     private static final String APPLY = "Batch.decode, ApplySequence, SessionTable";
 
     /**
-     * Its bounds are wider: what the compiler leaves of a frame's views depends on what ran before it; 320 bytes alone,
-     * 449 among all tests.
+     * The codec has wider bounds, because escape analysis of its buffer views depends on earlier tests. The same work
+     * allocates 320 bytes in isolation and 449 bytes in the full suite.
      */
     private static final String CODEC = "FrameCodec";
 

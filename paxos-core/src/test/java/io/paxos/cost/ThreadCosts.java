@@ -9,9 +9,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * What the threads of this JVM have cost since they began: bytes they allocated, and how often they waited in a queue
- * or lock, each wait being one time that somebody had to wake them. Waits in a system call, for a disk or a socket, are
- * not counted.
+ * The allocated bytes and the number of waits of each thread in this JVM. Each wait in a queue or lock costs one
+ * wake-up. Waits in system calls, such as disk and socket I/O, are not counted.
  */
 public final class ThreadCosts {
 
@@ -23,12 +22,12 @@ public final class ThreadCosts {
 
     private ThreadCosts() {}
 
-    /** Bytes that the calling thread has allocated; itself allocates nothing. */
+    /** Returns the bytes that the calling thread has allocated. The call itself allocates nothing. */
     public static long allocatedHere() {
         return THREADS.getCurrentThreadAllocatedBytes();
     }
 
-    /** All threads that are alive. */
+    /** Returns the current totals of all live threads. */
     public static ThreadCosts now() {
         ThreadCosts now = new ThreadCosts();
         long[] ids = THREADS.getAllThreadIds();
@@ -42,7 +41,7 @@ public final class ThreadCosts {
         return now;
     }
 
-    /** What was added since then; a thread that began since then counts from its beginning. */
+    /** Returns the increase since an earlier measurement. Newer threads count from zero. */
     public ThreadCosts since(ThreadCosts before) {
         ThreadCosts added = new ThreadCosts();
         costs.forEach((id, cost) -> {
@@ -53,7 +52,7 @@ public final class ThreadCosts {
         return added;
     }
 
-    /** Of all threads of such a name. */
+    /** Returns the total allocation of the threads whose names match. */
     public long allocatedBytes(Predicate<String> name) {
         return costs.values().stream()
                 .filter(cost -> name.test(cost.thread))
@@ -61,7 +60,7 @@ public final class ThreadCosts {
                 .sum();
     }
 
-    /** Of all threads of such a name. */
+    /** Returns the total number of waits of the threads whose names match. */
     public long waits(Predicate<String> name) {
         return costs.values().stream()
                 .filter(cost -> name.test(cost.thread))
@@ -69,7 +68,7 @@ public final class ThreadCosts {
                 .sum();
     }
 
-    /** Names of the threads. */
+    /** Returns the sorted thread names. */
     public Iterable<String> threads() {
         return costs.values().stream().map(Cost::thread).distinct().sorted().toList();
     }

@@ -45,12 +45,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One member, whole but for its threads: the real driver, journal, files, apply side and codec, turned by the thread of
- * a test, which learns what each part allocates.
+ * A member with the real driver, journal, files, applier and codec, but without threads. The test thread runs each part
+ * and measures its allocations.
  */
 final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
 
-    /** A part of the way of a command through a member. */
+    /** A processing stage of a command. */
     enum Part {
         DECODE,
         TURN,
@@ -64,7 +64,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
     private static final ClusterId CLUSTER = new ClusterId("cost");
     private static final int FRAME_BYTES_MAX = 4 << 20;
 
-    /** A frame on its way, as the bytes that a wire carries. */
+    /** An encoded frame in flight. */
     record Sent(NodeId to, ByteBuffer bytes) {}
 
     private record Write(long sequence, List<DurableRecord> records) {}
@@ -93,9 +93,9 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
 
     TurnedMember(Path directory, int number, FoundingPlan plan) throws IOException {
         node = new NodeId(number);
-        storage = new CountedStorage(new FileStorage(directory, false)); // what is counted are records, not blocks
+        storage = new CountedStorage(new FileStorage(directory, false)); // counts records, not padded blocks
         SegmentedJournal.format(storage, CLUSTER, node, new Incarnation(7_000 + number));
-        // Nothing is obtained ahead: what is forced and written is what commands ask for, from the first one on.
+        // No preallocation, so only commands cause writes and forces.
         journal = SegmentedJournal.open(storage, CLUSTER, node, new JournalOptions(512 << 20));
         var remembered = journal.recovered();
         DriverOptions options = DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 28, 1 << 28, 30_000);
@@ -120,7 +120,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         return driver.isReady();
     }
 
-    /** Nothing came in, and nothing is to be done. */
+    /** Returns whether the member has no input and no pending work. */
     boolean isQuiet() {
         return inbox.isEmpty() && writes.isEmpty() && chosen.isEmpty() && applied == null && forcedWrite == 0;
     }
@@ -129,7 +129,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         return allocated.get(part);
     }
 
-    /** The caller has room for it in mind: there is some for 100,000. */
+    /** Queues a command. The caller must keep at most 100,000 commands outstanding. */
     void submit(byte[] payload, SubmittedCommand.Completion completion) {
         if (!limiter.tryReserve(payload.length)) {
             throw new IllegalStateException("no room for a submission");
@@ -137,7 +137,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         submissions.add(new SubmittedCommand(payload, 60_000, completion));
     }
 
-    // ---- a turn of each part --------------------------------------------------------------------------------
+    // ---- one iteration --------------------------------------------------------------------------------------
 
     void turn(long nowMillis) throws IOException {
         decode();
@@ -193,7 +193,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         receivers.clear();
     }
 
-    /** All that queued up in the turn is one append, as the journal's thread does it. */
+    /** Appends all writes of the iteration in one call, as the journal thread does. */
     private void append() throws IOException {
         if (writes.isEmpty()) {
             return;
@@ -223,7 +223,7 @@ final class TurnedMember implements DriverPorts, SnapshotPorts, Closeable {
         journal.close();
     }
 
-    // ---- what the driver asks for ---------------------------------------------------------------------------
+    // ---- ports ----------------------------------------------------------------------------------------------
 
     @Override
     public void append(long writeSequence, List<DurableRecord> more) {

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Three members that one thread turns, one after the other, over a network that loses nothing. Once one of them leads,
- * time stands still: nothing happens but what commands ask for, so that a round of them costs the same in every run.
+ * Three members that run on one thread, over a lossless network. The clock stops once a leader is elected. Only
+ * commands cause work from then on, so a round costs the same in every run.
  */
 final class TurnedMembers implements Closeable {
 
@@ -63,10 +63,7 @@ final class TurnedMembers implements Closeable {
         return members.stream().filter(member -> member != leader).toList();
     }
 
-    /**
-     * Submits so many commands at the leader at once, and turns all members until all are answered and none has
-     * anything to do.
-     */
+    /** Submits the commands to the leader, and runs until all are applied and all members are idle. */
     void round(byte[][] payloads) {
         done = 0;
         SubmittedCommand.Completion completion = this::completed;

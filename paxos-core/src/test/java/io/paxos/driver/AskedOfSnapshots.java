@@ -8,7 +8,7 @@ import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Notes, in words, what a driver asks of the keeper of its snapshots; the test answers. */
+/** Records the driver's snapshot requests as text. The test supplies the responses. */
 final class AskedOfSnapshots implements SnapshotPorts {
 
     final List<String> asked = new ArrayList<>();

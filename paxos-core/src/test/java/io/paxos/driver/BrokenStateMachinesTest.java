@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Clusters of drivers whose state machines are at fault: one that throws (hazard C1), one that differs (hazard C2). */
+/** Tests clusters with a state machine that throws (hazard C1) or diverges (hazard C2). */
 class BrokenStateMachinesTest {
 
     private static final String POISON = "poison";
@@ -70,7 +70,7 @@ class BrokenStateMachinesTest {
         cluster.down.add(odd.self.node().number());
         int before = leader.applied().size();
         leader.submit("after", 5_000);
-        cluster.runUntil("the others go on", () -> cluster.running().stream()
+        cluster.runUntil("the others continue", () -> cluster.running().stream()
                 .allMatch(node -> node.applied().contains("after")));
         assertTrue(leader.applied().size() > before);
         for (TurnedNode node : cluster.running()) {

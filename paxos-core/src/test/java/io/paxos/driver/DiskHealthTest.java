@@ -10,7 +10,7 @@ import io.paxos.protocol.Timing;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When a disk is sick and when it is well again. Catches: no hysteresis, and one that never ends. */
+/** Tests when a disk counts as slow and when it recovers. Catches missing or endless hysteresis. */
 class DiskHealthTest {
 
     private final DiskHealth disk = new DiskHealth(new DiskTimeouts(500, 2_000, 30_000));
@@ -31,14 +31,14 @@ class DiskHealthTest {
         assertFalse(disk.isFitToLead());
         disk.observe(251, 2_999);
         disk.observe(0, 4_998);
-        assertFalse(disk.isFitToLead(), "the time began anew at 2,999");
+        assertFalse(disk.isFitToLead(), "the recovery period restarted at 2,999");
         disk.observe(0, 4_999);
         assertTrue(disk.isFitToLead());
         disk.observe(499, 5_000);
         assertTrue(disk.isFitToLead());
     }
 
-    /** A disk that hangs for a moment every second would else make leadership go to and fro every second. */
+    /** Without hysteresis, a disk that stalls every second would move the leadership every second. */
     @Test
     void spikesKeepItSlowAsLongAsTheyComeSooner() {
         int changes = 0;

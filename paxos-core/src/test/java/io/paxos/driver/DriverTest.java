@@ -38,8 +38,8 @@ class DriverTest {
     // ---- the order of persist and send ----------------------------------------------------------------------
 
     /**
-     * Step 1 queues a promise; step 2 gets the same prepare again, writes nothing, and answers. Were its answer to
-     * leave at once, a crash would forget a promise that was revealed.
+     * The duplicate prepare causes no write, but its answer must wait for the first write. Otherwise a crash could lose
+     * a promise that the candidate has already received.
      */
     @Test
     void aRepeatedAnswerWaitsForTheEarlierWriteItReveals() {
@@ -90,7 +90,7 @@ class DriverTest {
         return rounds;
     }
 
-    /** Hazard S6, with one node: its own vote alone would choose, and must not before it is on the disk. */
+    /** Hazard S6: the vote of a single node is a quorum, but it counts only when it is durable. */
     @Test
     void aSingleNodeChoosesNothingBeforeItsOwnVoteIsForced() {
         TurnedCluster alone = new TurnedCluster(1);
@@ -117,7 +117,7 @@ class DriverTest {
         assertEquals("done x", resultOf(outcome));
     }
 
-    /** Hazard S21: a copy of this directory runs elsewhere, and a peer heard it first. */
+    /** Hazard S21: a copy of this directory runs elsewhere and has contacted a peer first. */
     @Test
     void aNodeThatAPeerRefusesAsACopyStopsAndSaysWhere() {
         cluster.settle();
@@ -186,7 +186,7 @@ class DriverTest {
         cluster.nodes.forEach(node -> assertEquals(List.of("once"), node.applied()));
     }
 
-    /** A forward is lost while the leader stays: the head is not applied, so the session sends again by itself. */
+    /** The leader does not change, so only the retry timer of the session can resend the command. */
     @Test
     void aLostForwardIsSentAgain() {
         cluster.settle();
@@ -200,7 +200,7 @@ class DriverTest {
         assertEquals("done x", resultOf(outcome));
     }
 
-    /** Only the first of two forwards is lost: apply sees a gap, and everything goes out again at once, in order. */
+    /** The first of two forwards is lost. The applier reports a gap, and the session resends both in order. */
     @Test
     void aGapMakesTheSessionSendAgainWithoutWaiting() {
         cluster.settle();
@@ -251,7 +251,7 @@ class DriverTest {
         assertEquals(0, node.limiter.bytes());
     }
 
-    /** Its caller gives up on a command that left; the session does not, because what is behind it needs it. */
+    /** The caller times out, but the session keeps resending the command, because later sequences depend on it. */
     @Test
     void aCommandThatLeftIsUnknownAtItsDeadlineAndIsAppliedAllTheSame() {
         cluster.settle();
@@ -320,7 +320,7 @@ class DriverTest {
         cluster.nodes.forEach(node -> assertEquals(List.of("before", "after"), node.applied()));
     }
 
-    /** Hazard S20: nothing on its disk tells; its peers do. */
+    /** Hazard S20: the node cannot detect the rollback from its own disk. */
     @Test
     void aDirectoryPutBackFromAnOlderCopyIsFoundOutByThePeersAndStops() {
         cluster.settle();
@@ -353,7 +353,7 @@ class DriverTest {
         assertEquals(cluster.leader().applied(), cluster.node(sleeper).applied());
     }
 
-    /** Room for four values of about 70 bytes: the state machine stands still, the rest is dropped and read again. */
+    /** The backlog holds four values of about 70 bytes. While the state machine is stalled, later ones are dropped. */
     @Test
     void whatTheStateMachineHasNoRoomForIsReadFromTheJournalLater() {
         TurnedCluster narrow = new TurnedCluster(
@@ -376,7 +376,7 @@ class DriverTest {
         assertTrue(node.driver.isReady());
     }
 
-    // ---- what is let in -------------------------------------------------------------------------------------
+    // ---- frame filtering ------------------------------------------------------------------------------------
 
     @Test
     void framesThatMustNotReachTheCoreAreDroppedAndCounted() {
@@ -428,7 +428,7 @@ class DriverTest {
         assertEquals(List.of("read none from 0, 64"), leader.snapshots.take());
     }
 
-    /** Hazard R7: as long as it asks for more, and no longer. */
+    /** Hazard R7: the snapshot is held only while the member keeps requesting pieces. */
     @Test
     void theSnapshotThatAnotherMemberIsInTheMiddleOfIsHeld() {
         TurnedNode leader = cluster.settle();
@@ -444,7 +444,7 @@ class DriverTest {
         assertEquals(List.of("hold none"), leader.snapshots.take());
     }
 
-    /** Hazard V1: what waits for a slow disk is bounded; what is dropped comes again when the disk is well. */
+    /** Hazard V1: the write backlog is bounded. The node fetches the dropped values when its disk recovers. */
     @Test
     void valuesAreDroppedWhileTooMuchWaitsForTheDisk() {
         TurnedCluster slow = new TurnedCluster(
@@ -463,7 +463,7 @@ class DriverTest {
         assertEquals(100, voter.entries.size());
     }
 
-    /** Hazard V1: the others choose without it, so it would heap up what they choose. */
+    /** Hazard V1: the followers form a quorum, so the leader's write backlog could otherwise grow without limit. */
     @Test
     void aLeaderTakesNoMoreInThanMayWaitForItsDisk() {
         TurnedCluster slow = new TurnedCluster(
@@ -517,7 +517,7 @@ class DriverTest {
 
     // ---- time and health ------------------------------------------------------------------------------------
 
-    /** Hazard V6: a node that was stopped for a minute hears what arrived meanwhile before its timers fire. */
+    /** Hazard V6: after a pause, a node must process the waiting messages before its timers fire. */
     @Test
     void aPauseLongerThanAnElectionTimeoutFiresNoTimer() {
         TurnedNode leader = cluster.settle();
@@ -585,8 +585,8 @@ class DriverTest {
     }
 
     /**
-     * Simulator, seed 198: a leader takes a forward whole or not at all, and a follower's page was longer than the
-     * leader's queue. It was refused as overload for ever, by an idle leader.
+     * A leader accepts or refuses a forward as a whole. Even an idle leader would always refuse a forward that is
+     * larger than its queue.
      */
     @Test
     void aForwardIsNoLongerThanTheQueueOfTheLeader() {

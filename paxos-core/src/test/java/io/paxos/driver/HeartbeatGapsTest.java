@@ -59,7 +59,7 @@ class HeartbeatGapsTest {
     @Test
     void theFirstOfAnotherLeaderEndsNoGap() {
         gaps.onHeartbeat(LEADER, 1_000);
-        gaps.leader(Ballot.NONE, 1_450); // it was given up: a gap all the same
+        gaps.leader(Ballot.NONE, 1_450); // losing the leader also counts as a gap
         gaps.onHeartbeat(LATER, 3_000);
         gaps.leader(LATER, 3_000);
         assertEquals(450, gaps.longestMillis(3_000));

@@ -14,12 +14,12 @@ import io.paxos.model.SnapshotId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot is installed while a page of the journal is on its way to the state machine (hazard R1). */
+/** Hazard R1: a snapshot is installed while a journal read for the state machine is in progress. */
 class InstallWhileReadingTest {
 
     private final ApplyFeed feed = new ApplyFeed(0, 40, 1_000, 1_000, 10);
 
-    /** The page came when nobody wanted it any more, so the feed waited for it for ever. */
+    /** The obsolete page is discarded, so a feed that waited for it would stall indefinitely. */
     @Test
     void thePageThatIsNotWantedAnyMoreIsNotWaitedFor() {
         assertNotNull(feed.nextRead(1, 0));

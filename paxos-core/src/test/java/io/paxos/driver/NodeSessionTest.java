@@ -32,7 +32,7 @@ class NodeSessionTest {
             new NodeSession(ID, BOOT, 77, 1_000, limiter, new RetryBackoff(RETRY_MILLIS, 800, 42));
     private long nowMillis = 5_000;
 
-    // ---- handing on -----------------------------------------------------------------------------------------
+    // ---- sending --------------------------------------------------------------------------------------------
 
     @Test
     void theSessionOpensItselfBeforeItsFirstCommand() {
@@ -99,7 +99,7 @@ class NodeSessionTest {
 
     // ---- refusals -------------------------------------------------------------------------------------------
 
-    /** Refused in the very step that was to take them: they never left, whatever number they had for a moment. */
+    /** Locally refused commands were never sent, although they briefly had sequence numbers. */
     @Test
     void whatIsRefusedHereNeverLeft() {
         open();
@@ -138,7 +138,7 @@ class NodeSessionTest {
         assertEquals(0, limiter.commands());
     }
 
-    /** Another copy of the forward may have been taken, so the outcome is open; it is sent again after a while. */
+    /** The leader may have accepted another copy of the forward, so the outcome is unknown. */
     @Test
     void whatIsRefusedElsewhereIsSentAgainAfterADelayFromThatSequenceOn() {
         open();
@@ -156,7 +156,7 @@ class NodeSessionTest {
         assertEquals(List.of(NodeOutcomes.OVERLOADED), never);
     }
 
-    /** Were each one to double the wait, a burst of a few chunks would silence a session for as long as it may be. */
+    /** If each refusal doubled the delay, one burst of chunks would raise it to the maximum. */
     @Test
     void theRefusalsOfOneBurstMakeItWaitOnce() {
         open();
@@ -198,7 +198,7 @@ class NodeSessionTest {
         assertEquals(List.of(4L), sequences(handOn()));
     }
 
-    // ---- gaps and silence -----------------------------------------------------------------------------------
+    // ---- gaps and timeouts ----------------------------------------------------------------------------------
 
     @Test
     void aGapIsAnsweredOnceFromTheSequenceThatIsDue() {
@@ -223,9 +223,7 @@ class NodeSessionTest {
         assertEquals(List.of(), session.nextChunk(nowMillis));
     }
 
-    /**
-     * Hazard V4: a slow cluster gets one page from the head, ever more seldom, and not all there is again and again.
-     */
+    /** Hazard V4: the session resends only its oldest page, with backoff, to avoid overloading a slow cluster. */
     @Test
     void silenceMakesAPageFromTheHeadGoOutAgainEverMoreSeldom() {
         open();
@@ -264,9 +262,9 @@ class NodeSessionTest {
         assertThrows(IllegalStateException.class, () -> applied(3));
     }
 
-    // ---- helpers --------------------------------------------------------------------------------------------
+    // ---- snapshots ------------------------------------------------------------------------------------------
 
-    /** 2 and 3 took effect in what came as a snapshot; of 2 its table keeps no result. 4 goes on. */
+    /** The snapshot covers commands 2 and 3, but has no result for 2. Command 4 remains pending. */
     @Test
     void whatASnapshotHoldsIsAnsweredFromItsTableAndTheRestGoesOn() {
         open();

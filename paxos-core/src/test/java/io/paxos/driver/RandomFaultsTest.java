@@ -16,8 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Drivers under random losses, crashes and slow disks, then well again. What every caller was told must be true:
- * applied means once, on every node, in the order of its session; never left means nowhere; unknown means at most once.
+ * Checks command outcomes under random message loss, crashes and slow disks. An applied command must appear once on
+ * every node, in session order. A refused command must not appear. A command with an unknown outcome may appear at most
+ * once.
  */
 class RandomFaultsTest {
 
@@ -78,7 +79,7 @@ class RandomFaultsTest {
         check(cluster, told);
     }
 
-    /** Faults off; then a command through every node, so that all that can be known is known. */
+    /** Ends all faults, and submits a final command through each node to flush its session. */
     private static void makeWell(TurnedCluster cluster, Map<Integer, Long> boots) {
         cluster.lost = sent -> false;
         for (int number : List.copyOf(cluster.down)) {

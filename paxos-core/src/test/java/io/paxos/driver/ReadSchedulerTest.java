@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The reads of a node, without a node. Catches: an answer to an earlier request taken for this one's (P10). */
+/** Tests the read scheduler in isolation. Catches a stale answer that confirms a later request (P10). */
 class ReadSchedulerTest {
 
     private static final long NONCE = 10;
@@ -59,7 +59,7 @@ class ReadSchedulerTest {
         reads.ready(11, 8, 0);
         endTurn(2, 7);
         assertEquals(List.of(11L, 12L), wanted);
-        assertEquals(List.of(), handed, "slot 8 was not handed over yet");
+        assertEquals(List.of(), handed, "slot 8 is not queued for applying yet");
         endTurn(3, 8);
         reads.ready(12, 8, 0);
         endTurn(4, 8);
@@ -98,7 +98,7 @@ class ReadSchedulerTest {
         assertEquals(List.of(11L, 12L), wanted);
     }
 
-    /** Each turn could have handed it a group more, for as long as it hangs. */
+    /** Without the bound, each iteration would queue another group of reads for the stalled thread. */
     @Test
     void anApplySideThatStandsStillIsHandedOnlySoMuch() {
         for (int turn = 0; turn < ReadScheduler.DISPATCHED_MAX + 10; turn++) {

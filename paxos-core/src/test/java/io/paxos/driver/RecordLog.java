@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Records in memory, and what they add up to: a journal without a disk, for tests that turn drivers. */
+/** An in-memory journal for tests that run drivers without threads. */
 public final class RecordLog {
 
     private final List<DurableRecord> records = new ArrayList<>();
@@ -24,7 +24,7 @@ public final class RecordLog {
     /** Zero for a founding directory. Any other number identifies a directory that joins without a vote. */
     int generation;
 
-    /** Appends, and so forces: what was appended is there after a crash. */
+    /** Appends records, which are durable immediately. */
     public void append(List<DurableRecord> more) {
         for (DurableRecord record : more) {
             records.add(record);
@@ -40,7 +40,7 @@ public final class RecordLog {
         }
     }
 
-    /** What a copy of the directory would hold. */
+    /** Simulates a copy of the data directory. */
     public RecordLog copy() {
         RecordLog copy = new RecordLog();
         copy.generation = generation;
@@ -48,7 +48,7 @@ public final class RecordLog {
         return copy;
     }
 
-    /** As {@code Journal.readChosen}. */
+    /** Reads chosen values like {@code Journal.readChosen}. */
     public List<Proposal> readChosen(SlotRange slots, int bytesMax) {
         List<Proposal> page = new ArrayList<>();
         long bytes = 0;
@@ -63,7 +63,7 @@ public final class RecordLog {
         return page;
     }
 
-    /** What a member that starts with this log remembers. */
+    /** Returns the state that a member recovers from this log at startup. */
     public DurableState recover(MemberId self, long boot) {
         Founding founding = null;
         boolean activated = false;

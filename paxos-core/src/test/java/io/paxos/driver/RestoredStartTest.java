@@ -19,15 +19,15 @@ import io.paxos.protocol.Replica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A start from a snapshot that is newer than what the journal knows chosen. */
+/** Tests startup from a snapshot that covers at least the journal's known-chosen prefix. */
 class RestoredStartTest {
 
     private static final DriverOptions OPTIONS =
             DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000);
 
     /**
-     * The floor that the first turn writes was timed from the origin of the clock: a host that was up for a minute, and
-     * a disk that seemed not to have forced it for as long.
+     * The first iteration writes the floor. If the age of that write counted from the clock's origin, the disk would
+     * appear stalled.
      */
     @Test
     void whatTheFirstTurnWritesIsTimedFromThatTurnOn() {
@@ -52,8 +52,7 @@ class RestoredStartTest {
     }
 
     /**
-     * Its own log tells no time then. It led from 0 on, and agreed time stood still for as long as the cluster had
-     * lived.
+     * The empty log has no timestamp. If the leader started at 0, agreed time would stall until its clock caught up.
      */
     @Test
     void aLogThatEndsAtItsFloorLeadsFromTheTimeOfTheSnapshotOn() {

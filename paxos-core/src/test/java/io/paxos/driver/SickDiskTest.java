@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Hazards S13 and S17: leadership leaves a sick disk, and comes back to nobody who is not well. */
+/** Hazards S13 and S17: a node with a slow or full disk gives up leadership until the disk recovers. */
 class SickDiskTest {
 
     private static final long TIMEOUT_MILLIS = TurnedCluster.TIMING.electionTimeoutMaxMillis();
@@ -30,7 +30,7 @@ class SickDiskTest {
 
     private TurnedNode settled() {
         TurnedNode leader = cluster.settle();
-        cluster.run(200); // everybody has said how it is
+        cluster.run(200); // lets every member report its health
         return leader;
     }
 
@@ -60,13 +60,13 @@ class SickDiskTest {
         assertTrue(cluster.nowMillis - from <= RESIGN_AFTER_MILLIS + 100, "by an offer, not by an election");
 
         List<CommandOutcome> second = sick.submit("second", 60_000);
-        cluster.runUntil("writes go on", () -> !first.isEmpty() && !second.isEmpty());
+        cluster.runUntil("writes continue", () -> !first.isEmpty() && !second.isEmpty());
         assertInstanceOf(CommandOutcome.Applied.class, second.get(0));
         assertFalse(disk(sick).fitToLead());
         assertTrue(disk(sick).reasons().get(0).startsWith("disk slow: oldest write "), disk(sick)::toString);
-        assertTrue(sick.driver.isReady(), "it serves on");
+        assertTrue(sick.driver.isReady(), "the slow node still serves");
 
-        // The new leader dies. The sick node votes, but it is the third one that leads.
+        // The new leader fails. The slow node votes, but the third node becomes leader.
         TurnedNode next = cluster.leader();
         sick.diskStuck = false;
         cluster.down.add(next.self.node().number());
@@ -92,7 +92,7 @@ class SickDiskTest {
         assertSame(leader, cluster.leader());
     }
 
-    /** Every write takes longer than the bound, and then is forced: the node does not lead in between. */
+    /** Every write completes, but exceeds the bound. The node must not lead between these writes. */
     @Test
     void aDiskThatLimpsOnAndOnIsNotTakenForWellBetweenItsWrites() {
         TurnedNode limping = settled();
@@ -111,7 +111,7 @@ class SickDiskTest {
         assertNotSame(limping, cluster.leader());
     }
 
-    /** Hazard V6: the process was stopped, and with it the disk's own queue; nobody can say that the disk was slow. */
+    /** Hazard V6: a process pause also delays the pending writes, so their age proves nothing about the disk. */
     @Test
     void aPauseOfTheNodeIsNotTakenForASlowDisk() {
         TurnedNode leader = settled();
@@ -156,7 +156,7 @@ class SickDiskTest {
         long known = full.driver.status().replica().knownChosen();
         for (int i = 0; i < 20; i++) {
             List<CommandOutcome> outcome = follower.submit("x" + i, 60_000);
-            cluster.runUntil("the others go on", () -> !outcome.isEmpty());
+            cluster.runUntil("the others continue", () -> !outcome.isEmpty());
         }
         assertEquals(written, full.unforcedWrites());
         assertEquals(known, full.driver.status().replica().knownChosen());
@@ -171,7 +171,7 @@ class SickDiskTest {
         assertEquals(List.of(), full.stops);
     }
 
-    /** Its acknowledgements must not keep a leader in office whose accepts it drops. */
+    /** A follower that drops accepts must not sustain the leader with heartbeat acknowledgements. */
     @Test
     void aLeaderWhoseQuorumHasNoRoomResigns() {
         TurnedNode leader = settled();

@@ -15,9 +15,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Fetching a snapshot, step by step. Catches: a piece of another snapshot or another request stored (R5, P10), pieces
- * out of order, more under way than allowed, what is stored fetched again, a source that fell silent waited for, an
- * older snapshot taken, a transfer that never ends.
+ * Tests a snapshot transfer step by step.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>storing a piece of another snapshot or request (R5, P10)
+ *   <li>storing pieces out of order, or fetching stored pieces again
+ *   <li>too many requests in flight
+ *   <li>accepting an outdated snapshot
+ *   <li>waiting for a silent source, or never finishing
+ * </ul>
  */
 class SnapshotFetchTest {
 
@@ -65,7 +73,7 @@ class SnapshotFetchTest {
         return of.stream().map(each -> each.request().offset()).toList();
     }
 
-    /** Up to the first requests for pieces of {@link #TEN}, from B. */
+    /** Starts fetching {@link #TEN} from B, and returns the first piece requests. */
     private List<Asked> begun() {
         fetch.needed(B, 25, 3, 0);
         Asked which = takeAsked().get(0);
@@ -149,7 +157,7 @@ class SnapshotFetchTest {
         assertEquals(List.of("install " + TEN), ports.take());
         assertTrue(fetch.isInstalling());
         fetch.onTime(1_001);
-        Asked kept = takeAsked().get(0); // by whoever holds what was asked for lately
+        Asked kept = takeAsked().get(0); // makes the source keep its hold
         assertEquals(9_999, kept.request().offset());
         fetch.onTime(1_002);
         assertEquals(List.of(), takeAsked());
@@ -175,7 +183,7 @@ class SnapshotFetchTest {
         assertEquals(TEN, next.request().wanted());
     }
 
-    /** The connection broke under them. */
+    /** The first requests are lost in a connection failure. */
     @Test
     void whatWasAskedForBeforeARequestThatIsAnsweredIsLostAndAskedForAgain() {
         List<Asked> first = begun();
@@ -185,17 +193,17 @@ class SnapshotFetchTest {
         assertEquals(offsets(first.subList(1, first.size())), offsets(takeAsked()));
     }
 
-    /** On a slow link every answer is overdue, and each request anew would delay the others. */
+    /** On a slow link every answer is overdue, and repeated requests would add to the delay. */
     @Test
     void whatComesLateIsTakenAndWhileAnythingComesOnlyWhatWasOvertakenIsAskedForAgain() {
         List<Asked> first = begun();
         fetch.onTime(2 + PATIENCE);
         List<Asked> again = takeAsked();
         fetch.onPiece(B, piece(first.get(0), TEN), 3 + PATIENCE);
-        fetch.onPiece(B, piece(again.get(0), TEN), 4 + PATIENCE); // the same again
+        fetch.onPiece(B, piece(again.get(0), TEN), 4 + PATIENCE); // a duplicate
         assertEquals(List.of("store " + TEN + " at 0, 1000"), ports.take());
         fetch.onTime(2 + 2 * PATIENCE);
-        assertEquals(List.of(), takeAsked(), "they come");
+        assertEquals(List.of(), takeAsked(), "pieces are still arriving");
         fetch.onPiece(B, piece(first.get(2), TEN), 2 + 2 * PATIENCE);
         fetch.onTime(3 + 2 * PATIENCE);
         assertEquals(List.of(1_000L), offsets(takeAsked()), "it was overtaken");
@@ -237,7 +245,7 @@ class SnapshotFetchTest {
         assertEquals(List.of("stop receiving", "receive " + OTHER), ports.take());
     }
 
-    /** C was at nine of ten pieces when the power went. Only A has that snapshot, and B has a newer one. */
+    /** The node had nine of ten pieces when it crashed. Only A still has that snapshot. */
     @Test
     void whatAnEarlierProcessReceivedInPartIsAskedForFirstAndNotFetchedAgain() {
         fetch.resumeFrom(TEN);

@@ -10,8 +10,15 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * When snapshots are taken and how far the log goes. Catches: two at once, all members at once, a trim that outruns a
- * fetch (R7).
+ * Tests when snapshots are taken and how far the log is trimmed.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>two concurrent snapshots on one member
+ *   <li>all members taking a snapshot at the same time
+ *   <li>trimming slots that a fetching member needs (R7)
+ * </ul>
  */
 class SnapshotScheduleTest {
 
@@ -19,7 +26,7 @@ class SnapshotScheduleTest {
         return new SnapshotSchedule(new SnapshotOptions(bytes, slots, 5_000, 100, 4, 0), seed);
     }
 
-    /** After how many bytes, a hundred a slot, the first one is due. */
+    /** Returns the number of applied bytes at which the first snapshot is due. Each slot has 100 bytes. */
     private static long firstDue(long seed) {
         SnapshotSchedule schedule = every(10_000, 0, seed);
         long bytes = 0;
@@ -73,7 +80,7 @@ class SnapshotScheduleTest {
         assertEquals(30, schedule.floorWithin(40, 2_000));
         assertEquals(of(30), schedule.held(2_000));
         assertEquals(20, schedule.floorWithin(20, 2_000));
-        assertEquals(40, schedule.floorWithin(40, 6_001), "it asks no more");
+        assertEquals(40, schedule.floorWithin(40, 6_001), "the hold has expired");
         assertEquals(SnapshotId.NONE, schedule.held(6_001));
         schedule.serves(of(30), 7_000);
         schedule.applied(1, 5_001);
@@ -82,8 +89,7 @@ class SnapshotScheduleTest {
     }
 
     /**
-     * It has installed the snapshot and asks for what comes behind it: a newer snapshot's floor would send it back to
-     * the start.
+     * The peer has installed the snapshot and requests the following slots. Trimming them would force another transfer.
      */
     @Test
     void whoGoesOnBehindTheSnapshotItFetchedKeepsItsLog() {
@@ -94,14 +100,14 @@ class SnapshotScheduleTest {
         assertEquals(30, schedule.floorWithin(40, 9_000));
         schedule.catchesUp(60, 9_500);
         assertEquals(30, schedule.floorWithin(40, 14_000));
-        schedule.catchesUp(61, 14_400); // past the newest, which keeps what it needs
-        schedule.catchesUp(30, 14_400); // not of those who have it
+        schedule.catchesUp(61, 14_400); // past the newest snapshot, so no hold is needed
+        schedule.catchesUp(30, 14_400); // this peer has not installed the held snapshot
         assertEquals(40, schedule.floorWithin(40, 14_501));
         schedule.catchesUp(31, 14_600);
         assertEquals(40, schedule.floorWithin(40, 14_601), "nothing is held any more");
     }
 
-    /** The newer one, which lets go of the log behind it, may be taken the moment after. */
+    /** A newer snapshot may be taken at any moment, and would allow trimming the slots that the peer needs. */
     @Test
     void whoGoesOnBehindTheNewestSnapshotKeepsItsLogToo() {
         SnapshotSchedule schedule = every(0, 10, 1);
@@ -119,7 +125,7 @@ class SnapshotScheduleTest {
         schedule.serves(of(30), 1_000);
         schedule.serves(of(60), 2_000);
         assertEquals(of(30), schedule.held(3_000));
-        schedule.serves(of(60), 6_001); // the first is asked for no more
+        schedule.serves(of(60), 6_001); // the first hold has expired
         assertEquals(of(60), schedule.held(6_001));
         schedule.serves(of(45), 6_002);
         assertEquals(of(45), schedule.held(6_002));

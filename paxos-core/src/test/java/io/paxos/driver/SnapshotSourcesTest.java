@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whom a member asks that needs a snapshot. */
+/** Tests the order in which a member asks its peers for a snapshot. */
 class SnapshotSourcesTest {
 
     private static final long PATIENCE_MILLIS = 100;
@@ -29,9 +29,7 @@ class SnapshotSourcesTest {
             },
             1);
 
-    /**
-     * The leader alone has what is needed: the others fell behind together, and were asked again and again for ever.
-     */
+    /** If all followers lag, only the leader has the required snapshot. */
     @Test
     void theLeaderIsAskedLastButItIsAsked() {
         fetch.members(nodes(1, 2, 3, 4));
@@ -52,7 +50,7 @@ class SnapshotSourcesTest {
         assertEquals(nodes(3, 1), asked);
     }
 
-    /** Five members of which the last one asked has it: four times the patience was lost with "I have none". */
+    /** Waiting for the timeout after each negative answer would delay the transfer by one timeout per member. */
     @Test
     void whoHasNothingThatHelpsIsNotWaitedFor() {
         fetch.members(nodes(1, 2, 3));
@@ -61,10 +59,10 @@ class SnapshotSourcesTest {
             NodeId last = asked.get(asked.size() - 1);
             fetch.onPiece(last, new SnapshotPiece(nonces.get(nonces.size() - 1), SnapshotId.NONE, 0, NOTHING), 1);
         }
-        assertEquals(nodes(1, 2, 3), asked, "once round");
+        assertEquals(nodes(1, 2, 3), asked, "each member is asked once");
 
         fetch.onTime(1 + PATIENCE_MILLIS);
-        assertEquals(nodes(1, 2, 3, 1), asked, "then with patience");
+        assertEquals(nodes(1, 2, 3, 1), asked, "the next round waits for the timeout");
     }
 
     private static List<NodeId> nodes(int... numbers) {

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Several drivers in virtual time, over a network that loses what the test says, without a thread. */
+/** Runs several drivers on the test thread in virtual time. The test controls message loss. */
 final class TurnedCluster {
 
     static final long TICK_MILLIS = 10;
@@ -71,12 +71,12 @@ final class TurnedCluster {
         return restart(number, boot, node(number).log);
     }
 
-    /** The same, from another log. */
+    /** Restarts the node from the given log. */
     TurnedNode restart(int number, long boot, RecordLog log) {
         return restart(number, boot, log, RestorePoint.NOTHING);
     }
 
-    /** The same, with a state machine that came from a snapshot; apply is stuck, since it has no such state here. */
+    /** Restarts the node from a restore point. After a snapshot, the applier stalls because it lacks that state. */
     TurnedNode restart(int number, long boot, RecordLog log, RestorePoint restored) {
         TurnedNode again = node(number, boot, log, restored);
         again.applyStuck = restored.slot() > 0;
@@ -134,7 +134,7 @@ final class TurnedCluster {
     /** Runs until every running node is ready, and returns the leader. */
     TurnedNode settle() {
         runUntil(
-                "everyone is ready, and somebody leads",
+                "all nodes are ready, and one leads",
                 () -> running().stream().allMatch(node -> node.driver.isReady())
                         && running().stream().anyMatch(TurnedCluster::leads));
         return leader();

@@ -30,10 +30,10 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
-/** One driver over the real core, turned by hand: its disk, its state machine and its network do what the test says. */
+/** A real driver and core. The test runs the iterations and controls the disk, state machine and network. */
 final class TurnedNode implements DriverPorts {
 
-    /** A frame on its way. */
+    /** A frame in flight. */
     record Sent(NodeId to, Frame frame) {}
 
     private record Write(long sequence, List<DurableRecord> records) {}
@@ -54,14 +54,14 @@ final class TurnedNode implements DriverPorts {
 
     private final ArrayDeque<Write> unforced = new ArrayDeque<>();
     private final ArrayDeque<JournalRead> unread = new ArrayDeque<>();
-    /** Slots, and reads between them. */
+    /** The queued slots and reads, in order. */
     private final ArrayDeque<ApplyTask> unapplied = new ArrayDeque<>();
 
     private long nowMillis;
 
     final AskedOfSnapshots snapshots = new AskedOfSnapshots();
 
-    /** What the state machine does with an entry, before it is noted. */
+    /** Computes the result of a command. The entry is recorded only if this function returns. */
     UnaryOperator<byte[]> machine = command -> ("done " + text(command)).getBytes(StandardCharsets.UTF_8);
 
     /** The frame version that the transport reports for a peer. */
@@ -126,7 +126,7 @@ final class TurnedNode implements DriverPorts {
         return entries.stream().map(entry -> text(entry.command())).toList();
     }
 
-    // ---- turning --------------------------------------------------------------------------------------------
+    // ---- iterations -----------------------------------------------------------------------------------------
 
     void turn(long nowMillis) {
         this.nowMillis = nowMillis;
@@ -151,7 +151,7 @@ final class TurnedNode implements DriverPorts {
         }
     }
 
-    /** All slots up to the next read, or that read. */
+    /** Applies all slots before the next read. If there are none, executes that read. */
     private void applyNext() {
         List<Proposal> slots = new ArrayList<>();
         while (unapplied.peekFirst() instanceof ApplyTask.Slots next) {
@@ -189,7 +189,7 @@ final class TurnedNode implements DriverPorts {
         return slots;
     }
 
-    /** What was sent since the last call, as kinds of message with their receivers, as in {@code Promise>n1}. */
+    /** Returns and clears the sent messages, each as type and receiver, such as {@code Promise>n1}. */
     List<String> takeSent() {
         List<String> kinds = sent.stream()
                 .map(each -> each.frame().message().getClass().getSimpleName() + ">" + each.to())

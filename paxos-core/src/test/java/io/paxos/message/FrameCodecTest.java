@@ -27,7 +27,7 @@ class FrameCodecTest {
 
     @Test
     void everyMessageHasACodeOfItsOwnAndASample() {
-        // In the order of names: that of the permitted subclasses depends on what the compiler met first.
+        // Sort by name, because the order of the permitted subclasses depends on the compiler.
         assertEquals(
                 names(Stream.of(Message.class.getPermittedSubclasses())),
                 names(Stream.of(MessageKind.values()).map(MessageKind::type)),
@@ -225,7 +225,7 @@ class FrameCodecTest {
         assertLie(reply, bytes -> bytes.put(72, (byte) 2), "flag: 2 is neither 0 nor 1");
     }
 
-    /** A sample accept, damaged; with the header's checksum made right again or not. */
+    /** Returns a damaged sample accept, optionally with a recomputed header checksum. */
     private static byte[] damaged(Consumer<ByteBuffer> damage, boolean rightChecksum) {
         ByteBuffer bytes =
                 ByteBuffer.wrap(SampleFrames.encoded(SampleFrames.messages().get(11)));
@@ -250,7 +250,7 @@ class FrameCodecTest {
         assertEquals(0, bytes.position());
     }
 
-    /** Makes both checksums of a damaged frame right again: what an attacker, or a bug in a sender, would do. */
+    /** Recomputes both checksums of a damaged frame, as a faulty or malicious sender would. */
     static void seal(ByteBuffer bytes) {
         int valueBytes = bytes.getInt(12);
         if (valueBytes >= 0 && valueBytes <= bytes.limit() - 64) {

@@ -22,19 +22,18 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever the bytes, decoding ends in a frame or in {@link MalformedFrameException}, and allocates no more than a
- * small multiple of the bytes that are there (hazard V9). A failure names the seed of the one case;
- * {@code -Dfuzz.seed=…} on the command line of Maven runs that case alone.
+ * Checks that decoding any input returns a frame or throws {@link MalformedFrameException}. Decoding may allocate only
+ * a small multiple of the input size (hazard V9). A failure reports its seed, which {@code -Dfuzz.seed=…} replays.
  */
 class FrameFuzzTest {
 
     private static final long FIRST_SEED = 20_240_607L;
     private static final int CASES = Effort.of(15_000, 120_000);
 
-    /** What a refusal may cost: an exception, its stack and its message. */
+    /** The allowance for an exception with its stack trace and message. */
     private static final long ALLOCATED_BYTES_FIXED = 64 << 10;
 
-    /** Objects and lists for each byte on the wire; the densest is a list of proposals, at about 6. */
+    /** The allowance per input byte. The worst case is a list of proposals, which needs about 6. */
     private static final long ALLOCATED_BYTES_FOR_EACH_BYTE = 16;
 
     private static List<byte[]> samples = List.of();
@@ -73,7 +72,7 @@ class FrameFuzzTest {
                 assertArrayEquals(bytes, again.array());
             }
         });
-        assertTrue(replayedSeed() != null || decoded[0] > CASES / 100, "only " + decoded[0] + " lies got through");
+        assertTrue(replayedSeed() != null || decoded[0] > CASES / 100, "only " + decoded[0] + " mutations decoded");
     }
 
     @Test
@@ -149,7 +148,7 @@ class FrameFuzzTest {
         return mutated(samples.get(random.nextInt(samples.size())), random);
     }
 
-    /** One to three changes: bits, bytes, numbers that lengths like to be wrong by, cuts, and other frames' parts. */
+    /** Applies one to three mutations: changed bits or bytes, boundary values, resizing, or parts of other frames. */
     private static byte[] mutated(byte[] original, Random random) {
         byte[] bytes = original.clone();
         for (int changes = 1 + random.nextInt(3); changes > 0 && bytes.length > 8; changes--) {
@@ -181,7 +180,7 @@ class FrameFuzzTest {
         return bytes;
     }
 
-    /** Makes magic, version, length and checksums right, so that only the fields and the values lie. */
+    /** Repairs magic, version, length and checksums, so that the decoder reaches the damaged fields and values. */
     private static byte[] sealed(byte[] bytes) {
         if (bytes.length < FrameCodec.HEADER_BYTES) {
             return bytes;
@@ -208,7 +207,7 @@ class FrameFuzzTest {
         }
     }
 
-    /** What this thread allocated until now; always 0 on a JVM that does not say. */
+    /** Returns the bytes that this thread has allocated, or 0 if the JVM does not count them. */
     private static long allocatedBytes() {
         return ManagementFactory.getThreadMXBean() instanceof com.sun.management.ThreadMXBean threads
                         && threads.isThreadAllocatedMemorySupported()

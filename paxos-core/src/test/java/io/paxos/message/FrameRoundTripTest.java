@@ -31,7 +31,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
-/** Any frame that can be made comes back from its bytes as it was, and they are as many as were announced. */
+/** Checks that every valid frame survives encoding and decoding, and has the predicted length. */
 class FrameRoundTripTest {
 
     @Property(tries = 4_000)
@@ -187,7 +187,7 @@ class FrameRoundTripTest {
                 .as((first, values, prefix) -> new Message.ChosenValues(neighbours(first, 2, values), prefix));
     }
 
-    /** Every third slot from {@code first} on: a vote, a chosen value, an unknown one. */
+    /** Generates promises whose slots cycle through a vote, a chosen value and an unknown slot. */
     private Arbitrary<Message.Promise> promises() {
         Arbitrary<Long> firsts = Arbitraries.longs().between(1, Slots.MAX - 100);
         return Combinators.combine(firsts, proposals(1).list().ofMaxSize(20), ballots(), nonces(), prefixes(), flags())

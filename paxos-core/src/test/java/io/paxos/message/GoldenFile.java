@@ -13,9 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Bytes that were frozen, as hexadecimal text: rows of at most 16 bytes; what follows a {@code #} is for the reader.
- */
+/** Reads golden files: hexadecimal text with at most 16 bytes per row. A {@code #} starts a comment. */
 final class GoldenFile {
 
     private static final String FOLDER = "/golden/wire/";
@@ -36,7 +34,7 @@ final class GoldenFile {
         }
     }
 
-    /** Names of all files that are there, sorted. */
+    /** Returns the sorted names of all golden files. */
     static List<String> names() throws IOException, URISyntaxException {
         URL folder = GoldenFile.class.getResource(FOLDER);
         if (folder == null) {
@@ -47,7 +45,7 @@ final class GoldenFile {
         }
     }
 
-    /** For a failure's message: bytes as they would stand in a file. */
+    /** Formats bytes like a golden file, for readable failure messages. */
     static String rows(byte[] bytes) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < bytes.length; i++) {

@@ -59,7 +59,7 @@ final class SampleFrames {
         return new Proposal(slot, ballot, Value.of(new byte[] {(byte) slot, 0x55}));
     }
 
-    /** In the order of their codes. */
+    /** Returns the samples in the order of their message codes. */
     static List<Message> messages() {
         return List.of(
                 new Message.FoundingGreeting(FOUNDING, 0x6677889900aabbccL),

@@ -21,12 +21,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Holds {@code docs/wire-format.md} to the code: codes, names, order and sizes of every message's fields. */
+/** Checks the message codes and the field names, order and sizes in {@code docs/wire-format.md} against the code. */
 class WireFormatPageTest {
 
     private static final Path PAGE = Path.of("..", "docs", "wire-format.md");
 
-    /** Sizes of the types that have one; as on the page. */
+    /** The documented sizes of the fixed-size types. */
     private static final Map<String, Integer> BYTES = new TreeMap<>(Map.ofEntries(
             Map.entry("u8", 1),
             Map.entry("flag", 1),
@@ -113,7 +113,7 @@ class WireFormatPageTest {
         assertEquals(136, FrameCodec.encodedLength(SampleFrames.frame(emptyPage)));
     }
 
-    /** Name, type, and "list" if it is one, of each field of a row. */
+    /** Splits a row into fields. Each has a name, a type, and optionally the word "list". */
     private static Stream<String[]> fields(String row) {
         return Arrays.stream(row.split("\\|")).map(field -> field.strip().split(" "));
     }

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Any bytes at all where a frame or a batch is expected: they are read as exactly what they say, or refused, and
- * nothing else is thrown. In {@code mvn verify} Jazzer runs the seeds; how to let it look for more is in
- * {@code docs/testing.md}.
+ * Fuzzes the frame and batch decoders. Each input must either encode back to the same bytes, or be refused with the
+ * documented exception. In {@code mvn verify}, Jazzer runs only the seeds. {@code docs/testing.md} explains how to
+ * search for new inputs.
  */
 final class WireFuzzTest {
 
@@ -34,7 +34,7 @@ final class WireFuzzTest {
     void aFrameIsReadAsItWasWrittenOrRefused(byte[] bytes) {
         decodeFrame(bytes);
         if (bytes.length >= FrameCodec.HEADER_BYTES) {
-            // With magic, length and checksums right, so that only the fields lie.
+            // Repair the header and the checksums, so that the decoder reaches the fields.
             ByteBuffer sealed = ByteBuffer.wrap(bytes.clone())
                     .putInt(0, FrameCodec.MAGIC)
                     .putShort(4, (short) FrameCodec.VERSION)
@@ -71,7 +71,7 @@ final class WireFuzzTest {
             assertEquals(value, batch.encode());
             assertEquals(batch.agreedTimeMillis(), Batch.agreedTimeMillisOf(value));
         } catch (CorruptValueException refused) {
-            // As it should be.
+            // Expected for malformed input.
         }
     }
 }

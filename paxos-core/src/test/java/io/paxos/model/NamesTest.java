@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Node, member, cluster, session and founding ids: what may be one, in which order, and how it reads. */
+/** Tests the validation, order and text form of node, member, cluster, session and founding ids. */
 class NamesTest {
 
     @ParameterizedTest

@@ -14,7 +14,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
-/** Its ranges; that it is a set is held against a plain one by {@code LostValuesTest}. */
+/** Tests the ranges of a slot set. {@code LostValuesTest} compares the set operations with a plain set. */
 class SlotSetTest {
 
     @Provide
@@ -30,7 +30,7 @@ class SlotSetTest {
         set.fillGapsBeyond(3);
         assertEquals(Math.min(3, before.size()), set.ranges().size());
         slots.forEach(slot -> assertTrue(set.contains(slot)));
-        // Filled from below: what was added lies under the highest ranges, which are as they were.
+        // The lowest gaps are filled first, so the highest ranges are unchanged.
         int kept = Math.min(2, before.size());
         assertEquals(
                 before.subList(before.size() - kept, before.size()),

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ValueTest {
 
-    /** The check value of CRC-32C: what the checksum of these nine digits is in every catalogue. */
+    /** The standard check value of CRC-32C: the checksum of "123456789". */
     private static final int CHECK_VALUE = 0xE3069283;
 
     @Test

@@ -34,11 +34,20 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every relation of a ballot to the promise and of a slot to what is known of it. No answer of an acceptor is ever in
- * {@code sendNow}: {@link Wanted} would show it. Catches: an answer sent at once (S1), {@code >} for {@code >=} or the
- * other way round in either phase, an accept that does not raise the promise (S4), a promise taken back by a lower
- * ballot (S3), a promise answered twice to two attempts at one ballot (S5), a page that says "nothing" beyond what it
- * looked at, a vote reported where the chosen value is known, a damaged slot reported as empty (S9).
+ * Tests the acceptor with lower, equal and higher ballots, and with every state of a slot.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>an answer in {@code sendNow}, before the write is durable (S1)
+ *   <li>confusing {@code >} and {@code >=} in either phase
+ *   <li>an accept that does not raise the promise (S4)
+ *   <li>a lower ballot that replaces the promise (S3)
+ *   <li>promising one ballot to two attempts (S5)
+ *   <li>a page that covers slots that the acceptor did not inspect
+ *   <li>reporting a vote although the chosen value is known
+ *   <li>reporting a damaged slot as empty (S9)
+ * </ul>
  */
 class AcceptorTest {
 
@@ -48,7 +57,7 @@ class AcceptorTest {
     private static final long ATTEMPT = 41;
     private static final Ballot PROMISED = ballot(5, B);
 
-    /** An acceptor with what it looks at, without the rest of a replica. */
+    /** An acceptor with its dependencies, but without the other roles. */
     private static final class Bench {
         final Acceptor acceptor;
         final Learner learner;
@@ -108,7 +117,7 @@ class AcceptorTest {
         }
     }
 
-    /** One such promise would bring every later ballot to the end of the rounds (hazard P9). */
+    /** Hazard P9: promising such a ballot could exhaust the range of rounds. */
     @Test
     void aBallotFarAboveEverythingPromisedIsRefusedInBothPhases() {
         Ballot poison = ballot(6 + Acceptor.ROUND_JUMP_MAX, C);
@@ -168,7 +177,7 @@ class AcceptorTest {
         assertEquals(PROMISED, bench.acceptor.promised());
     }
 
-    /** An accept raised the promise; the attempt behind it becomes known only now, and is kept from here on. */
+    /** An accept carries no attempt nonce, so the acceptor records the nonce of the first prepare at that ballot. */
     @Test
     void afterAnAcceptRaisedThePromiseOneAttemptAtThatBallotIsTakenAndNoOther() {
         Bench bench = bench(memory(A, members(3)).promised(PROMISED, 0));
@@ -391,7 +400,7 @@ class AcceptorTest {
                 .of(bench(promisedFive().votes(vote)).accept(B, vote));
     }
 
-    /** At the known slot it voted at this very ballot: the answer is the truth, and the leader may need it. */
+    /** The acceptor did vote at this ballot, and the leader may still need that vote. */
     @Test
     void theSameAcceptForASlotKnownChosenAboveThePrefixIsAnsweredToo() {
         Proposal vote = proposal(3, PROMISED, "x");
@@ -431,7 +440,7 @@ class AcceptorTest {
                 .of(bench.accept(B, again));
     }
 
-    /** Its prefix stands still while it fetches a snapshot, and it goes on voting: large values would fill its heap. */
+    /** A member keeps voting while it fetches a snapshot. Its prefix is stalled, so large votes could fill the heap. */
     @Test
     void aTableFullOfBytesTakesNoVoteInAnotherSlot() {
         ProtocolLimits limits = new ProtocolLimits(1_000, 1_024, 16, 1_024, 1_024, 2, 1_000);
@@ -443,9 +452,9 @@ class AcceptorTest {
         }
         assertTrue(votes >= 100 && votes <= 132, "votes of 1 KB, for 128 KiB: " + votes);
         assertEquals(
-                1, bench.accept(B, proposal(2, ballot(6, B), value)).writes().size(), "instead of the one there");
+                1, bench.accept(B, proposal(2, ballot(6, B), value)).writes().size(), "replaces a vote");
         assertEquals(
-                1, bench.accept(B, proposal(1, ballot(6, B), value)).writes().size(), "behind the prefix");
+                1, bench.accept(B, proposal(1, ballot(6, B), value)).writes().size(), "after the prefix");
         bench.learner.learn(proposal(1, ballot(6, B), value), new EffectsBuilder(0));
         bench.learner.learn(proposal(2, ballot(6, B), value), new EffectsBuilder(0));
         assertEquals(
@@ -453,10 +462,10 @@ class AcceptorTest {
                 bench.accept(B, proposal(2 + votes, ballot(6, B), value))
                         .writes()
                         .size(),
-                "there is room again");
+                "the table has space again");
     }
 
-    /** Else A's vote, which moves the prefix on, would wait for room that only the prefix can make. */
+    /** Only an advancing prefix frees space in the table, and the prefix may need this vote to advance. */
     @Test
     void theSlotBehindThePrefixFindsRoomInAFullTable() {
         Bench bench = new Bench(
@@ -469,7 +478,7 @@ class AcceptorTest {
 
     // ---- restart ---------------------------------------------------------------------------------------------
 
-    /** Whatever was forced implies every answer it ever gave. */
+    /** The forced records must support every answer that the acceptor has sent. */
     @Test
     void promiseAndVotesSurviveARestart() {
         Bench before = bench(memory(A, members(3)));
@@ -498,7 +507,7 @@ class AcceptorTest {
                 .of(after.prepare(B, new Prepare(ballot(7, B), 7, 1)));
     }
 
-    /** Hazard S3: whatever comes, in whatever order, the promise never goes back. */
+    /** Hazard S3: no sequence of prepares and accepts lowers the promise. */
     @Test
     void thePromiseNeverGoesBack() {
         Bench bench = bench(memory(A, members(3)));

@@ -35,8 +35,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Who is asked for what, and what is answered. Catches: a page of another request taken (P10), values handed out that
- * are not known chosen, a value taken twice, requests that pile up, a lone member asked for ever in one step.
+ * Tests catch-up requests and their answers.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>accepting a page of another request (P10)
+ *   <li>serving values that are not known chosen
+ *   <li>learning a value twice
+ *   <li>accumulating requests, or asking the only source in a tight loop
+ * </ul>
  */
 class CatchUpTest {
 
@@ -49,7 +57,7 @@ class CatchUpTest {
         return proposal(slot, OLD, "x" + slot);
     }
 
-    /** B says that it knows so much; it leads nobody. */
+    /** Delivers a message in which a follower reports its known-chosen prefix. */
     private Effects hears(MemberId from, long knownChosen) {
         return a.hear(from, new HeartbeatAck(ballot(1, A), 1, OLD, Ballot.NONE, knownChosen, true));
     }
@@ -127,10 +135,7 @@ class CatchUpTest {
         assertEquals(B.node(), askedIn(a.at(1_600)));
     }
 
-    /**
-     * On a slow link it would be asked for again and again, each copy would delay the others, and none would ever
-     * count.
-     */
+    /** On a slow link every page is late. Discarding late pages would cause endless retries without progress. */
     @Test
     void aPageThatComesLateIsLearntAndTheNextIsWaitedForLonger() {
         a.at(1_000);
@@ -154,7 +159,7 @@ class CatchUpTest {
                 a.hear(C, new CatchUpPage(third, 3, List.of(x(3), x(4)), 0, 9)).chosen());
     }
 
-    /** It says that only a snapshot helps; who waits for one in time may wait for ever. */
+    /** The floor shows that a snapshot is needed. On a slow link, no answer may ever arrive in time. */
     @Test
     void aFloorThatComesLateIsHeardToo() {
         a.at(1_000);

@@ -30,10 +30,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A cluster of real replicas under a random schedule, from one seed: messages lost, delayed, doubled and replayed late,
- * forces that take their time, disks that are sick or full and well again, leadership asked away, offers replayed late,
- * crashes that lose what was not forced, links cut one way. An outside observer computes what is chosen from durable
- * votes alone and holds every replica to it.
+ * Runs real replicas under a seeded random schedule. Messages, including leadership offers, are lost, delayed,
+ * duplicated and replayed. Disks become slow or full and recover. The schedule also transfers leadership, cuts links in
+ * one direction, and crashes nodes, which lose unforced writes.
+ *
+ * <p>An observer derives the chosen values from the durable votes, and checks every replica against them.
  */
 final class ChaosCluster {
 
@@ -70,7 +71,7 @@ final class ChaosCluster {
 
     private record Waiting(long writeSequence, List<Envelope> messages) {}
 
-    /** One member: its replica, its disk, and what it handed out to be applied. */
+    /** A member with its replica, its disk, and the values that it delivered. */
     final class Node {
         final MemberId id;
         final List<DurableRecord> durable = new ArrayList<>();
@@ -108,7 +109,7 @@ final class ChaosCluster {
         void crash() {
             up = false;
             life++;
-            // Any prefix of the unforced writes may have reached the disk all the same.
+            // Any prefix of the unforced writes may have reached the disk.
             int kept = random.nextInt(unforced.size() + 1);
             for (int i = 0; i < kept; i++) {
                 observer.durable(id, unforced.peekFirst());
@@ -241,7 +242,7 @@ final class ChaosCluster {
         return plan.quorums();
     }
 
-    /** Lets the time go on, with ticks for every live node, and faults if they are on. */
+    /** Advances time, ticks every running node, and injects faults if they are enabled. */
     void run(long millis, boolean submit) {
         long end = nowMillis + millis;
         while (nowMillis < end) {
@@ -298,7 +299,7 @@ final class ChaosCluster {
         }
     }
 
-    /** The faults end: everybody is up, every link whole, network and disks no slower than the timeouts allow for. */
+    /** Ends all faults: restarts the crashed nodes, restores all links, and keeps delays below the timeouts. */
     void heal() {
         faults = false;
         delayMaxMillis = Math.min(delayMaxMillis, 10);
@@ -313,8 +314,8 @@ final class ChaosCluster {
     }
 
     /**
-     * How long the members may take to fetch what they lack, page by page: where one vote is a quorum, a leader runs
-     * far ahead of a member that had no room.
+     * Returns the time allowed for all members to catch up. If one vote is a quorum, the leader can be far ahead of a
+     * member whose disk was full.
      */
     long catchUpMillis() {
         long least = Long.MAX_VALUE;
@@ -326,12 +327,12 @@ final class ChaosCluster {
         return (most - least) / LIMITS.pageSlotsMax() * 2 * (delayMaxMillis + 5L);
     }
 
-    /** How often leadership was offered, by anybody. */
+    /** Returns the number of leadership offers that the network carried. */
     int offers() {
         return seenOffers.size();
     }
 
-    /** The cluster in a few lines, for a replayed seed. */
+    /** Describes the cluster, for debugging a replayed seed. */
     String describe() {
         StringBuilder text = new StringBuilder(plan + "\n");
         for (Node node : nodes) {
@@ -406,7 +407,7 @@ final class ChaosCluster {
                 throw new AssertionError(member + " went back from promise " + before + " to " + ballot);
             }
             if (relation == 0 && !equalAllowed) {
-                return; // the attempt of a promise that an accept raised becomes known
+                return; // only adds the attempt to a promise that an accept raised
             }
             promises.put(member, ballot);
         }
@@ -440,7 +441,7 @@ final class ChaosCluster {
         }
     }
 
-    /** The sum of the records, as the Javadoc of {@link DurableState} says. */
+    /** Replays the records by the rules in {@link DurableState}. */
     static DurableState fold(MemberId self, long boot, List<DurableRecord> records) {
         Founding founding = null;
         boolean activated = false;

@@ -28,8 +28,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Commands on their way to a leader. Catches: a second relay hop, a forward sent back where it came from, a refusal
- * that never reaches the session it is for, commands taken although they do not all fit.
+ * Tests how commands are forwarded to the leader.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>a second relay hop
+ *   <li>returning a forward to its sender
+ *   <li>a refusal that does not reach its session
+ *   <li>accepting a forward that fits only in part
+ * </ul>
  */
 class CommandForwarderTest {
 
@@ -39,7 +47,7 @@ class CommandForwarderTest {
         return new Command(Command.Kind.COMMAND, SessionId.ofNode(owner), 1, sequence, 0, new byte[] {1});
     }
 
-    /** Four members; A hears that leader itself. */
+    /** Returns member A of four, which receives heartbeats directly from leader B. */
     private static Stepper following() {
         Stepper a = Stepper.of(memory(A, members(4)).known(3, 0));
         a.at(0);
@@ -63,14 +71,14 @@ class CommandForwarderTest {
                 .of(a.submit(of(A, 7)));
     }
 
-    /** C sees A, B sees A, B and C do not see each other: C's commands go through A. */
+    /** C cannot reach leader B, but A reaches both. The commands of C go through A. */
     @Test
     void aLeaderKnownThroughARefusedCanvassIsReachedOverThatMember() {
         Stepper c = Stepper.of(memory(C, members(4)));
         long nonce = c.canvass().nonce();
         c.hear(A, new CanvassReply(nonce, false, LEADER, LEADER, 0));
         wanted().now(A, new Forward(1, List.of(of(C, 1)))).of(c.submit(of(C, 1)));
-        // who itself hears the leader through another is no relay
+        // A member that needs a relay itself does not relay for others.
         wanted().now(D, new ForwardRefused(RefusalReason.NO_LEADER, 4, D, Ballot.NONE, 0))
                 .of(c.hear(D, new Forward(1, List.of(of(D, 4)))));
     }

@@ -33,9 +33,17 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * When to stand. Catches: a canvass that writes or promises, one that resets the timer of whoever hears it (P16 to
- * P18), a yes counted twice or for another canvass (P17), a quorum of one phase taken for both, a leader without a
- * quorum that keeps others from standing, waits that overflow (P9).
+ * Tests when a member starts an election.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>a canvass that writes, promises, or resets the receiver's timer (P16 to P18)
+ *   <li>counting a grant twice or for another canvass (P17)
+ *   <li>checking the quorum of only one phase
+ *   <li>a leader without a quorum that prevents elections
+ *   <li>timeouts that overflow (P9)
+ * </ul>
  */
 class ElectionTest {
 
@@ -137,7 +145,7 @@ class ElectionTest {
         assertEquals(Role.CANVASSING, a.replica.status().role());
     }
 
-    // ---- who is asked ----------------------------------------------------------------------------------------
+    // ---- answering a canvass --------------------------------------------------------------------------------
 
     @Test
     void theAnswerIsYesUnlessALeaderWithAQuorumWasHeardWithinTheMinimumTimeout() {
@@ -166,7 +174,7 @@ class ElectionTest {
         wanted().afterWrites(C, new CanvassReply(77, false, mine, mine, 0)).of(a.hear(C, new Canvass(77, 0)));
     }
 
-    /** Hazard P16: a deaf member canvasses for ever, and nobody's timer moves. */
+    /** Hazard P16: a member that receives no messages canvasses indefinitely. It must not delay other candidates. */
     @Test
     void aCanvassResetsNobodysTimer() {
         Stepper quiet = Stepper.of(memory(A, members(3)));
@@ -190,7 +198,7 @@ class ElectionTest {
         assertTrue(standsDespite(replica -> replica.hear(C, heartbeat(1, true))), "another's ballot");
         assertTrue(standsDespite(replica -> replica.hear(C, new Prepare(ballot(1, C), 7, 1))), "a refused prepare");
         assertTrue(standsDespite(replica -> replica.hear(C, new Accept(proposal(1, ballot(9, C), "x")))), "an accept");
-        assertTrue(standsDespite(replica -> replica.hear(STRANGER, heartbeat(1, true))), "a stranger");
+        assertTrue(standsDespite(replica -> replica.hear(STRANGER, heartbeat(1, true))), "a non-member");
         assertEquals(false, standsDespite(replica -> replica.hear(B, heartbeat(1, true))));
         assertEquals(false, standsDespite(replica -> replica.hear(C, new Prepare(ballot(9, C), 7, 1))));
     }
@@ -213,8 +221,8 @@ class ElectionTest {
     }
 
     /**
-     * C asks for a report of many pages, one each 200 ms. Were A to stand meanwhile, and then B against A, none would
-     * ever read to the end (the simulator saw them take turns for 40 timeouts).
+     * C requests a long promise, one page every 200 ms. If A started an election meanwhile, the candidates could keep
+     * preempting each other, and none would finish phase 1.
      */
     @Test
     void aCandidateThatReadsOnIsGivenTimeAndOneThatRepeatsItselfIsNot() {
@@ -310,7 +318,7 @@ class ElectionTest {
         }
     }
 
-    /** No rule about the log: who has nothing may stand, and learns the rest in phase 1. */
+    /** Even a member with an empty log may be a candidate, because it learns the missing values in phase 1. */
     @Test
     void whoeverAsksGetsAYesWhateverItsLogHolds() {
         for (MemberId candidate : List.of(B, C)) {

@@ -37,9 +37,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each step of a founding, and each way in which it must not go on. Catches: an adoption or activation told before it
- * is forced, a second adoption, activation without one of the members, a wiped member or founder taken for the old one,
- * votes before the activation is durable (hazards S1, S18).
+ * Tests each step of a founding, and the conditions that block it (hazards S1, S18).
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>announcing an adoption or activation before it is forced
+ *   <li>adopting a second founding
+ *   <li>activating before every member has adopted
+ *   <li>mistaking a wiped member or founder for its old incarnation
+ *   <li>voting before the activation is durable
+ * </ul>
  */
 class FoundingAgreementTest {
 
@@ -216,7 +224,7 @@ class FoundingAgreementTest {
         assertEquals(1, b.hear(A, new Prepare(ballot(1, A), 7, 1)).writes().size());
     }
 
-    // ---- late comers and strangers ---------------------------------------------------------------------------
+    // ---- late members and unknown senders -------------------------------------------------------------------
 
     @Test
     void aMemberThatMissedTheActivationIsToldByAnyActivatedOne() {
@@ -224,7 +232,7 @@ class FoundingAgreementTest {
         wanted().afterWrites(C, new FoundingActivation(FOUNDING)).of(b.hear(C, greeting(FOUNDING)));
     }
 
-    /** C was wiped and comes back as another incarnation: it counts nowhere, and is told so. */
+    /** C is wiped and returns as another incarnation, which is not a voter. */
     @Test
     void aWipedMemberIsRefusedByTheActivated() {
         Stepper b = start(memory(B, THREE));
@@ -239,7 +247,7 @@ class FoundingAgreementTest {
         wanted().of(b.hear(C, new FoundingRefusal(OTHER_ID)));
     }
 
-    /** The wiped founder founds anew; whoever is activated refuses, and without all of them it never activates. */
+    /** The wiped founder starts a second founding. The activated members refuse it, so it never activates. */
     @Test
     void aWipedFounderFoundsNothing() {
         Founding second =
@@ -261,7 +269,7 @@ class FoundingAgreementTest {
                 stop(founder.hear(B, greeting(FOUNDING))));
     }
 
-    // ---- what must stop --------------------------------------------------------------------------------------
+    // ---- fatal conflicts ------------------------------------------------------------------------------------
 
     @Test
     void aMemberFormattedAnewBeforeTheActivationStopsTheFounding() {
@@ -303,7 +311,7 @@ class FoundingAgreementTest {
         assertEquals(
                 List.of(new NodeId(1), new NodeId(2), new NodeId(3)),
                 a.replica.status().waitingFor(),
-                "who has not confirmed");
+                "members that have not confirmed");
     }
 
     @Test

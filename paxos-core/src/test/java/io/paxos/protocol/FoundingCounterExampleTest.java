@@ -34,11 +34,11 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Why the founding voters are agreed by all of them before anybody votes (S18). A and C choose x, with B cut off. C's
- * directory is wiped. Then A is cut off, and B and the new C are a majority that knows of nothing.
+ * Shows why all founding voters must agree on the membership before the first vote (S18). A and C choose x while B is
+ * isolated. Then C is wiped and A is isolated. B and the new C form a majority that does not know x.
  *
- * <p>Real replicas, whose writes are on the disk at once; an observer counts durable votes by node, as a majority of
- * nodes is what each of the rules takes for a quorum.
+ * <p>The replicas are real, and their writes are durable immediately. The observer counts votes by node, because both
+ * rules under test use a majority of nodes as the quorum.
  */
 class FoundingCounterExampleTest {
 
@@ -47,7 +47,7 @@ class FoundingCounterExampleTest {
     private static final FoundingPlan PLAN =
             new FoundingPlan(List.of(new NodeId(1), new NodeId(2), new NodeId(3)), new QuorumSystem.Majority(), 64);
 
-    /** One life of a directory, and the replica that runs on it. */
+    /** One incarnation of a node, with its replica. */
     private static final class Node {
         private final MemberId self;
         private final Replica replica;
@@ -66,7 +66,7 @@ class FoundingCounterExampleTest {
 
     private final TreeMap<Long, TreeMap<Ballot, TreeSet<NodeId>>> votes = new TreeMap<>();
 
-    /** What commands were chosen, by slot. */
+    /** The chosen commands, by slot. */
     private final TreeMap<Long, TreeSet<String>> chosen = new TreeMap<>();
 
     private final List<Letter> underWay = new ArrayList<>();
@@ -86,7 +86,7 @@ class FoundingCounterExampleTest {
                 new DurableState(self, 1, null, false, Ballot.NONE, 0, 0, 0, 0, List.of(), List.of(), List.of(), true));
     }
 
-    // ---- a network that carries everything within a group, and nothing else -----------------------------------------
+    // ---- a network that delivers only within a group --------------------------------------------------------
 
     private void step(Node node, Event event, List<Node> group) {
         ArrayDeque<Event> events = new ArrayDeque<>(List.of(event));
@@ -116,7 +116,7 @@ class FoundingCounterExampleTest {
         }
     }
 
-    /** What a driver reads from the journal. */
+    /** Builds the page that a driver would read from the journal. */
     private static Message pageFor(Node node, Notice.CatchUpRead read) {
         long first = read.slots().first();
         List<Proposal> chosen = List.copyOf(
@@ -159,7 +159,7 @@ class FoundingCounterExampleTest {
         }
     }
 
-    /** They do what they can, and the first of them is asked to have that command chosen. */
+    /** Lets the nodes settle, submits the command to the first one, and runs them again. */
     private void choose(String text, Node... nodes) {
         run(LONG_MILLIS, nodes);
         byte[] payload = text.getBytes(StandardCharsets.UTF_8);
@@ -175,10 +175,9 @@ class FoundingCounterExampleTest {
                 .toList();
     }
 
-    // ---- remember the first incarnation met
-    // ---------------------------------------------------------------------------
+    // ---- unsafe rule: trust the first incarnation seen ------------------------------------------------------
 
-    /** What a node believes that takes for C, for ever, whom it first met under that id. */
+    /** Returns a node that permanently treats the given incarnation as voter C. */
     private static Node believing(MemberId self, MemberId c) {
         Membership belief =
                 new Membership(1, List.of(member(1, 1), member(2, 1), c), List.of(), PLAN.quorums(), PLAN.alpha());
@@ -196,8 +195,7 @@ class FoundingCounterExampleTest {
         assertEquals(List.of("2 [x, y]"), slotsWithTwoCommands());
     }
 
-    // ---- agree first
-    // --------------------------------------------------------------------------------------------------
+    // ---- safe rule: agree on the incarnations first ---------------------------------------------------------
 
     /** B must have adopted a founding that names the old C before A and C may choose anything. */
     @Test
@@ -238,9 +236,9 @@ class FoundingCounterExampleTest {
     }
 
     /**
-     * C is the founder here, n1; A is n2, B is n3. B has greeted and then hears nothing, so it never meets the
-     * founding. C and A may not begin without it: were a majority of adoptions enough, they would choose x; then C is
-     * wiped, an old greeting of A comes late, and the new C founds with B, in all good faith, what A knows nothing of.
+     * Here C (n1) is the founder, A is n2, and B is n3. B sends a greeting and is then isolated. If a majority of
+     * adoptions were enough, C and A would choose x. After a wipe and a delayed greeting from A, the new C would found
+     * a second cluster with B.
      */
     @Test
     void aFounderThatIsWipedDoesNotFoundASecondMajority() {

@@ -34,7 +34,7 @@ final class Given {
     static final MemberId C = member(3);
     static final MemberId D = member(4);
     static final MemberId E = member(5);
-    /** A member of no membership here. */
+    /** A node outside every membership of these tests. */
     static final MemberId STRANGER = member(99);
 
     static final FoundingId FOUNDING = new FoundingId(0xf0, 0x0d);
@@ -76,7 +76,7 @@ final class Given {
                 Command.Kind.COMMAND, SessionId.ofNode(A), 1, sequence, 0, text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** A batch of one command, stamped 0. */
+    /** Returns a batch of one command with timestamp 0. */
     static Value value(String text) {
         return value(text, 0);
     }
@@ -113,7 +113,7 @@ final class Given {
         return new Memory(self, membership);
     }
 
-    /** Builds what a member remembers when it starts, and adds up records the slow and simple way. */
+    /** Builds the durable state of a member at startup, directly or by replaying records. */
     static final class Memory {
         private final MemberId self;
         private @Nullable Founding founding;
@@ -170,13 +170,13 @@ final class Given {
             return this;
         }
 
-        /** Its directory stands in the place of one that was lost. */
+        /** Marks the directory as one without a vote, such as the replacement of a lost one. */
         Memory voteless() {
             this.voteless = true;
             return this;
         }
 
-        /** Everything that was written is still there after the restart. */
+        /** Replays these writes, as a restart would. */
         Memory after(List<DurableRecord> writes) {
             for (DurableRecord write : writes) {
                 after(write);
@@ -231,7 +231,7 @@ final class Given {
         }
     }
 
-    /** A member that was formatted a moment ago. */
+    /** Returns the state of a newly formatted member. */
     static Memory fresh(MemberId self) {
         Memory memory = new Memory(self, members(1));
         memory.founding = null;

@@ -26,9 +26,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * "I have a quorum": who may say it, and for how long. Catches: acknowledgements timed at their arrival, counted at
- * another promise, ballot or sequence, a leader that stays without a quorum (P12, P15), one that resigns for a single
- * lost heartbeat.
+ * Tests when a leader may claim a quorum, and for how long.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>timing an acknowledgement from its arrival
+ *   <li>counting an acknowledgement with another promise, ballot or sequence
+ *   <li>a leader that continues without a quorum (P12, P15)
+ *   <li>a leader that resigns after one lost heartbeat
+ * </ul>
  */
 class HeartbeatsTest {
 
@@ -137,7 +144,7 @@ class HeartbeatsTest {
         assertTrue(heartbeats.hasQuorum(8, 1_000_000, 15_000));
     }
 
-    // ---- a leader with and without -----------------------------------------------------------------------------
+    // ---- a leader with and without a quorum -----------------------------------------------------------------
 
     private static Ballot leads(Stepper leader) {
         Ballot mine = leader.lead(B);
@@ -177,7 +184,7 @@ class HeartbeatsTest {
         }
     }
 
-    /** Who promised another will refuse the next accept: it follows, but it carries nobody. */
+    /** A follower counts towards the quorum only if it has promised the leader's ballot. */
     @Test
     void acknowledgementsAtAnotherPromiseKeepNobodyInOffice() {
         Stepper a = Stepper.of(memory(A, members(3)).promised(ballot(3, A), 9));

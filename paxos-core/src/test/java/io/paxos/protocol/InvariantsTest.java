@@ -24,15 +24,14 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * A check that nothing can fail checks nothing: each invariant is shown a state that breaks it, and one that does not.
- * The roles are real; where they cannot be brought into the bad state, a field is forged. Catches: any one of the
- * checks left out.
+ * Violates each invariant, to prove that its check exists and can fail. The roles are real. If a role cannot reach the
+ * invalid state, the test sets a field by reflection.
  */
 class InvariantsTest {
 
     private static final ProtocolLimits ONE_OPEN = new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4);
 
-    /** The roles of one member, put together as in {@link VotingReplica}, but checked only when a test says so. */
+    /** The roles of one member, wired as in {@link VotingReplica}. The test decides when to check the invariants. */
     private static final class Roles {
         final OpenVotes votes;
         final Learner learner;

@@ -48,9 +48,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Leadership handed over, by its giver and by its taker, and what a sick disk allows. Catches: an offer taken from
- * another ballot, another sender, or twice; one that is unfit and stands (S17, P17); a leader that says "I have a
- * quorum" after its hand-over timed out; one that fights its successor; writes without room for them (S13).
+ * Tests both sides of a leadership transfer, and members with a slow or full disk.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>accepting an offer twice, or with the wrong ballot or sender
+ *   <li>an unhealthy member that starts an election (S17, P17)
+ *   <li>a leader that claims a quorum after its transfer has timed out
+ *   <li>a leader that competes with its successor
+ *   <li>writing to a full disk (S13)
+ * </ul>
  */
 class LeadershipTransferTest {
 
@@ -60,7 +68,9 @@ class LeadershipTransferTest {
 
     // ---- the leader's side -----------------------------------------------------------------------------------
 
-    /** A leads at the returned stepper's ballot, slot 1 is chosen, and B and C were heard in these states. */
+    /**
+     * Returns leader A with slot 1 chosen, after B and C have reported these states. Stores its ballot in the array.
+     */
     private static Stepper leader(Ballot[] ballot, long knownToB, boolean fitB, long knownToC, boolean fitC) {
         Stepper a = Stepper.of(memory(A, members(3)));
         Ballot mine = a.lead(B);
@@ -192,7 +202,7 @@ class LeadershipTransferTest {
         assertFalse(offers(a.later(49)));
     }
 
-    /** B closed a moment after it said that it is well. */
+    /** B shuts down just after it has reported that it is healthy. */
     @Test
     void ifTheOneItAskedFallsSilentItAsksAnother() {
         Ballot[] mine = new Ballot[1];
@@ -217,7 +227,7 @@ class LeadershipTransferTest {
         }
     }
 
-    /** The flag, and the ballot with it, fall at the latest one maximum election timeout after the begin. */
+    /** The leader stops claiming a quorum and resigns within one maximum election timeout. */
     @Test
     void anOfferThatNobodyTakesEndsLeadershipWithinATimeout() {
         Ballot[] mine = new Ballot[1];
@@ -251,8 +261,8 @@ class LeadershipTransferTest {
     }
 
     /**
-     * C promised B above A, and follows nobody: any other leader begins again above that, and would fight its
-     * successor.
+     * C has promised B's higher ballot and follows no leader. Normally A would prepare above that ballot, but here it
+     * would preempt its own successor.
      */
     @Test
     void aHigherPromiseOfAnotherEndsItToo() {
@@ -314,7 +324,7 @@ class LeadershipTransferTest {
         a.hear(member, ack(mine, beat.sequence(), 1, fit));
     }
 
-    /** It can hear nothing from its own acceptor, and can take no value in. */
+    /** A leader with a full disk can neither vote nor store values. */
     @Test
     void aLeaderWithoutRoomResignsEvenIfNobodyIsFit() {
         Ballot[] mine = new Ballot[1];
@@ -400,7 +410,7 @@ class LeadershipTransferTest {
         wanted().of(alone.hear(B, new LeadershipOffer(LEADER, 9, 1)));
     }
 
-    /** C told A whom it follows; A itself does not hear B. */
+    /** A knows leader B only from C's canvass reply. */
     @Test
     void anOfferOfALeaderHeardThroughARelayMovesNobody() {
         Stepper a = Stepper.of(memory(A, members(3)).promised(LEADER, 5).known(1, 0));
@@ -428,7 +438,7 @@ class LeadershipTransferTest {
         LeadershipOffer offer = new LeadershipOffer(LEADER, 9, 1);
         Prepare prepare = prepareIn(a.hear(B, offer));
         wanted().of(a.hear(B, offer));
-        // Its attempt fails, and B is heard again: a repetition of the offer is old news, another offer is not.
+        // The attempt fails, and A follows B again. A ignores the repeated offer, but accepts a new one.
         a.hear(C, new Rejected(prepare.ballot(), prepare.attempt(), 2, ballot(4, C), Ballot.NONE, 1));
         a.hear(B, new Heartbeat(LEADER, 2, true, 1));
         assertEquals(LEADER, a.replica.status().leader());
@@ -438,7 +448,7 @@ class LeadershipTransferTest {
                 prepareIn(a.hear(B, new LeadershipOffer(LEADER, 10, 1))).ballot());
     }
 
-    // ---- what a sick disk allows -----------------------------------------------------------------------------
+    // ---- slow and full disks --------------------------------------------------------------------------------
 
     @Test
     void whoIsNotFitTakesNoOfferAndSaysSo() {
@@ -513,7 +523,7 @@ class LeadershipTransferTest {
         assertEquals(LEADER, a.replica.status().promised());
     }
 
-    /** Its own vote is on the disk already: that slot costs nothing. Even the mark has to wait. */
+    /** The vote is already on disk, so learning that slot needs no write. The known-chosen mark waits for space. */
     @Test
     void withoutRoomItLearnsOnlyWhatItVotedFor() {
         Stepper a = follower();

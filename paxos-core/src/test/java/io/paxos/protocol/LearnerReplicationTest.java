@@ -46,15 +46,22 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A, B and C vote, D and E learn; what the voters make of the learners. Catches: a learner that is waited for, sent
- * more than it takes, or counted in a quorum (M5), one that is told later than it could be.
+ * Tests how voters A, B and C replicate to learners D and E.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>waiting for a learner, or counting it in a quorum (M5)
+ *   <li>sending more than a learner can process
+ *   <li>sending a chosen value later than necessary
+ * </ul>
  */
 class LearnerReplicationTest {
 
     private static final Membership THREE_AND_TWO =
             new Membership(1, List.of(A, B, C), List.of(D.node(), E.node()), MAJORITY, ALPHA);
 
-    /** Of a page's 16 slots and 1,024 bytes. */
+    /** Limits a page to 16 slots and 1,024 bytes. */
     private static final ProtocolLimits SMALL = new ProtocolLimits(64, 1_024, 3, 1_024, 1_024, 16, 128);
 
     private final Stepper a = Stepper.of(memory(A, THREE_AND_TWO), SMALL);
@@ -63,7 +70,7 @@ class LearnerReplicationTest {
         return new Proposal(slot, ballot, new Batch(0, 0, 0, List.of(commands)).encode());
     }
 
-    /** Leads, with the slot of its own ballot chosen: slot 2 is next. */
+    /** Makes A the leader and chooses its initial no-op, so the next slot is 2. */
     private Ballot lead() {
         Ballot mine = a.lead(B);
         a.force();
@@ -157,7 +164,7 @@ class LearnerReplicationTest {
             Effects effects = choose(slot, mine);
             a.hear(E, new Learned(slot));
             pushed += pushedIn(effects, D).size();
-            assertEquals(List.of(slot), pushedIn(effects, E), "who keeps up is sent everything");
+            assertEquals(List.of(slot), pushedIn(effects, E), "a current learner receives every value");
         }
         int length = at(2, mine, command(2, "x")).value().length();
         assertEquals(Math.min(16, 1_024 / length), pushed);
@@ -193,7 +200,7 @@ class LearnerReplicationTest {
                 "its directory was lost; it is the same learner");
     }
 
-    /** B stands and needs one more promise, then leads and needs one more vote; D says all that would help. */
+    /** B needs one more promise, and later one more vote. Learner D sends both. */
     @Test
     void nothingThatALearnerSaysCountsInAQuorum() {
         Stepper b = Stepper.of(memory(B, THREE_AND_TWO));
@@ -213,7 +220,7 @@ class LearnerReplicationTest {
         b.hear(D, new Learned(0));
         b.hear(E, new Learned(0));
         assertEquals(0, b.replica.status().knownChosen());
-        // The learners acknowledge every heartbeat, and nobody else does: it resigns.
+        // Only learners respond to the heartbeats, so B resigns.
         for (long sequence = 1; b.replica.status().role() != Role.FOLLOWER && sequence < 40; sequence++) {
             b.later(50);
             b.hear(D, new HeartbeatAck(mine, sequence, mine, mine, 0, true));

@@ -28,9 +28,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What is believed, what is written and what is handed out. Catches: a notice believed at another ballot (P5), slots
- * handed out around a hole, the mark written before the value it stands for, a fetched value that a restart would
- * forget, a second value for a slot swallowed.
+ * Tests which values the learner accepts, writes and delivers.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>trusting a notice whose ballot differs from the vote (P5)
+ *   <li>delivering slots after a gap
+ *   <li>writing the known-chosen mark before its values
+ *   <li>losing a fetched value in a restart
+ *   <li>ignoring a second value for a slot
+ * </ul>
  */
 class LearnerTest {
 
@@ -48,7 +56,7 @@ class LearnerTest {
             learner = new Learner(state, new Memberships(state), votes, openSlotsMax, new MemberHealth());
         }
 
-        /** What the notice made of it; the slot to be fetched is compared first. */
+        /** Delivers a notice, checks the slot that the learner wants to fetch, and returns the effects. */
         Effects notice(long toFetch, Ballot ballot, SlotRange slots) {
             EffectsBuilder out = new EffectsBuilder(0);
             assertEquals(toFetch, learner.onChosenNotice(new ChosenNotice(ballot, slots, slots.last()), out), "fetch");
@@ -195,7 +203,7 @@ class LearnerTest {
         assertEquals(900, bench.learner.lastTimeMillis());
     }
 
-    // ---- what is written -------------------------------------------------------------------------------------
+    // ---- writes ---------------------------------------------------------------------------------------------
 
     @Test
     void aFetchedValueIsWrittenBecauseARestartWouldTakeTheOldVote() {
@@ -227,7 +235,7 @@ class LearnerTest {
                 .of(bench(empty().votes(proposal(1, ballot(3, C), "x"))).learn(chosen));
     }
 
-    /** The mark says that the journal holds every chosen value up to there; the records that make it so come first. */
+    /** The mark states that the journal has every chosen value up to its slot, so the values must be written first. */
     @Test
     void theMarkComesBehindTheValuesOfTheSameStep() {
         Bench bench = bench(empty());
@@ -242,9 +250,7 @@ class LearnerTest {
                 .of(out.toEffects());
     }
 
-    /**
-     * B knows slots 4 and 5, and 1 to 3 are in nobody's log. Nothing else is ever proposed: nobody would call 4 again.
-     */
+    /** The snapshot closes the gap below slots 4 and 5. In an idle cluster, no later event would deliver them. */
     @Test
     void whatWasKnownAboveTheGapIsHandedOutWhenASnapshotClosesIt() {
         Proposal four = proposal(4, NEW, "four");
@@ -282,12 +288,12 @@ class LearnerTest {
         wanted().of(bench.mark(1_000));
     }
 
-    // ---- what must never be ----------------------------------------------------------------------------------
+    // ---- invariant violations -------------------------------------------------------------------------------
 
     @Test
     void twoValuesForOneSlotStopTheReplica() {
         List<List<Proposal>> conflicts = new ArrayList<>();
-        // known and told again; own vote at the same ballot; own vote above the chosen ballot
+        // The value conflicts with a known value, a vote at the chosen ballot, or a vote at a higher ballot.
         conflicts.add(List.of(proposal(3, OLD, "x"), proposal(3, NEW, "y")));
         conflicts.add(List.of(proposal(3, NEW, "x"), proposal(3, OLD, "y")));
         for (List<Proposal> conflict : conflicts) {

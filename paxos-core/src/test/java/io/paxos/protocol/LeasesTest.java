@@ -37,13 +37,20 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Leases, by the leader that counts on them and by the members that grant them (hazard P19). Catches: one counted from
- * when it was granted; not shrunk by the drift; kept over a pause or a hand-over; a grant that is forgotten, at a start
- * too.
+ * Tests leases at the leader and at the members that grant them (hazard P19).
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>timing a lease from the grant instead of the request
+ *   <li>ignoring clock drift
+ *   <li>keeping a lease after a pause or a leadership transfer
+ *   <li>forgetting a grant, also in a restart
+ * </ul>
  */
 class LeasesTest {
 
-    /** A member keeps its word for 300 ms; a leader counts on 297 less the rounding. */
+    /** A grant binds a member for 300 ms. The leader relies on 297 ms, minus a margin for rounding. */
     private static final LeaseTerms TERMS = LeaseTerms.of(300, 5_000);
 
     private static final ReadPointWanted BY_LEASE = new ReadPointWanted(8, true);
@@ -60,7 +67,7 @@ class LeasesTest {
 
     // ---- the leader ------------------------------------------------------------------------------------------
 
-    /** A leads with slot 1 chosen, and B granted what was asked at the returned time. */
+    /** Makes A the leader, with slot 1 chosen and a lease from B. Returns the time of the lease request. */
     private static long granted(Stepper a, Ballot[] mine) {
         a.at(0);
         mine[0] = a.lead(B);
@@ -161,7 +168,7 @@ class LeasesTest {
 
     private static final Ballot LEADER = ballot(7, A);
 
-    /** B runs for a second already, promised A, and granted A a lease at 1,000; the grant counts from 1,010. */
+    /** Returns member B, which granted A a lease at time 1,000. The grant counts from 1,010. */
     private static Stepper bound() {
         Stepper b = Stepper.leased(memory(B, members(3)).promised(LEADER, 3), TERMS);
         b.at(0);
@@ -226,7 +233,7 @@ class LeasesTest {
         assertFalse(promises(b, ballot(9, C)));
         b.at(5_000);
         assertFalse(promises(b, ballot(9, C)));
-        assertFalse(promises(b, ballot(8, A)), "it may have granted somebody else");
+        assertFalse(promises(b, ballot(8, A)), "another leader may hold a grant");
         b.at(5_299);
         assertFalse(promises(b, ballot(9, C)));
         b.at(5_300);
@@ -265,6 +272,6 @@ class LeasesTest {
         assertEquals(
                 List.of(new LeaseSurrender(LEADER), new LeaseSurrender(LEADER)),
                 messagesIn(taken.sendNow(), LeaseSurrender.class));
-        assertFalse(taken.writes().isEmpty(), "it stands");
+        assertFalse(taken.writes().isEmpty(), "B starts an election");
     }
 }

@@ -33,9 +33,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Values that this member's journal lost. Catches: a prefix that goes back, a hole that is served or proposed in, a
- * value taken that nobody asked for, a member without the value asked for ever in one step (hazards S9, S10, S14); a
- * cluster that stands still because the only one that knew a value chosen lost it and stays in office.
+ * Tests the repair of values that the journal has lost (hazards S9, S10, S14).
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>a prefix that decreases
+ *   <li>serving a lost value, or proposing in its slot
+ *   <li>accepting a value that was not requested
+ *   <li>asking a member that lacks the value in a tight loop
+ *   <li>a cluster that stalls because only the leader knew that its lost value was chosen
+ * </ul>
  */
 class LostValueRepairTest {
 
@@ -94,7 +102,7 @@ class LostValueRepairTest {
         long nonce = nonceIn(asked);
         wanted().now(C, new CatchUpRequest(nonce, slot(7), 9)).of(asked);
         wanted().of(a.step(new Event.ValuesUnknown(slot(7))));
-        // A value of another request, or of a slot that is whole here, is not taken.
+        // A ignores a page of another request, and values for intact slots.
         wanted().of(a.hear(C, new CatchUpPage(nonce + 1, 7, List.of(x(7)), 0, 9)));
         Effects more = a.hear(C, new CatchUpPage(nonce, 7, List.of(x(7), x(8)), 0, 9));
         wanted().write(new DurableRecord.Chosen(x(7)))
@@ -113,7 +121,7 @@ class LostValueRepairTest {
         wanted().now(C, new CatchUpRequest(nonceIn(again), slot(3), 9)).of(again);
     }
 
-    // ---- what is promised ------------------------------------------------------------------------------------
+    // ---- promises -------------------------------------------------------------------------------------------
 
     private static Promise promised(Stepper a, long from) {
         return messageIn(a.hear(B, new Prepare(ballot(2, B), 5, from)).sendAfterWrites(), Promise.class);
@@ -125,8 +133,8 @@ class LostValueRepairTest {
     }
 
     /**
-     * B knows 1, has the vote of slot 3 like C, and stands. A knew 9 and lost 3. If A vouched for 9, B would fetch up
-     * to 9 before it leads, from A alone, and A cannot give it 3.
+     * Candidate B has prefix 1. A has prefix 9, but has lost slot 3. If A reported 9, B would have to fetch slot 3
+     * before leading, and A could not supply it.
      */
     @Test
     void aPromiseVouchesForNothingFromTheFirstHoleOn() {
@@ -142,7 +150,7 @@ class LostValueRepairTest {
         assertVouchesFor(9, List.of(slot(11)), promised(a, 9));
     }
 
-    /** The next page of a report that began below the hole says no more than the first did. */
+    /** A later page of a promise must not report a higher prefix than the first page. */
     @Test
     void aPageAboveThePrefixVouchesForWhatIsBelowTheHoleOnly() {
         Stepper a = knowing(9, slot(3), slot(11));
@@ -159,7 +167,7 @@ class LostValueRepairTest {
 
     // ---- a value that only this member knew chosen -----------------------------------------------------------
 
-    /** A leads, knows 9 and lost 3. */
+    /** Returns leader A, which had prefix 9 at startup and has lost slot 3. */
     private static Stepper leading() {
         Stepper a = knowing(9, slot(3));
         Ballot mine = a.lead(B);
@@ -180,12 +188,12 @@ class LostValueRepairTest {
         return offers;
     }
 
-    /** B and C voted in slot 3 and never heard that it was chosen: only with one of them in office is it found out. */
+    /** B and C voted in slot 3, but do not know that it is chosen. One of them must lead to recover the value. */
     @Test
     void aLeaderAskedForAValueItLostByOneThatKnowsLessHandsOver() {
         Stepper a = leading();
         a.hear(B, new CatchUpRequest(7, slots(3, 4), 2));
-        assertEquals(2, offered(a).get(0).knownChosen(), "it offers to whoever knows all that can be fetched from it");
+        assertEquals(2, offered(a).get(0).knownChosen(), "the offer requires only the prefix that A can serve");
     }
 
     @Test
@@ -193,7 +201,7 @@ class LostValueRepairTest {
         Stepper a = leading();
         a.hear(B, new CatchUpRequest(7, slots(4, 5), 3));
         a.hear(C, new CatchUpRequest(8, slots(2, 3), 1));
-        a.hear(C, new CatchUpRequest(9, slots(3, 3), 9)); // a refill: C knows as much, and lost it too
+        a.hear(C, new CatchUpRequest(9, slots(3, 3), 9)); // a repair request: C has also lost slot 3
         assertEquals(List.of(), offered(a));
     }
 

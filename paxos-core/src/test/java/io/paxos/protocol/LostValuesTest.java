@@ -15,14 +15,12 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lost slots, held against a plain set. Catches: ranges that overlap or touch and are kept apart, a range cut wrongly.
- */
+/** Compares the lost slots with a plain set. Catches ranges that are not merged, or are split incorrectly. */
 class LostValuesTest {
 
     private static final long KNOWN = 30;
 
-    /** One change: slots lost, one filled, or all up to one forgotten. */
+    /** One operation: lose a range, repair one slot, or forget a prefix. */
     record Change(Kind kind, long first, long last) {}
 
     enum Kind {

@@ -50,8 +50,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * D is a learner of A, B and C. Catches: one that votes, promises or stands, one that takes part in the founding,
- * values believed of nobody who saw them chosen, a word about values that are not on its disk.
+ * Tests learner D in a cluster with voters A, B and C.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>a learner that votes, promises, or starts an election
+ *   <li>a learner that takes part in the founding
+ *   <li>acknowledging values before they are durable
+ * </ul>
  */
 class MembershipLearnerTest {
 
@@ -87,7 +94,7 @@ class MembershipLearnerTest {
                 .of(d.at(350));
     }
 
-    /** A, B and C found without a word of D: nobody greets it, and the founding names it by its node. */
+    /** A, B and C found the cluster without contacting D. The founding lists D by its node id. */
     @Test
     void theFoundingWaitsForNoLearner() {
         Stepper a = new Stepper(fresh(A).state(), PLAN, ProtocolLimits.DEFAULT, Stepper.SEED);
@@ -159,7 +166,7 @@ class MembershipLearnerTest {
         wanted().notice(new Notice.LeaderChanged(SEVEN, false)).of(d.hear(A, new Heartbeat(SEVEN, 1, true, 0)));
         wanted().of(d.hear(B, new FollowAnswer(OURS, ballot(6, C), 0)));
         wanted().now(A, new Forward(1, List.of(command(1, "x")))).of(d.submit(command(1, "x")));
-        // It falls silent, and B knows another one.
+        // The leader stops sending heartbeats, and B reports a new one.
         for (long millis = 50; millis <= 400; millis += 50) {
             d.at(millis);
         }

@@ -58,8 +58,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * C was wiped and comes back as another incarnation that follows. Catches: a vote, promise or canvass of it, one that
- * is counted, a founding adopted from who is no member, values believed that no member sent (S18).
+ * Tests a wiped member C that returns as a new incarnation without a vote (S18).
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>sending or counting a vote, promise or canvass of the new incarnation
+ *   <li>adopting a founding from a non-member
+ *   <li>accepting values that no member has sent
+ * </ul>
  */
 class NonVotingReplicaTest {
 
@@ -109,7 +116,7 @@ class NonVotingReplicaTest {
         wanted().now(A, new FollowRequest(FOUNDING)).of(c.at(50));
     }
 
-    /** Else it would wait for ever: the journal takes no values before the activation. */
+    /** The journal accepts no values before the activation, so the node would otherwise wait indefinitely. */
     @Test
     void whoDiedBetweenAdoptionAndActivationActivates() {
         Stepper c = start(fresh(NEW_C).after(List.of(new DurableRecord.FoundingAdopted(OURS))));
@@ -180,7 +187,7 @@ class NonVotingReplicaTest {
             Stepper c = start(following());
             c.at(0);
             assertEquals(new SlotRange(1, 2), requestIn(c.hear(A, news)).slots());
-            assertEquals(0, c.replica.status().knownChosen(), "nothing is believed");
+            assertEquals(0, c.replica.status().knownChosen(), "nothing is learned yet");
         }
     }
 
@@ -223,7 +230,7 @@ class NonVotingReplicaTest {
                 .of(c.step(new Event.TransferRequested(null)));
     }
 
-    /** The others send to C, whatever its incarnation. The lost one might have answered; this one must not. */
+    /** Messages are addressed by node id, so the new incarnation receives those meant for the old one. */
     @Test
     void itAnswersNothingThatWasMeantForTheLostOne() {
         Stepper c = start(following());
@@ -276,7 +283,7 @@ class NonVotingReplicaTest {
         return requests.get(0);
     }
 
-    // ---- what the members make of it ------------------------------------------------------------------------------
+    // ---- the voters' side -----------------------------------------------------------------------------------
 
     @Test
     void aMemberTellsItTheFoundingTheLeaderAndHowFarItIs() {
@@ -308,7 +315,7 @@ class NonVotingReplicaTest {
         wanted().now(NEW_C, refused).of(b.hear(A, refused));
     }
 
-    /** B stands and needs one more promise; the new C says all that would help, and then that it voted. */
+    /** Candidate B needs one more promise. The new C sends that promise, a vote, and other voter messages. */
     @Test
     void nothingElseThatItSaysMovesAMember() {
         Stepper b = Stepper.of(memory(B, THREE));

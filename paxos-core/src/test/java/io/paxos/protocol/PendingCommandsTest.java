@@ -14,9 +14,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What waits at the leader. Catches: a session's repetitions that each take a slot, so that the cluster is the slower
- * the longer it has been slow (hazard V4; the simulator made 818 slots of 202 operations); a repetition left out that
- * was needed.
+ * Tests the leader's command queue.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>proposing every retry again, which makes a slow cluster even slower (hazard V4)
+ *   <li>dropping a necessary retry
+ * </ul>
  */
 class PendingCommandsTest {
 
@@ -61,7 +66,7 @@ class PendingCommandsTest {
         assertEquals(List.of(4L, 5L), drained(pending));
     }
 
-    /** 1 to 3 were lost on their way, so 4 to 6 were skipped wherever they were applied. */
+    /** Commands 1 to 3 were lost in transit, so every applier skipped commands 4 to 6. */
     @Test
     void whatWasSkippedForAGapIsTakenAgain() {
         PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
@@ -73,7 +78,7 @@ class PendingCommandsTest {
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L), drained(pending));
     }
 
-    /** Left out as a copy, it would neither keep an idle session alive nor open one that expired under this leader. */
+    /** If the leader dropped a repeated opening, it could neither keep a session alive nor reopen an expired one. */
     @Test
     void openingOfAClientsSessionIsTakenEachTimeAndCountsAnew() {
         SessionId client = new SessionId(0, 7);
@@ -106,7 +111,7 @@ class PendingCommandsTest {
         assertEquals(List.of(0L, 0L), drained(pending));
     }
 
-    /** What an earlier leadership proposed may never be chosen. */
+    /** The proposals of an earlier leadership may never be chosen. */
     @Test
     void aNewLeadershipTakesEverythingAgain() {
         PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);

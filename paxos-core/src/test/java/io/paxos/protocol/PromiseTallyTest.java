@@ -39,9 +39,17 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * The arithmetic of phase 1, by hand and against a second implementation that looks at each slot by itself. Catches: a
- * page counted twice or out of order, the lower of two votes kept, an unknown slot taken for a free one, the quorum
- * looked up at the first slot alone, {@code >=} instead of {@code >} in a majority of an even number.
+ * Tests how phase 1 counts promises, with examples and against a reference implementation.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>counting a page twice or out of order
+ *   <li>keeping the lower of two votes
+ *   <li>treating an unknown slot as free
+ *   <li>checking the quorum only for the first slot
+ *   <li>treating half of an even number of voters as a majority
+ * </ul>
  */
 class PromiseTallyTest {
 
@@ -210,7 +218,7 @@ class PromiseTallyTest {
         assertTrue(first.hasQuorum(), "the first slot asked for is no exception");
     }
 
-    /** A may have voted in 5 and 6 and lost it. B knows 4 chosen, and says nothing for A in 5 and 6. */
+    /** A may have lost votes in slots 4 to 6. B's chosen value settles only slot 4. */
     @Test
     void aChosenValueAtTheBeginningOfAnUnknownRangeDoesNotCoverTheRest() {
         PromiseTally tally = tally(members(3), 1);
@@ -227,11 +235,11 @@ class PromiseTallyTest {
         assertFalse(tally.hasQuorum());
     }
 
-    // ---- against the slow and simple way ---------------------------------------------------------------------
+    // ---- comparison with a reference implementation ---------------------------------------------------------
 
     private static final int SLOTS = 12;
 
-    /** Keeps every page that was in order, and looks at each slot by itself. */
+    /** The reference implementation. It keeps every valid page and checks each slot separately. */
     private static final class Slow {
         private final Membership membership;
         private final long from;
@@ -346,7 +354,7 @@ class PromiseTallyTest {
         assertTrue(quorums > Effort.of(50, 250), "the random pages must not be all alike: " + quorums);
     }
 
-    /** Mostly the page that is due, often one that is not; a slot's value follows from its ballot, as it must. */
+    /** Returns a random page, usually the expected next one. Votes at the same ballot have the same value. */
     private static Promise randomPage(SplittableRandom random, long from, long due) {
         long first = random.nextInt(5) > 0 ? due : from + random.nextInt(6);
         boolean last = random.nextInt(3) > 0 || first >= SLOTS;

@@ -38,8 +38,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What phase 1 demands of a new leader, slot by slot, and the stamps. Catches, among others: the value rule preferring
- * the own vote (P1); a hole left open, or a no-op over a chosen value (P3).
+ * Tests the values and timestamps that a new leader proposes after phase 1.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>preferring the leader's own vote to a higher one (P1)
+ *   <li>leaving a gap open, or replacing a chosen value with a no-op (P3)
+ * </ul>
  */
 class ProposedValuesTest {
 
@@ -84,7 +90,7 @@ class ProposedValuesTest {
                 proposed.stream().map(DurableRecord.Accepted::new).toList(), leads.writes(), "its own votes, in order");
     }
 
-    /** Of five, the report of the second member completes the quorum's third, and only those three are asked. */
+    /** A, D and E form the quorum, and only D reports a vote. */
     @Test
     void aVoteReportedByAnybodyInTheQuorumIsEnough() {
         Stepper five = Stepper.of(memory(A, members(5)));
@@ -122,8 +128,8 @@ class ProposedValuesTest {
     }
 
     /**
-     * A knows 3 chosen and has room for no more; B reports 5 chosen. B's report names the value instead of a vote, so
-     * without it slot 5 would look free, and A would propose a no-op over a chosen value.
+     * A knows that slot 3 is chosen, and cannot store another value. B reports slot 5 as chosen, without a vote. If A
+     * dropped that value, the slot would appear free and receive a no-op.
      */
     @Test
     void aValueReportedAsChosenThatFindsNoRoomIsProposedAndNotReplaced() {
@@ -131,7 +137,7 @@ class ProposedValuesTest {
                 memory(A, members(3)).promised(ballot(1, C), 9).chosen(proposal(3, ballot(1, C), "three")), TINY);
         Prepare prepare = prepareIn(leader.stand(B));
         leader.force();
-        // Its own report has one slot a page: 3, and the rest.
+        // Each page of A's own promise holds only one slot.
         leader.force();
         List<Proposal> proposed = new ArrayList<>();
         Proposal five = proposal(5, ballot(1, C), "five");
@@ -201,7 +207,7 @@ class ProposedValuesTest {
         assertEquals(List.of(new Proposal(8, mine, value("y", 530))), acceptsTo(B, batch));
     }
 
-    /** The chosen value above a hole has a stamp too, though nobody reports a vote for it. */
+    /** The timestamp of a chosen value after a gap counts, although no member reports a vote for it. */
     @Test
     void aChosenValueAboveAHoleHoldsTheStampUpToo() {
         Prepare prepare = prepareIn(a.stand(B));

@@ -46,10 +46,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Phase 1 as its proposer sees it: attempts, reports and their pages, quorums, the ends of the ranges. Catches, among
- * others: prepares sent at once instead of after the writes (S5); the round taken from the own promise alone (S5, P8);
- * an attempt's nonce not compared (P2, P10). What a new leader proposes is in {@link ProposedValuesTest}, what becomes
- * of one that is refused in {@link RefusedLeaderTest}.
+ * Tests phase 1 at the proposer: attempts, paged promises, quorums and numeric limits. {@link ProposedValuesTest}
+ * covers the proposals of a new leader, and {@link RefusedLeaderTest} covers rejections.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>sending prepares before the writes are durable (S5)
+ *   <li>deriving the round only from the proposer's own promise (S5, P8)
+ *   <li>ignoring the nonce of an attempt (P2, P10)
+ * </ul>
  */
 class ProposerTest {
 
@@ -133,7 +139,7 @@ class ProposerTest {
         assertNotEquals(first.attempt(), second.attempt());
     }
 
-    /** It crashes between prepare and accept, and hears its old promises again. */
+    /** The proposer crashes between prepare and accept, and then receives promises for its old attempt. */
     @Test
     void afterARestartTheOldPromisesOpenNothing() {
         Effects begun = a.stand(B);
@@ -148,7 +154,7 @@ class ProposerTest {
         assertEquals(Role.PREPARING, restarted.replica.status().role());
     }
 
-    /** A promise of the right ballot and the wrong attempt: the nonce, not the ballot, says whose answer it is. */
+    /** A matching ballot is not enough, because the nonce identifies the attempt. */
     @Test
     void reportsOfOtherAttemptsBallotsAndMembersChangeNothing() {
         Prepare prepare = prepareIn(a.stand(B));
@@ -215,7 +221,7 @@ class ProposerTest {
                 .of(five.later(1));
     }
 
-    /** A page of values may be long on its way, and each copy of it delays the next one. */
+    /** A page of values can take long to transfer, and each duplicate delays the next page. */
     @Test
     void eachTimePreparesAreRepeatedLater() {
         Prepare prepare = prepareIn(a.stand(B));
@@ -257,7 +263,7 @@ class ProposerTest {
         assertEquals(Role.RECOVERING, four.replica.status().role());
     }
 
-    /** With small phase-1 quorums a leader has its promises before a phase-2 quorum spoke: it must have time to ask. */
+    /** With a small phase-1 quorum, a leader is elected before a phase-2 quorum has answered. */
     @Test
     void aLeaderByASmallPhase1QuorumHasATimeoutToHearItsPhase2Quorum() {
         Stepper leader = Stepper.of(memory(A, members(5, new QuorumSystem.FlexibleSizes(2, 4), 64)));
@@ -299,7 +305,7 @@ class ProposerTest {
         assertEquals(List.of(new Proposal(2, mine, value("x"))), forced.chosen());
     }
 
-    /** C says it promised a ballot that no acceptor promises: the next attempt stays where attempts are. */
+    /** C reports a ballot that is too high for any acceptor to promise. The next attempt ignores it. */
     @Test
     void aPoisonousBallotInARefusalDoesNotRaiseTheNextRound() {
         Stepper a = Stepper.of(memory(A, members(3)).promised(ballot(5, C), 5));
@@ -307,7 +313,7 @@ class ProposerTest {
         assertEquals(ballot(6, A), prepareIn(a.stand(B)).ballot());
     }
 
-    // ---- ends of the ranges ----------------------------------------------------------------------------------
+    // ---- numeric limits -------------------------------------------------------------------------------------
 
     @Test
     void theLastRoundIsUsableAndAfterItTheReplicaStops() {

@@ -8,9 +8,9 @@ import io.paxos.build.Effort;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whole clusters of replicas under random schedules. Faults first: nothing may be chosen twice, no promise may go back,
- * no replica may hand out what is not chosen. Then the faults end: within ten election timeouts everybody has the same
- * log. One run is replayed with {@code -Dchaos.seed=…}.
+ * Runs clusters under random schedules. During the faults, each slot has at most one chosen value, promises never
+ * decrease, and replicas deliver only chosen values. After the faults, all members must reach the same log within a
+ * deadline. {@code -Dchaos.seed=…} replays one run.
  */
 final class RandomScheduleTest {
 

@@ -26,15 +26,21 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Read points, step by step. Catches: a leader that answers before it has recovered (P4), or without a quorum; answers
- * of an earlier round counted, or those of one that promised somebody else (P20); a request that joins a round which
- * began before it.
+ * Tests read points step by step.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>a leader that answers before it has recovered (P4), or without a quorum
+ *   <li>counting an answer to an earlier round, or from a member with a higher promise (P20)
+ *   <li>adding a request to a round that has already started
+ * </ul>
  */
 class ReadRoundsTest {
 
     private static final ReadPointWanted WANTED = new ReadPointWanted(71, false);
 
-    /** A leads at that ballot, and slot 1, which shows that it can, is chosen. */
+    /** Returns leader A with its initial no-op chosen. Stores its ballot in the array. */
     private static Stepper recovered(Ballot[] ballot) {
         Stepper a = Stepper.of(memory(A, members(3)));
         ballot[0] = a.lead(B);

@@ -37,8 +37,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What becomes of a leader that is refused, or whose own acceptor promises another. Catches, among others: a refusal by
- * somebody without a live leader taken for the end.
+ * Tests a leader that is rejected, or whose acceptor promises a higher ballot. Catches a leader that resigns although
+ * the rejecting member knows no other live leader.
  */
 class RefusedLeaderTest {
 
@@ -67,7 +67,7 @@ class RefusedLeaderTest {
         wanted().of(a.votes(C, mine, slots(1, 2)));
     }
 
-    /** B promised 9.C to a candidate that vanished, and follows A: A must come back above it by itself. */
+    /** B follows A, but has promised ballot 9.C to a failed candidate. A must prepare a higher ballot. */
     @Test
     void aLeaderStandsAgainAboveAStrandedPromiseWithoutACanvass() {
         Ballot mine = a.lead(B);
@@ -87,7 +87,7 @@ class RefusedLeaderTest {
         assertEquals(ballot(10, A), prepareIn(a.later(50)).ballot());
     }
 
-    /** Its window is full of slots that nobody will choose, and commands wait behind it: they wait on. */
+    /** The window is full of slots that cannot be chosen at the old ballot. The queued commands must stay queued. */
     @Test
     void commandsThatWaitForPlacesWaitWhileTheLeaderStandsAgain() {
         Stepper leader = Stepper.of(
@@ -114,8 +114,8 @@ class RefusedLeaderTest {
     }
 
     /**
-     * The accepts of slot 2 are lost and A's own vote is not forced yet when A stands again; B, C and D promise, so
-     * slot 2 is free for a no-op. Were the command still held to have its place, its session would ask for it in vain.
+     * The accepts for slot 2 are lost, and A prepares again before its own vote is forced. B, C and D report no vote,
+     * so the command loses its slot. The leader must not drop the retry as a duplicate.
      */
     @Test
     void aCommandWhoseSlotWasLostWhileTheLeaderStoodAgainIsTakenAgain() {
@@ -161,7 +161,7 @@ class RefusedLeaderTest {
         assertEquals(Role.LEADING, a.replica.status().role());
     }
 
-    /** It slept through phase 1: its acknowledgement counts only when it has promised. */
+    /** C missed phase 1. Its acknowledgements count only after it has promised. */
     @Test
     void aMemberBelowTheLeadersBallotIsAskedForItsPromise() {
         Prepare prepare = prepareIn(a.stand(B));

@@ -60,13 +60,19 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * A replica as a whole: dead is dead, time goes one way, and the same events under the same seed give the same effects.
- * Catches: a step that goes on behind a violation, a draw from anything but the seed, iteration in hash order, any
- * answer of the acceptor in {@code sendNow} (S1).
+ * Tests a whole replica: failure is permanent, time is monotonic, and steps are deterministic.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>continuing after an invariant violation
+ *   <li>unseeded randomness, or iteration in hash order
+ *   <li>an answer of the acceptor in {@code sendNow} (S1)
+ * </ul>
  */
 class ReplicaTest {
 
-    // ---- death -----------------------------------------------------------------------------------------------
+    // ---- failure --------------------------------------------------------------------------------------------
 
     @Test
     void afterAViolatedInvariantEveryStepThrowsAndEmitsNothing() {
@@ -99,7 +105,7 @@ class ReplicaTest {
         assertThrows(IllegalStateException.class, () -> a.at(100));
     }
 
-    // ---- strangers -------------------------------------------------------------------------------------------
+    // ---- unknown senders ------------------------------------------------------------------------------------
 
     @Test
     void nobodyButMembersIsListenedTo() {
@@ -114,7 +120,7 @@ class ReplicaTest {
         wanted().of(a.hear(Given.member(4), new Prepare(ballot(1, Given.member(4)), 1, 1)));
     }
 
-    // ---- the same again --------------------------------------------------------------------------------------
+    // ---- determinism ----------------------------------------------------------------------------------------
 
     @Test
     void theSameSeedAndEventsGiveTheSameEffects() {
@@ -148,7 +154,7 @@ class ReplicaTest {
         assertNotEquals(replica(1).canvass().nonce(), replica(2).canvass().nonce());
     }
 
-    /** Hazard S1, over whatever comes: nothing that depends on the disk leaves before the disk has it. */
+    /** Hazard S1: for any input, a message that depends on a write waits until the write is durable. */
     @Test
     void whatRevealsAPromiseOrAVoteNeverLeavesAtOnce() {
         TreeSet<String> seen = new TreeSet<>();
@@ -219,7 +225,7 @@ class ReplicaTest {
         }
     }
 
-    /** Time moves, its own words come back from the disk, a cooperative member answers, or anything at all arrives. */
+    /** Returns a random event, such as a clock tick, a message to itself, a positive answer, or any other message. */
     private static Event randomEvent(SplittableRandom random, long now, Stepper replica) {
         List<Message> own = replica.toItself();
         Message agreement = replica.agreement();
@@ -250,7 +256,7 @@ class ReplicaTest {
         return new Event.MessageArrived(from, randomMessage(random, from));
     }
 
-    /** Of each slot one value, whatever the ballot, so that hardly any message contradicts another. */
+    /** Uses one value per slot for all ballots, so that random messages rarely conflict. */
     private static Proposal value(long slot, Ballot ballot) {
         return proposal(slot, ballot, "value of " + slot);
     }

@@ -34,9 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * A value reported as chosen in phase 1 is never replaced, not even where the new leader has no room to remember it as
- * chosen. Story: B reports slots 3 and 5 as chosen; A can keep one value above its prefix, drops that of slot 5, takes
- * the slot for a hole, and proposes a no-op over a chosen value.
+ * Checks that a new leader never replaces a value that phase 1 reports as chosen. B reports slots 3 and 5, but A can
+ * store only one value above its prefix. If A dropped the value of slot 5, it would propose a no-op there.
  */
 final class ReportedValueTest {
 

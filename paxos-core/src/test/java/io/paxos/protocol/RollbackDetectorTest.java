@@ -30,8 +30,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A directory put back from an older copy (S20): the others remember. Catches: memory that is not told at a start, a
- * vote that is asked for although the slot is chosen since, a promise counted that leaves out what was seen.
+ * Tests how peers detect a directory that was restored from an older copy (S20).
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>not reporting the remembered state to a restarted member
+ *   <li>requiring a vote for a slot that is already chosen
+ *   <li>counting a promise that omits an observed vote
+ * </ul>
  */
 class RollbackDetectorTest {
 
@@ -48,7 +55,7 @@ class RollbackDetectorTest {
         return new HeartbeatAck(ballot(1, A), 1, promised, Ballot.NONE, 0, true);
     }
 
-    // ---- remembering and telling -----------------------------------------------------------------------------
+    // ---- recording and reporting ----------------------------------------------------------------------------
 
     @Test
     void aMemberThatStartsIsToldTheHighestPromiseAndTheHighestVoteThatWereSeenOfIt() {
@@ -81,9 +88,9 @@ class RollbackDetectorTest {
         wanted().now(C, told).of(a.hear(C, promiseOf(FOUR)));
     }
 
-    // ---- a promise that leaves out what was seen ---------------------------------------------------------------
+    // ---- promises that omit an observed vote ----------------------------------------------------------------
 
-    /** A stands; it remembers C's vote in slot 5. Returns whether C's page brings it to lead. */
+    /** Returns whether C's page elects candidate A, which remembers C's vote in slot 5. */
     private static boolean leadsAfter(PageOf page) {
         Stepper a = Stepper.of(memory(A, members(3)));
         a.hear(C, vote(slot(5), FOUR));
@@ -116,7 +123,7 @@ class RollbackDetectorTest {
         assertTrue(
                 leadsAfter((ballot, attempt) ->
                         new Promise(ballot, attempt, upFrom(1), 0, 5, List.of(), List.of(), List.of())),
-                "it is known chosen since");
+                "the slot is known chosen");
     }
 
     @Test
@@ -126,7 +133,7 @@ class RollbackDetectorTest {
         wanted().now(C, new Remembered(SEVEN, 5, SEVEN)).of(a.hear(C, page));
     }
 
-    // ---- being told -----------------------------------------------------------------------------------------
+    // ---- receiving a report ---------------------------------------------------------------------------------
 
     private static List<Notice> toldTo(Given.Memory remembered, Remembered seen) {
         return Stepper.of(remembered).hear(B, seen).notices();
@@ -154,7 +161,7 @@ class RollbackDetectorTest {
         assertEquals(List.of(), toldTo(same, new Remembered(SEVEN, 5, FOUR)));
         assertEquals(List.of(), toldTo(same, new Remembered(FOUR, 0, Ballot.NONE)));
         Given.Memory unknown = memory(C, members(3)).promised(SEVEN, 1).unknown(slots(5, 6));
-        assertEquals(List.of(), toldTo(unknown, new Remembered(SEVEN, 5, FOUR)), "it says that it does not know");
+        assertEquals(List.of(), toldTo(unknown, new Remembered(SEVEN, 5, FOUR)), "the slot is marked unknown");
     }
 
     @Test

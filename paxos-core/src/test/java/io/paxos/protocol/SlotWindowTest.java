@@ -55,9 +55,18 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Phase 2 of a leader, stepped through a whole replica. Catches: the own vote counted when it is cast (S6), votes of
- * another ballot, slot, stranger or repetition counted (P2, S7), more slots open than the window or α allow, a notice
- * without its ballot's slots, accepts repeated to those who voted, commands taken twice or reordered.
+ * Tests phase 2 at the leader, using a whole replica.
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>counting the leader's vote before it is durable (S6)
+ *   <li>counting a duplicate vote, or one with the wrong ballot, slot or sender (P2, S7)
+ *   <li>opening more slots than the window or α allows
+ *   <li>a chosen notice with the wrong slots for its ballot
+ *   <li>resending accepts to members that have voted
+ *   <li>duplicating or reordering commands
+ * </ul>
  */
 class SlotWindowTest {
 
@@ -65,7 +74,7 @@ class SlotWindowTest {
 
     private final Stepper a = Stepper.of(memory(A, members(3)));
 
-    /** Leads, with the slot of its own ballot chosen: slot 2 is next. */
+    /** Elects the leader and chooses its initial no-op, so the next slot is 2. */
     private static Ballot leadAndRecover(Stepper leader, MemberId... others) {
         Ballot mine = leader.lead(others);
         leader.force();
@@ -80,7 +89,7 @@ class SlotWindowTest {
         return new Proposal(slot, ballot, new Batch(0, 0, 0, List.of(commands)).encode());
     }
 
-    // ---- one slot's way --------------------------------------------------------------------------------------
+    // ---- one slot -------------------------------------------------------------------------------------------
 
     @Test
     void anIdleLeaderProposesAtOnce() {
@@ -123,7 +132,7 @@ class SlotWindowTest {
                 .of(a.submit(command(2, "y")));
     }
 
-    /** B sent a command on, and answers it from its own log: it is not to wait for the next accept. */
+    /** B answers its forwarded command from its own log, so the notice must not wait for the next accept. */
     @Test
     void whileOthersSendCommandsOnTheyAreToldAtOnce() {
         Ballot mine = leadAndRecover(a, B);
@@ -133,7 +142,7 @@ class SlotWindowTest {
                 .now(C, new ChosenNotice(mine, slot(2), 2))
                 .chosen(at(2, mine, command(1, "x")))
                 .of(a.votes(C, mine, slot(2)));
-        a.later(100); // a heartbeat interval, in these tests, and more
+        a.later(100); // longer than a heartbeat interval
         a.submit(command(2, "y"));
         a.force();
         assertEquals(List.of(), a.votes(C, mine, slot(3)).sendNow());
@@ -181,7 +190,7 @@ class SlotWindowTest {
         wanted().of(five.votes(D, mine, slot(2)));
     }
 
-    /** Hazard S7: what completes was written for slot 2 at the old ballot; the slot is open again at the new one. */
+    /** Hazard S7: a write for slot 2 at the old ballot completes after the slot was reopened at the new ballot. */
     @Test
     void ownVotesOfAnEarlierLeadershipAreNotCounted() {
         Ballot first = leadAndRecover(a, B);
@@ -245,10 +254,7 @@ class SlotWindowTest {
                 .of(freed);
     }
 
-    /**
-     * 4 KiB commands, 4,096 at once: more was under way than the transport holds for a peer, and what it dropped came
-     * 100 ms later.
-     */
+    /** The transport drops frames that exceed its buffer for a peer. Each drop costs a retransmission timeout. */
     @Test
     void noMoreBytesAreUnderWayThanATransportHolds() {
         ProtocolLimits limits = new ProtocolLimits(64, 1_024, 1, 1 << 20, 1_024, 64, 64);
@@ -264,11 +270,7 @@ class SlotWindowTest {
         assertEquals(2, acceptsTo(B, leader.votes(B, mine, slots(3, 4))).size());
     }
 
-    /** A place that frees out of order is filled too, but never α above what is known chosen. */
-    /**
-     * Hazard V1: B and C choose without A's disk, and nobody else may lead. What waits for that disk is bounded all the
-     * same.
-     */
+    /** Hazard V1: B and C can choose values without A's disk, but A's write backlog must stay bounded. */
     @Test
     void aLeaderWhoseDiskIsBehindOpensNoSlotsUntilItKeepsUpAgain() {
         Stepper narrow = Stepper.of(memory(A, members(3)), TWO_OPEN);
@@ -324,8 +326,8 @@ class SlotWindowTest {
     }
 
     /**
-     * Simulator, seed 11: A's table of votes was full when it opened slot 2, so it cast none of its own there, and
-     * never tried again. C was down, so A's vote was needed, and the cluster stood still for good.
+     * A's vote table is full when A opens slot 2, so A cannot vote there yet. C is down, so the cluster would stall
+     * permanently unless A retries its vote.
      */
     @Test
     void anOwnVoteThatFoundNoRoomIsCastWhenThereIsSome() {
@@ -352,7 +354,7 @@ class SlotWindowTest {
         assertEquals(2, full.replica.status().knownChosen());
     }
 
-    /** Eight slots, every pattern of holes, mixed ballots. */
+    /** Tries every pattern of gaps in eight slots, with mixed ballots. */
     @Test
     void everyHoleOfAWindowIsFilledAndNothingElseIsReplaced() {
         for (long pattern = 1; pattern < 256; pattern++) {
@@ -441,7 +443,7 @@ class SlotWindowTest {
                 proposed);
     }
 
-    // ---- repetition ------------------------------------------------------------------------------------------
+    // ---- retransmission -------------------------------------------------------------------------------------
 
     @Test
     void acceptsAreRepeatedToThoseWhoHaveNotVotedOnceAWhile() {
@@ -462,7 +464,7 @@ class SlotWindowTest {
         assertEquals(3, messagesIn(five.later(1).sendNow(), Accept.class).size());
     }
 
-    /** On a slow link all that is under way is late, and to repeat it would make it later (hazard V4). */
+    /** Hazard V4: on a slow link all accepts are late, and retransmissions would add to the delay. */
     @Test
     void whereVotesTakeLongAcceptsAreRepeatedLaterUntilOneIsQuick() {
         Ballot mine = leadAndRecover(a, B);
@@ -475,8 +477,8 @@ class SlotWindowTest {
     }
 
     /**
-     * How many milliseconds behind a command its accepts were repeated, until B voted; B and C confirm heartbeats
-     * meanwhile.
+     * Submits a command and withholds the votes for the given time, while B acknowledges heartbeats. Returns the
+     * retransmission times, in milliseconds after the submission.
      */
     private List<Long> repeatedWithin(long millis, Ballot mine, long slot) {
         a.submit(command(slot, "x"));
@@ -520,7 +522,7 @@ class SlotWindowTest {
         assertEquals(3, votesNeeded(members(3, new QuorumSystem.FlexibleSizes(1, 3), 64)));
     }
 
-    /** How many votes, the leader's included, it takes until slot 1 is chosen. */
+    /** Returns the number of votes that choose slot 1, including the leader's vote. */
     private static int votesNeeded(Membership membership) {
         Stepper leader = Stepper.of(memory(A, membership));
         List<MemberId> others =

@@ -33,9 +33,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Floors and installs, as the core sees them. Catches: a floor that goes back or above what is known; a slot at or
- * below a floor proposed in, voted in, or handed out again; what stands above a snapshot taken for more than it is
- * (hazards R1, R2, S22).
+ * Tests log trimming and snapshot installation in the core (hazards R1, R2, S22).
+ *
+ * <p>Catches these bugs:
+ *
+ * <ul>
+ *   <li>a floor that decreases, or exceeds the known-chosen prefix
+ *   <li>proposing, voting or delivering at or below the floor
+ *   <li>treating a vote above the snapshot as chosen
+ * </ul>
  */
 class SnapshotStepsTest {
 
@@ -77,7 +83,7 @@ class SnapshotStepsTest {
                 .of(a.hear(B, new CatchUpRequest(7, slots(7, 8), 6)));
     }
 
-    /** What is lost at or below a floor is needed by nobody: a snapshot has it. */
+    /** A lost value at or below the floor needs no repair, because the snapshot covers it. */
     @Test
     void aHoleBelowTheFloorIsForgottenAndOneThatReachesAboveItIsCut() {
         Stepper a = Stepper.of(memory(A, members(3)).known(9, 0).unknown(slots(2, 3), slots(5, 8)));
@@ -105,7 +111,7 @@ class SnapshotStepsTest {
         assertEquals(List.of(), answered(Stepper.of(memory(A, members(3))), 0).notices());
     }
 
-    /** The hole is at or below the floor of whoever is asked: its log has the value no more. */
+    /** The peer has already trimmed the lost slot from its log. */
     @Test
     void aHoleBelowAnothersFloorNeedsASnapshotToo() {
         Stepper a = Stepper.of(memory(A, members(3)).known(9, 0).unknown(slot(3)));
@@ -126,7 +132,7 @@ class SnapshotStepsTest {
         assertEquals(12, promised(a, ballot(2, B), 1).floor());
     }
 
-    /** Slots 11 to 14 have votes, 13 and 15 are known chosen; a snapshot of 12 comes. */
+    /** Slots 11, 12 and 14 have votes, and 13 and 15 are known chosen. The snapshot ends at slot 12. */
     @Test
     void whatStandsAboveTheSnapshotStaysWhatItWas() {
         Stepper a = Stepper.of(
@@ -154,7 +160,7 @@ class SnapshotStepsTest {
         wanted().chosen(proposal(13, ballot, "y")).of(a.hear(B, new ChosenNotice(ballot, slot(13), 13)));
     }
 
-    /** The state was behind, and the log was not: a member that lost its snapshots. */
+    /** The member has lost its snapshots, so its state machine lags although its log is current. */
     @Test
     void aSnapshotBelowTheKnownPrefixMovesTheFloorAlone() {
         Stepper a = Stepper.of(memory(A, members(3)).known(20, 0));
@@ -164,7 +170,7 @@ class SnapshotStepsTest {
 
     // ---- a candidate below another's floor -------------------------------------------------------------------
 
-    /** B and C trimmed up to 8, and C voted in 10. A knows nothing: it leads, and proposes from 9 on, once it has 8. */
+    /** B has trimmed up to slot 8 and voted in slot 10. A has an empty log, and must install the snapshot first. */
     @Test
     void aCandidateBehindAFloorInstallsFirstAndNeverProposesAtOrBelowIt() {
         Stepper a = Stepper.of(memory(A, members(3)));

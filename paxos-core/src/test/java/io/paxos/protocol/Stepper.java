@@ -23,10 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One replica, stepped by hand. What it tells itself is kept until {@link #force} hands it back, as a journal's force
- * would.
- */
+/** Steps one replica under test control. Its messages to itself wait until {@link #force} simulates a journal force. */
 final class Stepper {
 
     static final long SEED = 20_261_121;
@@ -42,7 +39,6 @@ final class Stepper {
         this.replica = new Replica(remembered, plan, Given.FOUNDING, Timing.DEFAULT, limits, seed);
     }
 
-    /** With leases. */
     static Stepper leased(Given.Memory memory, LeaseTerms terms) {
         return new Stepper(memory.state(), ProtocolLimits.DEFAULT, terms);
     }
@@ -87,7 +83,7 @@ final class Stepper {
         return effects;
     }
 
-    /** What a member that agrees to everything says to the last thing it was asked; null if it was asked nothing. */
+    /** Returns a positive answer to the last canvass, prepare or accept, or null if the replica has sent none. */
     @Nullable
     Message agreement() {
         if (asked instanceof Canvass canvass) {
@@ -124,12 +120,12 @@ final class Stepper {
         return step(new CommandsSubmitted(List.of(commands)));
     }
 
-    /** What it has told itself and not yet heard. */
+    /** Returns the replica's undelivered messages to itself. */
     List<Message> toItself() {
         return List.copyOf(toItself);
     }
 
-    /** Everything written is forced: it hears what it told itself. Returns the effects of the last of it. */
+    /** Simulates a force by delivering the replica's messages to itself. Returns the effects of the last one. */
     Effects force() {
         Effects last = Effects.NONE;
         while (!toItself.isEmpty()) {
@@ -138,7 +134,7 @@ final class Stepper {
         return last;
     }
 
-    /** It waits until it canvasses, and hears no answer. */
+    /** Advances time until the replica sends a canvass, and returns it. */
     Canvass canvass() {
         at(nowMillis);
         for (int i = 0; i < 200; i++) {
@@ -151,7 +147,7 @@ final class Stepper {
         throw new AssertionError("it never canvassed");
     }
 
-    /** It canvasses, hears yes until that is enough, and begins. Returns the effects of the step in which it began. */
+    /** Lets these members grant a canvass. Returns the effects of the step that starts phase 1. */
     Effects stand(MemberId... granting) {
         Canvass canvass = canvass();
         for (MemberId each : granting) {
@@ -163,7 +159,6 @@ final class Stepper {
         throw new AssertionError("it did not begin");
     }
 
-    /** The prepare it sent in that step. */
     static Prepare prepareIn(Effects effects) {
         return messageIn(effects.sendAfterWrites(), Prepare.class);
     }
@@ -187,7 +182,7 @@ final class Stepper {
         return found;
     }
 
-    /** A report of one page without a vote. */
+    /** Returns a single-page promise without votes. */
     static Promise nothing(Prepare prepare) {
         return report(prepare, 0);
     }
@@ -208,11 +203,7 @@ final class Stepper {
                 List.of());
     }
 
-    /**
-     * It stands, has its own promise, and gets empty reports from those members until it leads.
-     *
-     * @return its ballot
-     */
+    /** Elects the replica with its own promise and empty promises from these members. Returns its ballot. */
     Ballot lead(MemberId... granting) {
         Prepare prepare = prepareIn(stand(granting));
         force();
@@ -222,7 +213,7 @@ final class Stepper {
         return prepare.ballot();
     }
 
-    /** That member votes for the slots, at that ballot. */
+    /** Delivers the member's vote for these slots. */
     Effects votes(MemberId from, Ballot ballot, SlotRange slots) {
         return hear(from, new Accepted(ballot, slots, ballot, 0));
     }

@@ -11,7 +11,7 @@ import io.paxos.protocol.Effects.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The exact effects that a step must have: what is not named here must not happen. */
+/** The exact expected effects of a step. Any additional effect fails the test. */
 final class Wanted {
 
     private final List<DurableRecord> writes = new ArrayList<>();
@@ -51,7 +51,7 @@ final class Wanted {
         return this;
     }
 
-    /** Part by part, so that a failure names the part that differs; together they are the whole record. */
+    /** Compares each part separately, so that a failure names the part that differs. */
     void of(Effects actual) {
         assertEquals(writes, actual.writes(), "writes");
         assertEquals(now, actual.sendNow(), "sendNow");

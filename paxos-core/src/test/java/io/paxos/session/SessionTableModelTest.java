@@ -19,12 +19,12 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * The table against a dumb one that keeps everything in lists and looks at all of it each time; and against itself, put
- * through a snapshot now and then: replicas that were restored must stay equal, byte for byte, to those that were not.
+ * Compares the session table with a simple reference model. A second table is restored from snapshots at random times,
+ * and must serialize to the same bytes as the first.
  */
 class SessionTableModelTest {
 
-    /** A session as one would write it down. */
+    /** A session in the reference model. */
     private static final class Written {
         private long boot;
         private long last;
@@ -96,7 +96,7 @@ class SessionTableModelTest {
         return Verdict.APPLY;
     }
 
-    /** Without parameters: planted bugs are run against it by its name. */
+    /** This test has no parameters, because planted bugs refer to it by name. */
     @Test
     void itDecidesAsTheDumbOneAndSurvivesSnapshots() throws IOException {
         for (long seed = 1; seed <= 20; seed++) {

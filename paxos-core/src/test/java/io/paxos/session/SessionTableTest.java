@@ -135,7 +135,7 @@ class SessionTableTest {
                         .toList());
     }
 
-    /** Forty sessions with a megabyte each: the bound of all lets an eighth go, those that were applied first. */
+    /** Results of 1 MiB in 33 sessions exceed the total bound, so the table evicts the oldest eighth. */
     @Test
     void theOldestResultsOfAllSessionsGoFirst() throws IOException {
         byte[] megabyte = new byte[1 << 20];
@@ -156,7 +156,7 @@ class SessionTableTest {
 
     // ---- sessions of clients ----------------------------------------------------------------------------------
 
-    /** Opened at 1,000 with a time-out of 5,000; command 2 was applied at 3,000. */
+    /** The session opens at 1,000 with a timeout of 5,000. Command 2 is applied at 3,000. */
     @ParameterizedTest(name = "command 3 at {0}: {1}")
     @CsvSource({"3000, APPLY", "7999, APPLY", "8000, APPLY", "8001, NOT_OPEN"})
     void aSessionExpiresWhenNothingOfItWasAppliedForLongerThanItsTimeOut(long at, Verdict verdict) {
@@ -175,9 +175,7 @@ class SessionTableTest {
         assertEquals(Long.MAX_VALUE, table.nothingExpiresBeforeMillis());
     }
 
-    /**
-     * Were a late copy of the opening to open it again, late copies of its commands would take effect a second time.
-     */
+    /** If a late duplicate reopened the session, late duplicates of its commands would be applied again. */
     @Test
     void anExpiredSessionIsNotOpenedAgainByALateCopyOfItsOpening() {
         judgeAt(1_000, openClient(1_000, 7));
@@ -196,7 +194,7 @@ class SessionTableTest {
         assertEquals(Verdict.NOT_OPEN, judgeAt(6_000, ofClient(3)));
         assertEquals(1, table.size());
         assertEquals(Verdict.TOO_LATE, judgeAt(6_001, openClient(1_000, 7)));
-        assertEquals(0, table.size(), "nothing is to be feared of it any more");
+        assertEquals(0, table.size(), "the entry is deleted once its opening has expired");
     }
 
     @Test
@@ -206,7 +204,7 @@ class SessionTableTest {
         assertEquals(2, table.nextSequence(CLIENT, 1));
     }
 
-    /** One that promises more than agreed time allows could be held back, and open a session that expired long ago. */
+    /** Such an opening would stay valid beyond the timeout, so a delayed copy could reopen the expired session. */
     @Test
     void anOpeningFromTheFutureIsRefused() {
         assertEquals(Verdict.OUT_OF_RANGE, judgeAt(1_000, openClient(1_001, 7)));
@@ -236,7 +234,7 @@ class SessionTableTest {
         assertEquals(Verdict.APPLY, judgeAt(5_001, openClient(5_000, 7)), "the others have expired");
     }
 
-    // ---- asked later ------------------------------------------------------------------------------------------
+    // ---- outcome queries ------------------------------------------------------------------------------------
 
     @ParameterizedTest(name = "boot {0}, sequence {1}: {2}")
     @CsvSource({

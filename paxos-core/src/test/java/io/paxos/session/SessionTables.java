@@ -7,7 +7,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/** Tables through their bytes. */
+/** Serializes and copies session tables. */
 final class SessionTables {
 
     private SessionTables() {}

@@ -27,9 +27,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Members, the network between them, and the one rule of driving: {@code sendNow} leaves at once;
- * {@code sendAfterWrites} leaves when the writes of its own and all earlier steps are forced; what a replica tells
- * itself comes back then.
+ * Drives the members and their network. Messages in {@code sendNow} are sent immediately. Messages in
+ * {@code sendAfterWrites} wait until the writes of their step and all earlier steps are forced. This includes a
+ * replica's messages to itself.
  */
 final class Cluster {
 
@@ -37,7 +37,7 @@ final class Cluster {
 
     private final FoundingPlan plan;
     private final ProtocolLimits limits;
-    /** As by default, but what was chosen is told at once: a story names what follows from what, and not 3 ms later. */
+    /** The default timing without the delay of chosen notices, so that a transcript shows each one with its cause. */
     private final Timing timing = new Timing(
             Timing.DEFAULT.heartbeatMillis(),
             Timing.DEFAULT.electionTimeoutMinMillis(),
@@ -85,7 +85,7 @@ final class Cluster {
 
     // ---- starting and stopping -------------------------------------------------------------------------------
 
-    /** Every member remembers an activated founding, as if the agreement had long been over. */
+    /** Writes an activated founding to every disk, which skips the founding agreement. */
     void found() {
         List<MemberId> voters = members.values().stream().map(Member::id).toList();
         Founding founding = new Founding(
@@ -129,7 +129,7 @@ final class Cluster {
 
     // ---- stepping --------------------------------------------------------------------------------------------
 
-    /** One step, and the steps that follow from what the member tells itself once that is free to leave. */
+    /** Runs one step, and then delivers the member's released messages to itself. */
     void step(Member member, Event event) {
         stepOnce(member, event);
         while (!toThemselves.isEmpty()) {
@@ -209,7 +209,7 @@ final class Cluster {
         }
     }
 
-    /** Forces the member's disk; what waited for it leaves. */
+    /** Forces the member's disk, and sends the messages that waited for it. */
     void force(Member member) {
         boolean wasForced = member.disk().isForced();
         forceQuietly(member);
@@ -249,7 +249,7 @@ final class Cluster {
         }
     }
 
-    /** Drivers look at the founding in the frame, except where the message is about the founding. */
+    /** Returns whether the message concerns the founding. Drivers skip the founding check for such frames. */
     private static boolean isFounding(Message message) {
         return message instanceof Message.FoundingGreeting
                 || message instanceof Message.FoundingOffer
@@ -260,7 +260,7 @@ final class Cluster {
                 || message instanceof Message.FollowAnswer;
     }
 
-    /** Delivers until nothing is under way any more. */
+    /** Delivers messages until none is in flight. */
     void deliverAll() {
         int deliveries = 0;
         while (!network.underWay().isEmpty()) {
@@ -274,7 +274,7 @@ final class Cluster {
         }
     }
 
-    /** One step of a run: disks are forced, what left before arrives, and everybody's clock moves on. */
+    /** Runs one iteration: forces all disks, delivers the messages already in flight, and advances all clocks. */
     void turn(long millis) {
         List<Letter> arriving = network.take(Selection.ALL);
         for (Member member : members.values()) {

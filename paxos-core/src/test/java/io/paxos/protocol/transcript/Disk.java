@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A member's disk: records in the order they were written, of which the first few are forced. */
+/** A member's records in write order. A prefix of them is forced. */
 final class Disk {
 
     private final MemberId self;
@@ -46,14 +46,14 @@ final class Disk {
         return fresh;
     }
 
-    /** Forgets what was written and not forced. Returns how many records that were. */
+    /** Discards the unforced records and returns their number. */
     int loseUnforced() {
         int lost = records.size() - forcedCount;
         records.subList(forcedCount, records.size()).clear();
         return lost;
     }
 
-    /** What survives a crash at this moment. */
+    /** Returns the state that would survive a crash now. */
     Recollection durable() {
         return forced;
     }
@@ -62,7 +62,7 @@ final class Disk {
         return forced.toState(self, boot);
     }
 
-    /** Chosen values from the first slot of the range on, without a gap, none above the last forced mark. */
+    /** Reads consecutive chosen values from the start of the range, at most up to the last forced mark. */
     List<Proposal> readChosen(SlotRange slots, int bytesMax) {
         List<Proposal> read = new ArrayList<>();
         long bytes = 0;

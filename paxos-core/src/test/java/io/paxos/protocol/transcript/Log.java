@@ -13,12 +13,12 @@ final class Log {
     private String prefix = "";
     private String indent = "";
 
-    /** From now on only leadership, chosen slots, refusals and the like. */
+    /** Restricts the output to notable events, such as leader changes, chosen slots and refusals. */
     void notableOnly(boolean only) {
         notableOnly = only;
     }
 
-    /** Stands before every line: the virtual time of a run. */
+    /** Sets the prefix of each line, which shows the virtual time during a run. */
     void prefix(String text) {
         prefix = text;
     }
@@ -27,7 +27,7 @@ final class Log {
         indent = isIndented ? "  " : "";
     }
 
-    /** A line that is left out when only what is notable counts; then it is not even worded. */
+    /** Adds a line, unless the output is restricted to notable events. The supplier runs only if needed. */
     void detail(Supplier<String> line) {
         if (!notableOnly) {
             lines.add(prefix + indent + line.get());

@@ -24,7 +24,7 @@ final class Member {
     /**
      * A message that waits for the disk.
      *
-     * @param barrier it leaves when so many records are forced: all that were written by its own and all earlier steps
+     * @param barrier the number of records that must be forced first: those of its step and all earlier steps
      * @param envelope the message
      */
     record Held(int barrier, Envelope envelope) {}
@@ -49,7 +49,7 @@ final class Member {
         this.disk = new Disk(id);
     }
 
-    /** Readable incarnations: the third of n2 is 0xc002000000000002. */
+    /** Builds a readable id. For example, the third incarnation of n2 is 0xc002000000000002. */
     private MemberId identity() {
         long bits = (long) (9 + incarnations) << 60 | (long) node.number() << 48 | node.number();
         return new MemberId(node, new Incarnation(bits));
@@ -94,7 +94,7 @@ final class Member {
         held.clear();
     }
 
-    /** Formats the directory anew. */
+    /** Reformats the directory. */
     void wipe() {
         incarnations++;
         boot = 0;
@@ -127,7 +127,7 @@ final class Member {
         held.add(new Held(disk.writtenCount(), envelope));
     }
 
-    /** The messages that may leave now, in order. */
+    /** Removes and returns the messages whose writes are forced, in order. */
     List<Envelope> release() {
         List<Envelope> free = new ArrayList<>();
         while (!held.isEmpty() && held.element().barrier() <= disk.forcedCount()) {
@@ -136,7 +136,7 @@ final class Member {
         return free;
     }
 
-    /** Takes what the core handed out: contiguous, and what was handed out before a restart comes out the same. */
+    /** Records a delivered value. Slots must be consecutive, and values must not change after a restart. */
     void handOut(Proposal proposal) {
         long expected = lastHandedOut + 1;
         if (proposal.slot() != expected) {
@@ -154,7 +154,7 @@ final class Member {
         }
     }
 
-    /** Where a start begins to hand out, after checking the journal's values up to there. */
+    /** Checks the journal against earlier deliveries at startup, and resumes delivery after the mark. */
     void handedOutUpTo(long mark) {
         for (long slot = 1; slot <= mark; slot++) {
             Proposal journalled = disk.durable().valueOf(slot);
@@ -171,7 +171,7 @@ final class Member {
         return handedOut;
     }
 
-    /** New commands of this node's session. */
+    /** Creates commands in this node's session. */
     List<Command> commands(List<String> payloads) {
         List<Command> commands = new ArrayList<>();
         for (String payload : payloads) {
@@ -189,7 +189,7 @@ final class Member {
         return commands;
     }
 
-    /** What this session submitted and has not seen chosen. */
+    /** Returns the submitted commands that this member has not seen chosen. */
     List<Command> unanswered() {
         return List.copyOf(submitted.values());
     }

@@ -10,32 +10,30 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * What is on its way, in the order in which it left, and which links are cut. A cut link loses what reaches its end.
- */
+/** Holds the messages in flight, in send order, and the cut links. A cut link drops messages at delivery time. */
 final class Network {
 
     /**
-     * A message on its way.
+     * A message in flight.
      *
-     * @param from who sent it
-     * @param founding the founding that its frame names
-     * @param to whom it goes to
-     * @param message what it says
+     * @param from the sender
+     * @param founding the founding id in the frame
+     * @param to the receiver
+     * @param message the content
      */
     record Letter(MemberId from, FoundingId founding, NodeId to, Message message) {
         String kind() {
             return message.getClass().getSimpleName();
         }
 
-        /** The slot it is about, or 0. */
+        /** Returns the slot of an accept, or 0 for other messages. */
         long slot() {
             return message instanceof Message.Accept accept ? accept.proposal().slot() : 0;
         }
     }
 
     /**
-     * Some of the letters: {@code n1->n2}, {@code n1->*}, {@code *->n2} or {@code *->*}, of one kind or of any.
+     * Selects messages by kind and link: {@code n1->n2}, {@code n1->*}, {@code *->n2} or {@code *->*}.
      *
      * @param from a node, or none for any
      * @param to a node, or none for any
@@ -73,7 +71,7 @@ final class Network {
         return List.copyOf(underWay);
     }
 
-    /** Takes those letters off the network, in order. */
+    /** Removes and returns the selected messages, in order. */
     List<Letter> take(Selection selection) {
         List<Letter> taken = underWay.stream().filter(selection::takes).toList();
         underWay.removeIf(selection::takes);
@@ -84,7 +82,7 @@ final class Network {
         stashes.computeIfAbsent(name, unused -> new ArrayList<>()).addAll(letters);
     }
 
-    /** What was put aside under that name; it stays there, so that it can be replayed again. */
+    /** Returns the messages stashed under this name. They remain available for further replays. */
     List<Letter> stashed(String name) {
         return List.copyOf(stashes.getOrDefault(name, List.of()));
     }

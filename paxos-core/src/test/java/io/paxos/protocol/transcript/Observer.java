@@ -14,15 +14,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks on from outside, whatever the expected output says:
+ * Checks safety independently of the expected output.
  *
  * <ul>
- *   <li><b>chosen once</b>: the value of a slot for which a phase-2 quorum has durable votes at one ballot never
- *       differs from that of another such ballot, and every later proposal for the slot repeats it (Paxos Made Simple,
- *       P2b);
- *   <li><b>agreement</b>: what a member hands out for a slot is the chosen value;
- *   <li><b>no message outruns the disk</b>: what a message reveals of promises, votes and foundings would survive a
- *       crash of its sender at the moment it leaves.
+ *   <li><b>Chosen once</b>: a value is chosen when a phase-2 quorum has durable votes for it at one ballot. Every later
+ *       proposal for that slot has the same value (Paxos Made Simple, P2b).
+ *   <li><b>Agreement</b>: members deliver only the chosen value of a slot.
+ *   <li><b>Durability</b>: a promise, vote or founding is durable before a message reveals it.
  * </ul>
  */
 final class Observer {
@@ -84,7 +82,7 @@ final class Observer {
                 member + " hands out another value for slot " + proposal.slot() + " than the chosen one");
     }
 
-    /** A message leaves its sender, whose disk would remember this much after a crash. */
+    /** Checks an outgoing message against the durable state of its sender. */
     void leaves(MemberId from, Recollection durable, Message message) {
         if (message instanceof Message.Prepare prepare) {
             requirePromised(from, durable, prepare.ballot(), message);
@@ -127,7 +125,7 @@ final class Observer {
         require(!ballot.isAbove(durable.promised()), from + " reveals a promise that is not durable: " + message);
     }
 
-    /** What a promise reports is durable, and no older durable vote of its interval is left out. */
+    /** Checks that all reported votes are durable, and that the promise omits no older vote in its range. */
     private static void requireWholeReport(MemberId from, Recollection durable, Message.Promise promise) {
         for (Proposal vote : promise.votes()) {
             Proposal remembered = durable.votes().get(vote.slot());

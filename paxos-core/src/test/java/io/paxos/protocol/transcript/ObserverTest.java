@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** An observer that nothing can upset sees nothing: each of its rules is broken here once. */
+/** Violates the observer's rules, to prove that it detects the violations. */
 class ObserverTest {
 
     private static final MemberId A = new MemberId(new NodeId(1), new Incarnation(1));

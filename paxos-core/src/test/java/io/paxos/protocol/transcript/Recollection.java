@@ -13,10 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The sum of some {@link DurableRecord}s, as {@link DurableState} describes it; written without looking at the
- * journal's.
- */
+/** Replays {@link DurableRecord}s by the rules in {@link DurableState}, independently of the journal's code. */
 final class Recollection {
 
     private final TreeMap<Long, Proposal> votes = new TreeMap<>();

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs of the transcripts; the README beside the transcripts lists them. */
+/** Executes transcript commands. The README in the transcripts directory lists the verbs. */
 final class Script {
 
     private static final long TURN_MILLIS = 10;
@@ -126,7 +126,7 @@ final class Script {
         return cluster().member(NodeId.parse(words.get(0)));
     }
 
-    /** {@code all} that are up, or {@code n1,n2}. */
+    /** Parses a list such as {@code n1,n2}, or {@code all} for all running members. */
     private Collection<Member> nodes(String text) {
         if (text.equals("all")) {
             return cluster().members().stream().filter(Member::isUp).toList();
@@ -183,7 +183,7 @@ final class Script {
         return text.equals("*") ? NodeId.NONE : NodeId.parse(text);
     }
 
-    /** Takes the selected letters, at least one, off the network and says which they were. */
+    /** Removes the selected messages from the network and logs them. At least one must match. */
     private List<Letter> take(List<String> words) {
         List<Letter> taken = cluster().network().take(selection(words));
         if (taken.isEmpty()) {
@@ -217,7 +217,7 @@ final class Script {
                 + cluster().wording().of(letter.message());
     }
 
-    /** {@code inject n3->n1 ChosenNotice 2@1.n3 4}: a message that is late by more than the story tells. */
+    /** Delivers a delayed message from before the scenario, as in {@code inject n3->n1 ChosenNotice 2@1.n3 4}. */
     private void inject(List<String> words) {
         Selection link = selection(words);
         Member from = cluster().member(link.from());
@@ -241,7 +241,10 @@ final class Script {
                         message));
     }
 
-    /** {@code n1-n2} both ways, {@code n1->n2} one way, {@code n1} from everybody, {@code all}. */
+    /**
+     * Cuts or heals links: {@code n1-n2} both ways, {@code n1->n2} one way, or {@code n1} for all links of a node. The
+     * word {@code all} heals every link.
+     */
     private void links(String verb, String text) {
         if (text.equals("all")) {
             cluster().network().healAll();
@@ -301,7 +304,7 @@ final class Script {
                                 : member.replica().status().knownChosen() >= Long.parseLong(condition.get(2))));
     }
 
-    // ---- looking ---------------------------------------------------------------------------------------------
+    // ---- inspection -----------------------------------------------------------------------------------------
 
     private void state(Member member) {
         if (!member.isUp()) {
@@ -334,7 +337,7 @@ final class Script {
         log.detail(() -> member.node() + ": " + String.join(" | ", values));
     }
 
-    /** What would survive a crash now. */
+    /** Logs the state that would survive a crash now. */
     private void remembers(Member member) {
         Recollection durable = member.disk().durable();
         log.detail(() -> member.node() + " promised " + durable.promised() + ", known " + durable.knownChosen());

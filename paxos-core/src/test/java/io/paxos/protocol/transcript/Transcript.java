@@ -21,10 +21,10 @@ final class Transcript {
     /**
      * A command with its output.
      *
-     * @param line of the file, from 1
-     * @param before prose and empty lines above it
+     * @param line the line number of the command, starting at 1
+     * @param before the prose and empty lines above the command
      * @param command the command
-     * @param output what is expected of it
+     * @param output the expected output
      */
     record Entry(int line, List<String> before, String command, List<String> output) {
         Entry withOutput(List<String> actual) {

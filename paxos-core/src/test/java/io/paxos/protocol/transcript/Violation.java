@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.protocol.transcript;
 
-/** Something happened that no expected output may excuse. */
+/** A rule violation that fails a transcript regardless of its expected output. */
 final class Violation extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Everything as one short line. A nonce is shown as {@code #1}, {@code #2}, … in the order in which this transcript
- * first shows them; a proposal as {@code slot@ballot value}.
+ * Formats messages, records and notices as short lines. Nonces appear as {@code #1}, {@code #2}, … in order of first
+ * use. A proposal appears as {@code slot@ballot value}.
  */
 final class Wording {
 
@@ -128,7 +128,6 @@ final class Wording {
         throw new Violation("no wording for " + each);
     }
 
-    /** What a notice of that member says. */
     String of(MemberId self, Notice notice) {
         if (notice instanceof Notice.LeaderChanged changed) {
             if (changed.leadsHere()) {
@@ -158,7 +157,7 @@ final class Wording {
         throw new Violation("no wording for " + notice);
     }
 
-    /** Neighbours that say the same to several nodes become one line. */
+    /** Formats the envelopes. Consecutive envelopes with the same message share one line. */
     List<String> ofEnvelopes(List<Envelope> envelopes) {
         List<String> lines = new ArrayList<>();
         int start = 0;
@@ -191,7 +190,7 @@ final class Wording {
                 .collect(Collectors.joining("+"));
     }
 
-    /** A founding is named after the node that minted it, and which incarnation of it. */
+    /** Names a founding after the node number and incarnation of its founder. */
     static String of(FoundingId id) {
         return id.isNone() ? "none" : "F" + id.high() + "." + id.low();
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Stories about the pure core, as text that is executed: {@code src/test/resources/transcripts}, with a README that
+ * Runs scenarios for the pure core from the text files in {@code src/test/resources/transcripts}. The README there
  * lists the verbs.
  *
  * <pre>
@@ -10,7 +10,7 @@
  *                 └──── Log ◀── Wording ──┘  └──▶ Observer (agreement, and that no message outruns the disk)
  * </pre>
  *
- * <p>Nothing here reads a clock or draws a random number; the same file gives the same output, for ever.
+ * <p>This package uses no real clock and no unseeded randomness, so a file always produces the same output.
  */
 @NullMarked
 package io.paxos.protocol.transcript;

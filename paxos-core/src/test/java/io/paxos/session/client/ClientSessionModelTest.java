@@ -179,7 +179,7 @@ class ClientSessionModelTest {
 
         // ---- connections -----------------------------------------------------------------------------------------
 
-        /** Takes another home if there is none, after some time without one. */
+        /** Connects a disconnected client to a random node, after a random delay. */
         private void home() {
             if (node < 0 && random.nextInt(now < FAULTS_MILLIS ? 20 : 2) == 0) {
                 node = random.nextInt(NODES);
@@ -199,7 +199,7 @@ class ClientSessionModelTest {
             }
         }
 
-        /** In order, after a while, unless the connection is cut before. */
+        /** Delivers to the node in order and with a delay, unless the connection is cut first. */
         private void toNode(Runnable what) {
             int sentOn = connection;
             toNodeMillis = Math.max(toNodeMillis, now + random.nextInt(latencyMillisMax));
@@ -220,7 +220,7 @@ class ClientSessionModelTest {
             }));
         }
 
-        // ---- what the client wants -------------------------------------------------------------------------------
+        // ---- the client's port ----------------------------------------------------------------------------------
 
         @Override
         public void attach(SessionId session, long boot) {
@@ -308,7 +308,7 @@ class ClientSessionModelTest {
             }
         }
 
-        // ---- what must be true -----------------------------------------------------------------------------------
+        // ---- checks ---------------------------------------------------------------------------------------------
 
         void judge() {
             Map<String, Integer> times = new LinkedHashMap<>();
@@ -319,7 +319,7 @@ class ClientSessionModelTest {
             for (String name : given) {
                 CommandOutcome outcome = told.get(name);
                 int effects = times.getOrDefault(name, 0);
-                assertTrue(outcome != null, name + " was never told");
+                assertTrue(outcome != null, name + " has no outcome");
                 assertTrue(effects <= 1, name + " took effect " + effects + " times");
                 if (outcome instanceof CommandOutcome.Applied done) {
                     assertEquals(1, effects, name + " was said to be done");

@@ -278,7 +278,7 @@ class ClientSessionTest {
         tick(30);
         assertSent("3/2");
         client.onRefused(client.id(), 2, Refusal.NO_LEADER, 40);
-        client.onRefused(client.id(), 3, Refusal.NO_LEADER, 41); // the same refusal, told twice
+        client.onRefused(client.id(), 3, Refusal.NO_LEADER, 41); // a second report of the same refusal
         tick(59);
         assertSent();
         tick(60);
@@ -314,11 +314,11 @@ class ClientSessionTest {
         assertSent("2/2", "3/2", "4/2", "5/2"); // four of six tokens
         client.onGap(client.id(), 2, 120);
         client.flush(120);
-        assertSent("2/2", "3/2", "4/2"); // two, and one for the time
+        assertSent("2/2", "3/2", "4/2"); // two tokens left, plus one refilled over time
         client.flush(130);
         assertSent();
         result(131, 2, Status.APPLIED);
-        result(132, 3, Status.APPLIED); // two answers are worth one
+        result(132, 3, Status.APPLIED); // two results earn one token
         assertSent("5/2");
     }
 
@@ -431,7 +431,7 @@ class ClientSessionTest {
     @Test
     void expiryInsideASnapshotLeavesOutcomesUnknown() {
         open();
-        client.onAttached(client.id(), 1, 99_000, 20); // unasked
+        client.onAttached(client.id(), 1, 99_000, 20); // unsolicited
         client.flush(20);
         assertSent("open 1/1", "2/2", "3/2");
         result(25, 1, Status.EXPIRED);

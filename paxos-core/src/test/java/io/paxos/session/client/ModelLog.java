@@ -28,7 +28,7 @@ public final class ModelLog {
     private final int resultsKept;
     public long agreedMillis = 1_000;
 
-    /** Payloads in the order in which they took effect, by the first replica that got there. */
+    /** The payloads in the order in which they took effect. The first replica to apply a slot records it. */
     public final List<String> effects = new ArrayList<>();
 
     private int effectsUpTo;
@@ -85,7 +85,7 @@ public final class ModelLog {
             all.forEach(each -> each.ended(why));
         }
 
-        /** The same log from its beginning, as a node that starts again reads it. */
+        /** Applies all remaining entries. */
         public void applyAll() {
             while (isBehind()) {
                 applyNext();
