@@ -193,7 +193,10 @@ class RunReportTest {
 
         assertEquals(-1, Files.mismatch(one, other));
         Document page = parsed(Files.readString(one));
-        assertEquals(List.of("n1", "n2", "n3", "n4"), names(page), "three voters and a learner");
+        assertEquals(
+                List.of("n1", "n2", "n3", "n4", "n5", "n6"),
+                names(page),
+                "three voters, a learner and two spare nodes");
         assertFalse(marks(page, "m").isEmpty());
         assertFalse(marks(page, "chosen").isEmpty());
         assertFalse(marks(page, "done").isEmpty());
