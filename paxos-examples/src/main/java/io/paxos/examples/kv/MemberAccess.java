@@ -27,7 +27,7 @@ enum MemberAccess {
         return RespReply.error(
                 this == OFF
                         ? "NOPERM this node runs with --member-commands off"
-                        : "NOPERM send membership changes from the node's machine, or start it with --member-commands any");
+                        : "NOPERM use the node's own machine, or start the node with --member-commands any");
     }
 
     static final class AccessConverter extends ServerCommand.Converter<MemberAccess> {

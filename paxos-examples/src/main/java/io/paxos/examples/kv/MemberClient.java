@@ -26,6 +26,7 @@ final class MemberClient {
     enum ChangeEnd {
         DONE(0),
         REFUSED(1),
+        NOT_SENT(1),
         OPEN(3);
 
         final int exitCode;
@@ -99,8 +100,9 @@ final class MemberClient {
         long deadline = System.nanoTime() + (wait == null ? WAIT_DEFAULT : wait).toNanos();
         String shown = "";
         int lasting = 0;
-        int forbidden = 0;
-        for (int attempts = 1; ; attempts++) {
+        int unusableServers = 0;
+        boolean mayBeSubmitted = false;
+        while (true) {
             String reply = ask(servers.get(0), "MEMBER " + request + " WAIT " + ATTEMPT_MILLIS);
             if (reply.startsWith("+version ")) {
                 return new ChangeReport(ChangeEnd.DONE, reply.substring(1));
@@ -113,10 +115,11 @@ final class MemberClient {
             String reason = open.matches() ? open.group(1) : "";
             String obstacle = reason.isEmpty() ? describeFailure(servers.get(0), reply) : open.group(2);
             lasting = LASTING.contains(reason) ? lasting + 1 : 0;
-            forbidden = reply.startsWith("-NOPERM") ? forbidden + 1 : 0;
-            if (forbidden == servers.size()) {
-                // After any other reply, an earlier attempt may still take effect.
-                return new ChangeReport(forbidden == attempts ? ChangeEnd.REFUSED : ChangeEnd.OPEN, obstacle);
+            boolean declined = reply.startsWith("-NOPERM") || reply.startsWith("-CLOSING");
+            mayBeSubmitted |= !declined;
+            unusableServers = declined || reason.equals("NODE_REMOVED") ? unusableServers + 1 : 0;
+            if (unusableServers == servers.size()) {
+                return new ChangeReport(mayBeSubmitted ? ChangeEnd.OPEN : ChangeEnd.NOT_SENT, obstacle);
             }
             if (System.nanoTime() - deadline >= 0 || (wait == null && lasting == LASTING_ATTEMPTS_MAX)) {
                 return new ChangeReport(

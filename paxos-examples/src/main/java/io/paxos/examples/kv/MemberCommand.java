@@ -159,6 +159,8 @@ final class MemberCommand implements Runnable {
             printResult(report, before, client);
         } else if (report.end() == ChangeEnd.REFUSED) {
             printToError(name + ": refused: " + report.text());
+        } else if (report.end() == ChangeEnd.NOT_SENT) {
+            printToError(name + ": not sent: " + report.text());
         } else {
             printToError("The change may still take effect. To continue, repeat it with --base-version " + base);
             printToError(name + ": not done: " + report.text());

@@ -31,6 +31,9 @@ final class MemberService {
     private static final byte[] NOT_A_MEMBER =
             RespReply.error("TRYAGAIN this node belongs to no cluster yet; ask a current member");
 
+    private static final byte[] REMOVED =
+            RespReply.error("CLOSING this node was removed from the cluster; ask a current member");
+
     private final PaxosNode node;
     private final KvServer.Settings settings;
     private final AtomicReference<@Nullable MembershipChange> lastLogged = new AtomicReference<>();
@@ -65,6 +68,10 @@ final class MemberService {
         if (change.baseVersion() == 0) {
             return CompletableFuture.completedFuture(NOT_A_MEMBER);
         }
+        // A removed node can still report the outcome of an earlier change, such as its own removal.
+        if (isRemoved() && change.baseVersion() >= node.status().membership().version()) {
+            return CompletableFuture.completedFuture(REMOVED);
+        }
         // Each attempt must first receive answers from the new voters, so a very short one could never succeed.
         Duration timeout = Collections.max(List.of(
                 request.timeoutOr(settings.timeout()),
@@ -85,8 +92,13 @@ final class MemberService {
                     RespReply.error("ERR " + refused.reason() + " " + refused.detail()));
         }
         MembershipOutcome.Unknown open = (MembershipOutcome.Unknown) outcome;
-        return CompletableFuture.completedFuture(RespReply.error("UNKNOWN " + open.reason() + " " + open.detail()
-                + " (repeat with BASE " + open.change().baseVersion() + ")"));
+        return CompletableFuture.completedFuture(
+                RespReply.error("UNKNOWN " + (isRemoved() ? "NODE_REMOVED" : open.reason()) + " " + open.detail()
+                        + " (repeat with BASE " + open.change().baseVersion() + ")"));
+    }
+
+    private boolean isRemoved() {
+        return node.status().role() == NodeStatus.Role.REMOVED;
     }
 
     private static boolean hasCompleted(MembershipStatus membership, long version) {

@@ -228,6 +228,7 @@ final class ServerCommand implements Callable<Integer> {
         StoreBound store = storeBytesMax == null ? StoreBound.ofThisHeap() : new StoreBound(storeBytesMax);
         require("--store-bytes-max", store.bytesMax(), 1, BYTES_LIMIT);
         ClusterOption all = withLearners();
+        join |= rejoin && advertise != null && !all.addresses().containsKey(id); // a member that was added later
         checkMembers(all);
         KvServer.Settings settings = new KvServer.Settings(
                 name,

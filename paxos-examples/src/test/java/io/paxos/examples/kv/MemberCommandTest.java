@@ -25,8 +25,8 @@ class MemberCommandTest {
     void eachCommandReportsItsOutcome() throws IOException {
         try (KvCluster cluster = new KvCluster(home)) {
             cluster.embed(0, List.of());
-            cluster.embed(1, List.of());
-            cluster.embed(2, List.of("--member-commands=off"));
+            cluster.embed(1, List.of("--member-commands=off"));
+            cluster.embed(2, List.of());
             IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
             assertRefusals(cluster);
 
@@ -35,7 +35,9 @@ class MemberCommandTest {
             cluster.embed(3, cluster.joinOptions(3));
             assertEquals(
                     List.of("version 3 is complete", "n3 may be stopped now; delete its directory"),
-                    cluster.member(1, replace).assertSucceeded().lines().toList());
+                    cluster.member(2, replace).assertSucceeded().lines().toList());
+            cluster.awaitRole(2, "removed");
+            cluster.member(2, "remove n1").assertFailed(1, "this node was removed");
             cluster.stop(2);
 
             String servers = " --server 127.0.0.1:" + cluster.port(2) + ",127.0.0.1:" + cluster.port(0);
@@ -55,7 +57,7 @@ class MemberCommandTest {
     }
 
     private static void assertRefusals(KvCluster cluster) throws IOException {
-        cluster.member(2, "remove n1").assertFailed(1, "--member-commands off");
+        cluster.member(1, "remove n1").assertFailed(1, "--member-commands off");
         cluster.member(0, "remove n9").assertFailed(1, "n9 is not a member");
         cluster.member(0, "promote n2").assertFailed(1, "n2 is not a learner");
         cluster.member(0, "quorums 2/1").assertFailed(1, "must exceed 3 voters");
