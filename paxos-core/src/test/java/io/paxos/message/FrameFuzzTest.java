@@ -188,7 +188,7 @@ class FrameFuzzTest {
         byte[] copy = bytes.clone();
         ByteBuffer buffer = ByteBuffer.wrap(copy);
         buffer.putInt(0, FrameCodec.MAGIC)
-                .putShort(4, (short) FrameCodec.VERSION)
+                .putShort(4, SampleFrames.versionOfKindIn(copy))
                 .putInt(8, copy.length);
         FrameCodecTest.seal(buffer);
         return copy;

@@ -20,6 +20,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -131,5 +132,15 @@ final class SampleFrames {
         ByteBuffer out = ByteBuffer.allocate(FrameCodec.encodedLength(frame(message)));
         FrameCodec.encode(frame(message), out);
         return out.array();
+    }
+
+    /** Returns the version that belongs to the kind in a frame's header, or the lowest version for an unknown kind. */
+    static short versionOfKindIn(byte[] frame) {
+        int code = ByteBuffer.wrap(frame).getShort(6);
+        return (short) Arrays.stream(MessageKind.values())
+                .filter(kind -> kind.code() == code)
+                .mapToInt(MessageKind::version)
+                .findFirst()
+                .orElse(FrameCodec.VERSION);
     }
 }

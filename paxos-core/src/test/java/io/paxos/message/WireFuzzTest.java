@@ -37,7 +37,7 @@ final class WireFuzzTest {
             // Repair the header and the checksums, so that the decoder reaches the fields.
             ByteBuffer sealed = ByteBuffer.wrap(bytes.clone())
                     .putInt(0, FrameCodec.MAGIC)
-                    .putShort(4, (short) FrameCodec.VERSION)
+                    .putShort(4, SampleFrames.versionOfKindIn(bytes))
                     .putInt(8, bytes.length);
             FrameCodecTest.seal(sealed);
             decodeFrame(sealed.array());
