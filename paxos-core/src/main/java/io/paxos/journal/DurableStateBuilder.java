@@ -4,8 +4,10 @@ package io.paxos.journal;
 import io.paxos.model.Ballot;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
+import io.paxos.model.MembershipHistory;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ final class DurableStateBuilder {
 
     private final LogSummary summary = new LogSummary();
     private final UnknownSlots unknownSlots = new UnknownSlots();
+    private final SkippedChanges skippedChanges = new SkippedChanges();
     private final TreeMap<Long, Proposal> votes = new TreeMap<>();
     private final TreeMap<Long, Proposal> chosen = new TreeMap<>();
 
@@ -41,6 +44,7 @@ final class DurableStateBuilder {
     }
 
     private void keep(Map<Long, Proposal> proposals, Proposal proposal) {
+        skippedChanges.note(proposal);
         if (proposal.slot() > summary.knownChosen()) {
             proposals.put(proposal.slot(), proposal);
         }
@@ -88,6 +92,12 @@ final class DurableStateBuilder {
         summary.raiseTo(before);
         unknownSlots.trimmed(summary.floor());
         forgetChosen();
+    }
+
+    /** See {@link SkippedChanges#missingHistory}. The reader must cover the whole log. */
+    @Nullable
+    MembershipHistory missingHistory(JournalDirectory directory, ChosenValueReader reader) throws IOException {
+        return skippedChanges.missingHistory(directory, reader, this);
     }
 
     LogSummary summary() {

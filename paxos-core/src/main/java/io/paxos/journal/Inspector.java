@@ -15,6 +15,7 @@ import io.paxos.journal.RecoveryCase.Place;
 import io.paxos.journal.RecoveryCase.Proof;
 import io.paxos.journal.RecoveryCase.RecordState;
 import io.paxos.journal.RecoveryCase.SegmentState;
+import io.paxos.model.MembershipHistory;
 import io.paxos.storage.ReadOnlyStorage;
 import io.paxos.storage.ResourceShortageException;
 import io.paxos.storage.Storage;
@@ -181,9 +182,16 @@ final class Inspector implements RecoveryObserver {
         Recovery reading = new Recovery(directory, this);
         recovery = reading;
         long timestamp = 0;
+        MembershipHistory missing = null;
         try {
             reading.read();
-            timestamp = lastTimestamp(directory, reading.log());
+            Recovery.Log complete = reading.log();
+            complete.indexTail();
+            ChosenValueReader reader =
+                    new ChosenValueReader(storage, directory.identity().self().incarnation(), complete.index());
+            DurableStateBuilder state = complete.stateBuilder();
+            missing = state.missingHistory(directory, reader);
+            timestamp = JournalReadView.lastAgreedTime(storage, reader, state.knownChosen(), state);
         } catch (AccessDeniedException | ResourceShortageException denied) {
             throw denied; // the node's own process may be able to read the file
         } catch (IOException refused) {
@@ -196,23 +204,11 @@ final class Inspector implements RecoveryObserver {
         Identity next = directory.identity().withBoot(directory.identity().boot() + 1, DurableWatermark.NOTHING);
         LogSummary logSummary = log.stateBuilder().summary();
         summary = new Summary(
-                log.stateBuilder().toState(next, timestamp),
+                log.stateBuilder().toState(missing == null ? next : next.withHistory(missing), timestamp),
                 logSummary.knownChosen(),
                 logSummary.highestSlot(),
                 log.lastRecord(),
                 log.provenRecord());
-    }
-
-    /**
-     * Reads the timestamp of the last chosen value, as startup does. That value may be among the last records, which
-     * recovery leaves out of the index, so this method indexes them first.
-     */
-    private static long lastTimestamp(JournalDirectory directory, Recovery.Log log) throws IOException {
-        log.indexTail();
-        ChosenValueReader reader = new ChosenValueReader(
-                directory.storage(), directory.identity().self().incarnation(), log.index());
-        return JournalReadView.lastAgreedTime(
-                directory.storage(), reader, log.stateBuilder().knownChosen(), log.stateBuilder());
     }
 
     private void refuse(IOException refused) {

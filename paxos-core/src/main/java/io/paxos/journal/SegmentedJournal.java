@@ -94,6 +94,10 @@ public final class SegmentedJournal implements Journal {
             }
             directory.deleteSegments(log.superseded());
             log.superseded().forEach(segments::remove);
+            MembershipHistory missing = log.stateBuilder().missingHistory(directory, reader);
+            if (missing != null) {
+                directory.writeIdentity(directory.identity().withHistory(missing));
+            }
             long knownChosen = log.stateBuilder().knownChosen();
             readView.raiseTo(summary);
             recovered = log.stateBuilder()

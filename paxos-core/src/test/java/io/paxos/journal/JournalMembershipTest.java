@@ -6,18 +6,22 @@ import static io.paxos.journal.Samples.B;
 import static io.paxos.journal.Samples.C;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.MembershipCommands;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
+import io.paxos.model.Value;
 import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -171,5 +175,58 @@ final class JournalMembershipTest {
         Identity single = activated().withFounding(new Founding(Samples.FOUNDING.id(), voters(A)));
         assertTrue(single.isOnlyVoter());
         assertFalse(single.withHistory(COMPLETE).isOnlyVoter());
+    }
+
+    private static Value batchOf(Command command) {
+        return MembershipCommands.batchOf(command, 1).encode();
+    }
+
+    /** Writes a change and a mark above it without a history, as the first release does. */
+    private static MemoryStorage withSkippedChange() throws IOException {
+        MemoryStorage storage = new MemoryStorage();
+        SegmentedJournal.format(storage, Samples.CLUSTER, D.node(), D.incarnation());
+        Ballot first = Samples.ballot(1, A);
+        Ballot second = Samples.ballot(2, B);
+        try (SegmentedJournal journal = open(storage)) {
+            journal.append(Samples.founding());
+            journal.append(List.of(
+                    Samples.chosen(1, first, batchOf(MembershipCommands.featureLevel(1))),
+                    Samples.accepted(2, first, batchOf(MembershipCommands.change(voters(C)))), // never chosen
+                    Samples.chosen(2, second, Samples.value(2, 9)),
+                    Samples.accepted(3, second, batchOf(MembershipCommands.change(voters(A, D)))),
+                    Samples.accepted(70, second, batchOf(MembershipCommands.complete(2))), // above the mark
+                    Samples.knownChosen(3)));
+            journal.markIdle();
+        }
+        return storage;
+    }
+
+    @Test
+    void changeThatAnOlderReleaseMarkedAsChosenIsRecovered() throws IOException {
+        MemoryStorage storage = withSkippedChange();
+        DurableState inspected = JournalInspection.of(storage, () -> 0, new JournalInspection.Listener() {})
+                .summary()
+                .state();
+        DurableState state = recover(storage);
+        assertEquals(new MembershipHistory(1, 3, voters(A, D), 67, Samples.FOUNDING.membership()), state.history());
+        assertEquals(state, inspected);
+        assertEquals(
+                state.history(),
+                SurvivingLog.ownerOf(storage.afterPowerLoss(false, sector -> false))
+                        .history());
+    }
+
+    @Test
+    void skippedChangeNextToADamagedSlotPreventsTheStart() throws IOException {
+        MemoryStorage storage = withSkippedChange();
+        storage.flip(SegmentHeader.fileName(1), SegmentHeader.BYTES + RecordHeader.BYTES + 5);
+        assertEquals(
+                JournalInspection.Verdict.REFUSED,
+                JournalInspection.of(storage, () -> 0, new JournalInspection.Listener() {})
+                        .verdict());
+        for (int start = 0; start < 2; start++) {
+            JournalException refused = assertThrows(JournalException.class, () -> open(storage));
+            assertTrue(refused.getMessage().contains("may hide a membership change"), refused::toString);
+        }
     }
 }

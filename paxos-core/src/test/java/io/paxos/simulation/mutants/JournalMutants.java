@@ -170,6 +170,11 @@ final class JournalMutants {
                         .caughtBy(
                                 "io.paxos.journal.RestoreFilesTest#votesAreCopiedUpToTheFirstGap",
                                 "ordinary runs restore no cluster"),
+                Mutant.of("skipped-change-forgotten", "M8", "an upgraded node ignores changes below its mark")
+                        .in("journal/DurableStateBuilder", "skippedChanges.note(proposal);", "")
+                        .caughtBy(
+                                "io.paxos.journal.JournalMembershipTest#changeThatAnOlderReleaseMarkedAsChosenIsRecovered",
+                                "the simulator does not run the first release"),
                 Mutant.of("space-not-reserved", "S13", "a record is written to a file that cannot grow")
                         .in("journal/SegmentAllocator", "current.preallocate(end, fullBytes);", "")
                         .caughtBy(
