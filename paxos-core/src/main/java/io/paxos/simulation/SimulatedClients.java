@@ -95,7 +95,7 @@ final class SimulatedClients<I, O> {
             return;
         }
         SimulatedNode node = cluster.drawNode(random);
-        if (!node.isUp() || (faultsEnded && !node.isLiveMember())) {
+        if (!node.isUp() || (faultsEnded && !node.mustServeClients())) {
             scheduler.after(random.nextLong(1, RETRY_MICROS_MAX), () -> submitNext(client));
             return;
         }

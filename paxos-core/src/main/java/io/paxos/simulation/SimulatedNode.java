@@ -84,6 +84,11 @@ final class SimulatedNode {
         return !lostPermanently && isMember();
     }
 
+    /** Returns whether clients can expect answers. A node that is removed before it has joined never learns of that. */
+    boolean mustServeClients() {
+        return isLiveMember() && (joined || !cluster.history().allowsChanges());
+    }
+
     /** Returns whether the directory was formatted to join a running cluster. */
     boolean isJoining() {
         return joining;

@@ -162,7 +162,7 @@ final class SimulatedSession implements ClientSession.Port {
      * mistaken for a cluster that makes no progress.
      */
     private boolean mustAvoid(SimulatedNode node) {
-        return faultsEnded && !node.isLiveMember();
+        return faultsEnded && !node.mustServeClients();
     }
 
     private SimulatedNode randomNode() {

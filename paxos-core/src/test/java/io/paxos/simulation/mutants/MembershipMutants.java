@@ -4,17 +4,18 @@ package io.paxos.simulation.mutants;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Bugs in the protocol of membership changes. */
+/** Bugs in membership changes. */
 final class MembershipMutants {
     private static final String HISTORY_TEST = "io.paxos.model.MembershipHistoryTest#";
     private static final String SCENARIOS = "io.paxos.protocol.ChangeScenariosTest#";
     private static final String STEPS = "io.paxos.protocol.ChangeStepsTest#";
-    private static final String SCRIPTED = "the recorded seeds run with fixed members";
+    private static final String SCENES = "io.paxos.simulation.MembershipScenesTest#";
+    private static final String SCRIPTED = "a script reaches this case without a search";
 
     private MembershipMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(wrongVoters(), earlyChanges(), wrongRoles())
+        return Stream.of(wrongVoters(), earlyChanges(), wrongRoles(), outsideTheProtocol())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -32,10 +33,10 @@ final class MembershipMutants {
                         .caughtBy(STEPS + "aNewLeaderInheritsNoSlotOfVotersThatItHasNotAsked", SCRIPTED),
                 Mutant.of("change-governs-next-slot", "M1", "new voters govern the slot after the change")
                         .in("model/MembershipHistory", "slot + current.alpha(), current)", "slot + 1, current)")
-                        .caughtBy(SCENARIOS + "allVotersAreReplacedWithoutAnElectionTimeout", SCRIPTED),
+                        .inRunsWithChanges(),
                 Mutant.of("old-quorum-counts", "M1", "the old voters keep choosing values")
                         .in("protocol/BallotScope", "&& memberships.forSlot(slot).votesLike(voters);", ";")
-                        .caughtBy(SCENARIOS + "allVotersAreReplacedWithoutAnElectionTimeout", SCRIPTED),
+                        .inRunsWithChanges(),
                 Mutant.of(
                                 "prefix-before-membership",
                                 "M1",
@@ -44,7 +45,7 @@ final class MembershipMutants {
                                 "protocol/Memberships",
                                 "unwritten = false;",
                                 "unwritten = false; out.write(new DurableRecord.KnownChosen(history().lastChangeSlot()));")
-                        .caughtBy(STEPS + "theHistoryIsWrittenBeforeThePrefixThatCoversIt", SCRIPTED),
+                        .inRunsWithChanges(),
                 Mutant.of(
                                 "snapshot-compared-by-version",
                                 "M1",
@@ -91,9 +92,7 @@ final class MembershipMutants {
                         .caughtBy(HISTORY_TEST + "anIgnoredChangeStaysIgnoredWhenTheLogIsPassedAgain", SCRIPTED),
                 Mutant.of("complete-after-one", "M4", "the report of one new voter completes a change")
                         .in("protocol/Reconfiguration", "current.isPhase2Quorum(stored)", "stored.size() > 0")
-                        .caughtBy(
-                                SCENARIOS + "aChangeIsCompleteOnlyWhenAQuorumOfTheNewVotersStoresTheOldSlots",
-                                SCRIPTED),
+                        .inRunsWithChanges(),
                 Mutant.of("complete-despite-holes", "M4", "a progress report includes lost values")
                         .in(
                                 "protocol/SharedState",
@@ -102,10 +101,10 @@ final class MembershipMutants {
                         .caughtBy(STEPS + "reportedProgressEndsBeforeALostValue", SCRIPTED),
                 Mutant.of("progress-before-fsync", "M4", "a progress report includes a prefix that is not durable")
                         .in("protocol/SharedState", "learner.writeMark(out);", "")
-                        .caughtBy(STEPS + "progressIsReportedAfterThePrefixIsForced", SCRIPTED),
+                        .inRunsWithChanges(),
                 Mutant.of("promoted-without-catching-up", "M4", "a lagging learner becomes a voter")
                         .in("protocol/Reconfiguration", "< polls.recentPrefix()", "< 0")
-                        .caughtBy(SCENARIOS + "aLaggingLearnerIsPromotedOnlyWhenItHasCaughtUp", SCRIPTED),
+                        .caughtBy(SCENES + "aLaggingLearnerIsPromotedOnlyOnceItHasCaughtUp", SCRIPTED),
                 Mutant.of("promoted-by-node-alone", "M4", "the checks for a new voter ignore its incarnation")
                         .in(
                                 "protocol/Reconfiguration",
@@ -130,7 +129,7 @@ final class MembershipMutants {
                                 "protocol/Election",
                                 "if (!memberships.votesIn(learner.knownChosen() + 1)) {",
                                 "if (nonce < 0) {")
-                        .caughtBy(SCENARIOS + "aForcedChangeStopsTheClusterUntilTheNewVotersStart", SCRIPTED),
+                        .inRunsWithChanges(),
                 Mutant.of("removed-member-promised", "M6", "a voter promises the ballot of a removed member")
                         .in(
                                 "protocol/VotingReplica",
@@ -156,5 +155,21 @@ final class MembershipMutants {
                                 "return memberships.history().effectiveFrom();")
                         .caughtBy(
                                 SCENARIOS + "aLeaderThatReachesOnlyTheNewVotersResignsWhileOldSlotsAreOpen", SCRIPTED));
+    }
+
+    private static List<Mutant> outsideTheProtocol() {
+        return List.of(
+                Mutant.of("members-not-restored", "R8", "a restored node loses the member table")
+                        .in("apply/LogApplier", "members = MemberTableCodec.read(table);", "")
+                        .inRunsWithChanges(),
+                Mutant.of("history-not-stored", "M1", "the journal does not store the membership history")
+                        .in("journal/SegmentedJournal", "return storeHistory(updated.history());", "return true;")
+                        .inRunsWithChanges(),
+                Mutant.of("own-change-called-stale", "C4", "a change is refused once a later one has followed it")
+                        .in("driver/PendingChanges", "!plan.isResult(result.membership())", "!plan.isResult(current)")
+                        .inRunsWithChanges(),
+                Mutant.of("read-point-kept-too-long", "P21", "a read with a bound on its age uses an older read point")
+                        .in("driver/RecentReadPoints", "* 9 / 10 - 1", "* 3 / 2")
+                        .inRunsWithChanges());
     }
 }

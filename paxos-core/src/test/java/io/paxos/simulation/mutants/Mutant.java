@@ -16,8 +16,17 @@ import java.util.Set;
  * @param reason why no run can catch it, or ""
  * @param stalls whether the bug stalls the cluster. For other bugs a stall proves nothing, because any change alters
  *     the run
+ * @param changesMembers whether its seed runs with membership changes
  */
-record Mutant(String id, String hazard, String story, List<Edit> edits, String witness, String reason, boolean stalls) {
+record Mutant(
+        String id,
+        String hazard,
+        String story,
+        List<Edit> edits,
+        String witness,
+        String reason,
+        boolean stalls,
+        boolean changesMembers) {
 
     private static final Set<String> OF_LIVENESS = Set.of("ProgressAfterFaults", "EqualState", "Durability");
 
@@ -31,24 +40,29 @@ record Mutant(String id, String hazard, String story, List<Edit> edits, String w
     record Edit(String file, String original, String replacement) {}
 
     static Mutant of(String id, String hazard, String story) {
-        return new Mutant(id, hazard, story, List.of(), "", "", false);
+        return new Mutant(id, hazard, story, List.of(), "", "", false, false);
     }
 
     /** Returns a copy with one more change. */
     Mutant in(String file, String original, String replacement) {
         List<Edit> more = new ArrayList<>(edits);
         more.add(new Edit("io/paxos/" + file + ".java", original, replacement));
-        return new Mutant(id, hazard, story, List.copyOf(more), witness, reason, stalls);
+        return new Mutant(id, hazard, story, List.copyOf(more), witness, reason, stalls, changesMembers);
     }
 
     /** Returns a copy for a bug that no run of the simulator can show. */
     Mutant caughtBy(String test, String because) {
-        return new Mutant(id, hazard, story, edits, test, because, stalls);
+        return new Mutant(id, hazard, story, edits, test, because, stalls, changesMembers);
     }
 
     /** Returns a copy for a bug that stalls the cluster. */
     Mutant thatStalls() {
-        return new Mutant(id, hazard, story, edits, witness, reason, true);
+        return new Mutant(id, hazard, story, edits, witness, reason, true, changesMembers);
+    }
+
+    /** Returns a copy for a bug that needs membership changes, or the reads that only such runs have. */
+    Mutant inRunsWithChanges() {
+        return new Mutant(id, hazard, story, edits, witness, reason, stalls, true);
     }
 
     /** Whether a violation of that property shows the bug. */

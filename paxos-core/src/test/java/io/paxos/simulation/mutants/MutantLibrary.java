@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,8 +62,10 @@ final class MutantLibrary {
     private static final Map<String, byte[]> CLASS_FILES = new ConcurrentHashMap<>();
 
     private final ClassLoader loader;
+    private final boolean changesMembers;
 
-    private MutantLibrary(ClassLoader loader) {
+    private MutantLibrary(ClassLoader loader, boolean changesMembers) {
+        this.changesMembers = changesMembers;
         this.loader = loader;
     }
 
@@ -77,16 +80,16 @@ final class MutantLibrary {
             String source = changed.containsKey(edit.file()) ? changed.get(edit.file()) : read(edit.file());
             changed.put(edit.file(), change(mutant, edit, source));
         }
-        return new MutantLibrary(new Loader(compile(mutant, changed)));
+        return new MutantLibrary(new Loader(compile(mutant, changed)), mutant.changesMembers());
     }
 
     static MutantLibrary withoutBug() {
-        return new MutantLibrary(MutantLibrary.class.getClassLoader());
+        return new MutantLibrary(MutantLibrary.class.getClassLoader(), false);
     }
 
     /** Runs seeds in the unchanged library. */
-    static LongFunction<String[]> untouched() {
-        return new SeedRunner();
+    static LongFunction<String[]> untouched(boolean changesMembers) {
+        return seed -> new SeedRunner().apply(seed, changesMembers);
     }
 
     private static String read(String file) {
@@ -230,7 +233,8 @@ final class MutantLibrary {
     /** Runs seeds in the changed library. */
     @SuppressWarnings("unchecked") // it is a SeedRunner, but of another library than ours
     LongFunction<String[]> seeds() {
-        return (LongFunction<String[]>) newInstance(SeedRunner.class.getName());
+        var runner = (BiFunction<Long, Boolean, String[]>) newInstance(SeedRunner.class.getName());
+        return seed -> runner.apply(seed, changesMembers);
     }
 
     /**

@@ -84,11 +84,14 @@ class PlantedBugsTest {
     @Test
     @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
     void everyRecordedSeedPassesWithoutItsBug() throws IOException {
-        Set<Long> seeds = new TreeSet<>();
-        Kill.readAll().values().forEach(kill -> seeds.add(kill.seed()));
-        LongFunction<String[]> untouched = MutantLibrary.untouched();
-        for (long seed : seeds) {
-            assertEquals(List.of(), List.of(untouched.apply(seed)), () -> "seed " + seed);
+        Map<String, Kill> recorded = Kill.readAll();
+        for (boolean changesMembers : List.of(false, true)) {
+            LongFunction<String[]> untouched = MutantLibrary.untouched(changesMembers);
+            Ledger.all().stream()
+                    .filter(mutant -> mutant.changesMembers() == changesMembers && recorded.containsKey(mutant.id()))
+                    .mapToLong(mutant -> recorded.get(mutant.id()).seed())
+                    .distinct()
+                    .forEach(seed -> assertEquals(List.of(), List.of(untouched.apply(seed)), () -> "seed " + seed));
         }
     }
 
@@ -181,7 +184,7 @@ class PlantedBugsTest {
         String[] violation = library.seeds().apply(seed);
         boolean isShown = violation.length > 0
                 && mutant.isShownBy(violation[0])
-                && MutantLibrary.untouched().apply(seed).length == 0;
+                && MutantLibrary.untouched(mutant.changesMembers()).apply(seed).length == 0;
         return isShown ? Optional.of(new Kill(seed, violation[0])) : Optional.empty();
     }
 }

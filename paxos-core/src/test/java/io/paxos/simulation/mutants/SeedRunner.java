@@ -6,24 +6,23 @@ import io.paxos.simulation.Simulation;
 import io.paxos.simulation.SimulationResult;
 import io.paxos.simulation.TestRuns;
 import io.paxos.simulation.property.Judges;
-import java.util.function.LongFunction;
+import java.util.function.BiFunction;
 
 /**
  * Runs a seed of the simulator in whatever library it was loaded with. Speaks in types of the JDK only, because the
  * caller has another library.
  */
-public final class SeedRunner implements LongFunction<String[]> {
-
-    private final Simulation<?, ?, ?> simulation =
-            Simulation.of(new KeyValueWorkload(4)).with(TestRuns.FIXED_MEMBERS);
+public final class SeedRunner implements BiFunction<Long, Boolean, String[]> {
 
     /** Called by reflection. */
     public SeedRunner() {}
 
     /** The name of the violated property and what was seen; empty if the run was good. */
     @Override
-    public String[] apply(long seed) {
-        SimulationResult result = simulation.run(seed);
+    public String[] apply(Long seed, Boolean changesMembers) {
+        SimulationResult result = Simulation.of(new KeyValueWorkload(4))
+                .with(changesMembers ? TestRuns.CHANGING_MEMBERS : TestRuns.FIXED_MEMBERS)
+                .run(seed);
         Judges.Violation violation = result.violation();
         return violation == null ? new String[0] : new String[] {violation.property(), violation.explanation()};
     }

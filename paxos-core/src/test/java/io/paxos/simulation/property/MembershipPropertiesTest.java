@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.property;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.message.Message;
+import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
+import io.paxos.model.DurableRecord;
+import io.paxos.model.DurableState;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipCommands;
+import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import io.paxos.model.Proposal;
+import io.paxos.model.QuorumSystem;
+import io.paxos.simulation.trace.TraceEvent;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Feeds each property a forged run in which D replaces C in slot 2. With alpha 2, the new voters govern from slot 4. */
+class MembershipPropertiesTest {
+
+    private static final MemberId A = member(1);
+    private static final MemberId B = member(2);
+    private static final MemberId C = member(3);
+    private static final MemberId D = member(4);
+    private static final Membership OLD = membership(1, A, B, C);
+    private static final Membership NEW = membership(2, A, B, D);
+    private static final Command CHANGE = MembershipCommands.change(NEW);
+
+    private Judges judges;
+    private final QuorumObserver observer = new QuorumObserver(event -> judges.observe(event));
+    private long nowMicros;
+
+    private static MemberId member(int number) {
+        return new MemberId(new NodeId(number), new Incarnation(number));
+    }
+
+    private static Membership membership(long version, MemberId... voters) {
+        return new Membership(version, List.of(voters), List.of(), new QuorumSystem.Majority(), 2);
+    }
+
+    private void record(TraceEvent event) {
+        judges.observe(event);
+        observer.observe(event);
+    }
+
+    private void write(MemberId member, DurableRecord record) {
+        record(new TraceEvent.Forced(nowMicros, member, List.of(record)));
+    }
+
+    private void send(MemberId from, Message message) {
+        record(new TraceEvent.MessageSent(nowMicros, 1, from.node(), B.node(), message, 1));
+    }
+
+    private static Proposal proposal(MemberId leader, long slot, Command command) {
+        return new Proposal(slot, new Ballot(1, leader), new Batch(0, 0, 1, List.of(command)).encode());
+    }
+
+    private void vote(long slot, Command command, MemberId... voters) {
+        send(A, new Message.Accept(proposal(A, slot, command)));
+        for (MemberId voter : voters) {
+            write(voter, new DurableRecord.Accepted(proposal(A, slot, command)));
+        }
+    }
+
+    private MembershipHistory history() {
+        return observer.historyAsOf(Long.MAX_VALUE);
+    }
+
+    private void storeHistory(MemberId member) {
+        write(member, new DurableRecord.MembershipUpdated(history()));
+    }
+
+    private void raiseLevel(Property property) {
+        judges = new Judges(List.of(property));
+        record(new TraceEvent.RunBegan(0, OLD, 300, new TraceEvent.Bounds(1, 1, 1, 1, 1, 1, 1)));
+        List.of(A, B, C, D).forEach(member -> record(new TraceEvent.Started(0, DurableState.fresh(member))));
+        List.of(A, C).forEach(member -> write(member, new DurableRecord.Promised(new Ballot(1, A), 1)));
+        record(new TraceEvent.ChangeRequested(0, 1, A.node(), OLD, NEW, false));
+        vote(1, MembershipCommands.featureLevel(1), A, C);
+        storeHistory(A);
+    }
+
+    private void changeAndFill(Property property) {
+        raiseLevel(property);
+        storeHistory(B);
+        vote(2, CHANGE, A, C);
+        vote(3, Command.noOp(), A, C);
+    }
+
+    private void complete() {
+        vote(4, MembershipCommands.complete(2), A, D);
+    }
+
+    private void answer(long change, TraceEvent.Answer answer) {
+        record(new TraceEvent.ChangeAnswered(0, change, A.node(), answer, ""));
+    }
+
+    private void assertViolates(String text, Runnable step) {
+        assertNull(judges.violation());
+        step.run();
+        assertTrue(String.valueOf(judges.violation()).contains(text), String.valueOf(judges.violation()));
+    }
+
+    @Test
+    void theObserverCountsEachSlotByItsOwnVotersAndIgnoresASecondChange() {
+        raiseLevel(new OneChangeAtATime());
+        vote(2, CHANGE, A, D);
+        assertEquals(OLD, history().current());
+        vote(2, CHANGE, C);
+        vote(3, MembershipCommands.change(membership(3, A)), A, C);
+        vote(4, MembershipCommands.complete(2), A, C);
+        assertEquals(new MembershipHistory(1, 2, NEW, 4, OLD), history());
+        complete();
+        assertEquals(new MembershipHistory(1, 4, NEW, 4, null), history());
+    }
+
+    @Test
+    void promisesOfTheOldVotersDoNotCoverTheNewSlots() {
+        changeAndFill(new PromisedByQuorum());
+        assertViolates("no phase-1 quorum", this::complete);
+    }
+
+    @Test
+    void aLeaderMayNotRunAheadOfTheKnownMemberships() {
+        changeAndFill(new OneMembershipPerSlot());
+        vote(5, Command.noOp());
+        assertViolates("depends on open slot 4", () -> vote(6, Command.noOp()));
+    }
+
+    @Test
+    void aLeaderMayNotProposeWithoutAVote() {
+        changeAndFill(new OneMembershipPerSlot());
+        assertViolates("whose voters are", () -> send(C, new Message.Accept(proposal(C, 4, Command.noOp()))));
+    }
+
+    @Test
+    void theFirstChangeNeedsTheFeatureLevelOnEnoughDisks() {
+        raiseLevel(new OneMembershipPerSlot());
+        assertViolates("lacks the feature level", () -> vote(2, CHANGE, A, C));
+    }
+
+    @Test
+    void aSecondChangeMayNotTakeEffectEarly() {
+        changeAndFill(new OneChangeAtATime());
+        storeHistory(A);
+        MembershipHistory early = new MembershipHistory(1, 3, membership(3, A), 5, NEW);
+        assertViolates("version 2 is not complete", () -> write(A, new DurableRecord.MembershipUpdated(early)));
+    }
+
+    @Test
+    void aChangeMayNotSkipAVersion() {
+        raiseLevel(new OneChangeAtATime());
+        MembershipHistory skipping = new MembershipHistory(1, 2, membership(3, A), 4, OLD);
+        assertViolates("version 1 is current", () -> write(A, new DurableRecord.MembershipUpdated(skipping)));
+    }
+
+    @Test
+    void theDiskOfARemovedVoterDoesNotCountForACompletion() {
+        changeAndFill(new CompletionIsTrue());
+        write(A, new DurableRecord.KnownChosen(3));
+        write(C, new DurableRecord.KnownChosen(3));
+        write(D, new DurableRecord.KnownChosen(2));
+        assertViolates("only 1 of its voters", this::complete);
+    }
+
+    @Test
+    void aNewVoterMustStoreWhatTheLeaderHasLongKnown() {
+        raiseLevel(new NewVotersWereCaughtUp());
+        write(A, new DurableRecord.KnownChosen(1));
+        nowMicros = 1_000_000;
+        vote(2, Command.noOp(), A, B);
+        assertViolates("needs those up to 1", () -> vote(3, CHANGE));
+    }
+
+    @Test
+    void aRemovedVoterMayPromiseOnlyUntilItKnowsTheCompletion() {
+        changeAndFill(new RemovedMembersAreSilent());
+        storeHistory(C);
+        complete();
+        write(C, new DurableRecord.Promised(new Ballot(2, A), 1));
+        storeHistory(C);
+        assertViolates("has no vote in version 2", () -> write(C, new DurableRecord.Promised(new Ballot(3, A), 1)));
+    }
+
+    @Test
+    void aRemovedVoterGetsNoPromise() {
+        changeAndFill(new RemovedMembersAreSilent());
+        complete();
+        storeHistory(A);
+        assertViolates("has no vote in version 2", () -> write(A, new DurableRecord.Promised(new Ballot(3, C), 1)));
+    }
+
+    @Test
+    void aChangeIsNotDoneBeforeItIsComplete() {
+        changeAndFill(new ChangeAnswersAreTrue());
+        assertViolates("is not complete", () -> answer(1, TraceEvent.Answer.DONE));
+    }
+
+    @Test
+    void twoChangesOfOneVersionAreNotBothDone() {
+        changeAndFill(new ChangeAnswersAreTrue());
+        record(new TraceEvent.ChangeRequested(0, 2, B.node(), OLD, membership(2, A, B), false));
+        complete();
+        answer(1, TraceEvent.Answer.DONE);
+        assertViolates("is not its result", () -> answer(2, TraceEvent.Answer.DONE));
+    }
+
+    @Test
+    void aRefusedChangeMayNotTakeEffectLater() {
+        raiseLevel(new ChangeAnswersAreTrue());
+        answer(1, TraceEvent.Answer.REFUSED);
+        assertViolates("was refused", () -> vote(2, CHANGE, A, B));
+    }
+}
