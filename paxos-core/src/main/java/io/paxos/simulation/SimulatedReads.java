@@ -162,11 +162,12 @@ final class SimulatedReads<I, O> {
     private void sendRead(int reader) {
         SimulatedNode node = cluster.drawNode(random);
         I input = nextRead();
-        if (!node.isUp() || input == null) {
+        SimulatedProcess process = node.process();
+        if (process == null || input == null) {
             scheduleNextRead(reader);
             return;
         }
-        long ageMillisMax = drawAgeMillisMax();
+        long ageMillisMax = drawAgeMillisMax(process);
         boolean bounded = ageMillisMax > 0;
         ReadTask.Kind kind = bounded ? ReadTask.Kind.LINEARIZABLE : KINDS.get(random.nextInt(KINDS.size()));
         boolean linearizable = !bounded && (kind == ReadTask.Kind.LINEARIZABLE || kind == ReadTask.Kind.LEASED);
@@ -202,10 +203,24 @@ final class SimulatedReads<I, O> {
         scheduleNextRead(reader); // without waiting for the answer, so a stalled node cannot block the reader
     }
 
-    /** Draws the bound on the age of the next read, or 0 for another read level. */
-    private long drawAgeMillisMax() {
-        boolean bounded = cluster.config().has(FaultClass.BOUNDED_READS) && random.nextBoolean();
-        return bounded ? random.nextLong(1, 1L << random.nextInt(5, AGE_MILLIS_BITS + 1)) : 0;
+    /**
+     * Draws the bound on the age of the next read, or 0 for another read level. A lagging node gets the largest bound
+     * that its state fails to meet, because a random bound seldom comes close to that limit.
+     */
+    private long drawAgeMillisMax(SimulatedProcess process) {
+        if (!cluster.config().has(FaultClass.BOUNDED_READS) || random.nextBoolean()) {
+            return 0;
+        }
+        long outdatedMicros = 0;
+        for (Map.Entry<Long, Long> answer : answeredSlots.descendingMap().entrySet()) {
+            if (answer.getValue() <= process.applied()) {
+                break;
+            }
+            outdatedMicros = scheduler.nowMicros() - answer.getKey();
+        }
+        return outdatedMicros >= 1_000
+                ? outdatedMicros / 1_000
+                : random.nextLong(1, 1L << random.nextInt(5, AGE_MILLIS_BITS + 1));
     }
 
     /** Returns the highest slot that a client had seen this long ago. Virtual time has neither drift nor pauses. */

@@ -45,6 +45,16 @@ class ReadsInRunsTest {
         }
     }
 
+    @Test
+    void boundedReadsMissNoOlderWriteDespitePartitionsPausesAndDrift() {
+        for (long seed = 1; seed <= Effort.of(4, 40); seed++) {
+            Simulation.of(new KeyValueWorkload(4))
+                    .with(cutOff(FaultClass.BOUNDED_READS, FaultClass.CLOCK_DRIFT, FaultClass.PAUSES))
+                    .run(seed)
+                    .assertGood();
+        }
+    }
+
     /** The proof that an old read would be seen. */
     @Test
     void beyondTheDeclaredDriftALeasedReadIsOldSoonerOrLater() {

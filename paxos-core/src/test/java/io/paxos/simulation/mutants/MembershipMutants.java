@@ -99,6 +99,9 @@ final class MembershipMutants {
                                 "lostValues.servablePrefix(1, learner.knownChosen())",
                                 "learner.knownChosen()")
                         .caughtBy(STEPS + "reportedProgressEndsBeforeALostValue", SCRIPTED),
+                Mutant.of("complete-without-snapshot", "M4", "a progress report includes the slots of a lost snapshot")
+                        .in("protocol/SharedState", "snapshotLost ? 0 :", "")
+                        .caughtBy(STEPS + "aVoterWithoutAnIntactSnapshotReportsNoProgress", SCRIPTED),
                 Mutant.of("progress-before-fsync", "M4", "a progress report includes a prefix that is not durable")
                         .in("protocol/SharedState", "learner.writeMark(out);", "")
                         .inRunsWithChanges(),
@@ -169,7 +172,9 @@ final class MembershipMutants {
                         .in("driver/PendingChanges", "!plan.isResult(result.membership())", "!plan.isResult(current)")
                         .inRunsWithChanges(),
                 Mutant.of("read-point-kept-too-long", "P21", "a read with a bound on its age uses an older read point")
-                        .in("driver/RecentReadPoints", "* 9 / 10 - 1", "* 3 / 2")
-                        .inRunsWithChanges());
+                        .in("driver/RecentReadPoints", "* 9 / 10 - 1", "* 6 / 5")
+                        .caughtBy(
+                                "io.paxos.simulation.ReadsInRunsTest#boundedReadsMissNoOlderWriteDespitePartitionsPausesAndDrift",
+                                "a node must be cut off while it holds a recent read point"));
     }
 }

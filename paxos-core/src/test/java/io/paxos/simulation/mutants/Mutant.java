@@ -60,7 +60,7 @@ record Mutant(
         return new Mutant(id, hazard, story, edits, witness, reason, true, changesMembers);
     }
 
-    /** Returns a copy for a bug that needs membership changes, or the reads that only such runs have. */
+    /** Returns a copy for a bug that needs membership changes. */
     Mutant inRunsWithChanges() {
         return new Mutant(id, hazard, story, edits, witness, reason, stalls, true);
     }
