@@ -30,8 +30,8 @@ public final class NodeMetrics {
 
     NodeMetrics(PaxosNode node) {
         this.node = node;
-        this.recent = new RecentFigures(node.counts(), node.runtime().instruments()::uptimeNanos);
-        var unused = node.observe(recent);
+        this.recent = new RecentFigures(node::counts);
+        node.runtime().instruments().commands().setListener(recent);
     }
 
     /** Returns all gauges and counters. The list changes when a member joins or leaves. */
@@ -162,7 +162,9 @@ public final class NodeMetrics {
 
     private boolean isLeader() {
         NodeStatus status = status();
-        return node.health().isLive() && status.leader().equals(Optional.of(status.node()));
+        return node.health().isLive()
+                && !node.runtime().instruments().isCoreStalled()
+                && status.leader().equals(Optional.of(status.node()));
     }
 
     private double unknownSlots() {

@@ -3,19 +3,20 @@ package io.paxos;
 
 import io.paxos.figures.FigureValues;
 import io.paxos.figures.FigureWindows;
-import java.util.function.LongSupplier;
+import io.paxos.runtime.CommandMeter;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the measurements of a running node to {@link FigureWindows}, which keeps the last minute. The node reports
  * successes at once. Failures and waiting commands come from the periodic samples of its counts. Thread-safe.
  */
-final class RecentFigures implements NodeTimings {
+final class RecentFigures implements CommandMeter.AnswerListener {
     private static final int WINDOWS = (int) (60_000 / FigureWindows.WINDOW_MILLIS);
     private static final int LATENCIES_PER_WINDOW_MAX = 64;
 
     private final FigureWindows windows = FigureWindows.bounded(WINDOWS, LATENCIES_PER_WINDOW_MAX);
-    private final LongSupplier uptimeNanos;
+    private final Supplier<NodeCounts> currentCounts;
     private final long originNanos;
     private NodeCounts previous;
     /** The commands that {@link #windows} counts as in progress. */
@@ -25,21 +26,25 @@ final class RecentFigures implements NodeTimings {
 
     private record ComputedFigures(long window, FigureValues values) {}
 
-    RecentFigures(NodeCounts first, LongSupplier uptimeNanos) {
-        this.uptimeNanos = uptimeNanos;
+    RecentFigures(Supplier<NodeCounts> currentCounts) {
+        NodeCounts first = currentCounts.get();
+        this.currentCounts = currentCounts;
         this.originNanos = first.uptimeNanos();
         this.previous = first;
     }
 
     @Override
-    public synchronized void answered(long nanos, int commands) {
-        long nowNanos = uptimeNanos.getAsLong();
+    public synchronized void answered(long nowNanos, long nanos, int commands) {
         endWait(commands, micros(nowNanos - nanos));
         windows.succeeded(micros(nowNanos), nanos / 1_000, commands);
     }
 
     @Override
-    public synchronized void sampled(NodeCounts counts) {
+    public void onStatus() {
+        sampled(currentCounts.get());
+    }
+
+    synchronized void sampled(NodeCounts counts) {
         if (counts.uptimeNanos() < previous.uptimeNanos()) {
             return; // Another thread has delivered a newer sample.
         }

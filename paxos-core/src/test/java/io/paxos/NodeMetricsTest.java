@@ -13,6 +13,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import javax.management.Attribute;
 import javax.management.AttributeNotFoundException;
 import javax.management.MBeanServer;
@@ -93,6 +94,37 @@ class NodeMetricsTest {
             start(cluster).registerMBean();
             unregisterFirst.run();
             assertEquals(1.0, server.getAttribute(name, "paxos.live"));
+        }
+    }
+
+    @Test
+    void aLeaderWhoseCoreHangsIsNotReportedAsLeader() {
+        try (LocalCluster cluster = new LocalCluster(home, 1)) {
+            new PaxosMetrics(start(cluster)).bindTo(registry);
+            eventually("the node leads", () -> gauge("paxos.leader") == 1);
+            CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+            var unused = cluster.node(1).observe(new NodeTimings() {
+                @Override
+                public void sampled(NodeCounts counts) {
+                    resumed.join();
+                }
+            });
+            try {
+                eventually("the gauge falls", () -> gauge("paxos.leader") == 0);
+            } finally {
+                resumed.complete(true);
+            }
+            eventually("the node leads again", () -> gauge("paxos.leader") == 1);
+        }
+    }
+
+    @Test
+    void figuresWorkWithoutTheOtherTimers() {
+        try (LocalCluster cluster = new LocalCluster(home, 1)) {
+            PaxosNode node = start(cluster);
+            Metric latency = node.metrics().figures().get(0);
+            node.submitAndWait(new byte[1], TIMEOUT);
+            eventually("the command is timed", () -> latency.value() > 0);
         }
     }
 }

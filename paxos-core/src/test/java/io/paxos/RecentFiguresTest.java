@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class RecentFiguresTest {
     private long nowNanos;
-    private final RecentFigures recent = new RecentFigures(counts(0, 0, 0), () -> nowNanos);
+    private final RecentFigures recent = new RecentFigures(() -> counts(0, 0, 0));
 
     private NodeCounts counts(long millis, long unknown, long waiting) {
         nowNanos = millis * 1_000_000;
@@ -18,7 +18,7 @@ class RecentFiguresTest {
 
     private void answer(long millis, long latencyMillis) {
         nowNanos = millis * 1_000_000;
-        recent.answered(latencyMillis * 1_000_000, 1);
+        recent.answered(nowNanos, latencyMillis * 1_000_000, 1);
     }
 
     @Test

@@ -8,11 +8,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import io.paxos.MemberStatus;
 import io.paxos.Metric;
 import io.paxos.NodeCounts;
 import io.paxos.NodeTimings;
 import io.paxos.PaxosNode;
 import io.paxos.TimerMetric;
+import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The meters of one node in one registry. */
 final class RegistryBinding implements NodeTimings {
@@ -53,12 +56,16 @@ final class RegistryBinding implements NodeTimings {
     /** Holds the metric as well, because Micrometer refers to the source of a counter only weakly. */
     private record BoundMetric(Metric metric, Meter meter) {}
 
+    /** The inputs that determine which metrics exist. */
+    private record MetricSources(List<NodeId> members, Set<String> transportCounters) {}
+
     private final PaxosNode node;
     private final MeterRegistry registry;
     private final Tags nodeTags;
     private final Map<String, BoundMetric> metersByKey = new HashMap<>();
     private final Map<TimerMetric, Timer> timers = new EnumMap<>(TimerMetric.class);
     private final List<Runnable> observations = new ArrayList<>();
+    private @Nullable MetricSources boundSources;
     private long refreshedNanos;
     private boolean closed;
 
@@ -121,9 +128,13 @@ final class RegistryBinding implements NodeTimings {
         }
     }
 
-    /** Adds and removes meters as members join and leave. Without such a change, it does not call the registry. */
+    /** Adds and removes meters as members join and leave. Without such a change, it builds no metrics. */
     private synchronized void refresh() {
         if (closed) {
+            return;
+        }
+        MetricSources sources = currentSources();
+        if (sources.equals(boundSources)) {
             return;
         }
         Set<String> obsolete = new HashSet<>(metersByKey.keySet());
@@ -134,6 +145,16 @@ final class RegistryBinding implements NodeTimings {
         }
         obsolete.forEach(key ->
                 registry.remove(Objects.requireNonNull(metersByKey.remove(key)).meter()));
+        // After a concurrent change, the next call must build the metrics again.
+        boundSources = sources.equals(currentSources()) ? sources : null;
+    }
+
+    private MetricSources currentSources() {
+        return new MetricSources(
+                node.status().membership().members().stream()
+                        .map(MemberStatus::node)
+                        .toList(),
+                Set.copyOf(node.transportCounters().keySet()));
     }
 
     private Meter register(Metric metric) {

@@ -5,6 +5,7 @@ import io.paxos.runtime.TimingObservers.Measurement;
 import io.paxos.session.client.CommandOutcome;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the outcomes of commands, and times the successful ones. Local commands that arrive between two iterations of
@@ -12,8 +13,17 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class CommandMeter {
 
-    /** The timestamp of a command that arrived while no observer was registered. */
+    /** The timestamp of a command that arrived while no observer or listener was registered. */
     static final long UNTIMED = -1;
+
+    /** Follows the commands. Unlike an observer, it does not enable the timers for slots, forces and applying. */
+    public interface AnswerListener {
+        /** Reports commands that succeeded at the uptime {@code nowNanos}, with the latency {@code nanos}. */
+        void answered(long nowNanos, long nanos, int commands);
+
+        /** Reports that the core has published its status. */
+        void onStatus();
+    }
 
     private final NodeClock clock;
     private final TimingObservers observers;
@@ -22,9 +32,10 @@ public final class CommandMeter {
     private final AtomicLong localDone = new AtomicLong();
 
     private final LongAdder remoteDone = new LongAdder();
-    private final AtomicLong remoteWaiting = new AtomicLong();
+    private final LongAdder remoteWaiting = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder unknown = new LongAdder();
+    private volatile @Nullable AnswerListener listener;
     private volatile long arrivingGroupNanos = UNTIMED;
 
     // Guarded by the core lock.
@@ -36,15 +47,31 @@ public final class CommandMeter {
         this.observers = observers;
     }
 
-    /** Returns the current time, or {@link #UNTIMED} if no observer needs it. */
+    /** Sets the only listener, which must not block or throw. */
+    public void setListener(AnswerListener listener) {
+        this.listener = listener;
+    }
+
+    void onStatus() {
+        AnswerListener current = listener;
+        if (current != null) {
+            current.onStatus();
+        }
+    }
+
+    private boolean isTimed() {
+        return listener != null || observers.isActive();
+    }
+
+    /** Returns the current time, or {@link #UNTIMED} if no observer or listener needs it. */
     long timestamp() {
-        return observers.isActive() ? clock.nowNanos() : UNTIMED;
+        return isTimed() ? clock.nowNanos() : UNTIMED;
     }
 
     /** Returns the timestamp for a local command. Call it before the command enters the inbox. */
     long groupTimestamp() {
         long nanos = arrivingGroupNanos;
-        if (nanos == UNTIMED && observers.isActive()) {
+        if (nanos == UNTIMED && isTimed()) {
             nanos = clock.nowNanos();
             arrivingGroupNanos = nanos;
         }
@@ -82,7 +109,12 @@ public final class CommandMeter {
 
     private void reportAnswers(long submittedNanos, int commands) {
         if (commands > 0 && submittedNanos != UNTIMED) {
-            observers.report(Measurement.ANSWERED, clock.nowNanos() - submittedNanos, commands);
+            long nowNanos = clock.nowNanos();
+            AnswerListener current = listener;
+            if (current != null) {
+                current.answered(nowNanos, nowNanos - submittedNanos, commands);
+            }
+            observers.report(Measurement.ANSWERED, nowNanos - submittedNanos, commands);
         }
     }
 
@@ -92,22 +124,22 @@ public final class CommandMeter {
     }
 
     void onRemoteSubmitted(int commands) {
-        remoteWaiting.addAndGet(commands);
+        remoteWaiting.add(commands);
     }
 
     void onRemoteDone(long submittedNanos, int commands) {
         remoteDone.add(commands);
-        remoteWaiting.addAndGet(-commands);
+        remoteWaiting.add(-commands);
         reportAnswers(submittedNanos, commands);
     }
 
     void onRemoteFailed(boolean certainly, int commands) {
         (certainly ? refused : unknown).add(commands);
-        remoteWaiting.addAndGet(-commands);
+        remoteWaiting.add(-commands);
     }
 
     long remoteWaiting() {
-        return remoteWaiting.get();
+        return Math.max(0, remoteWaiting.sum()); // The sum is not atomic.
     }
 
     public long done() {

@@ -145,6 +145,7 @@ final class CoreLoop implements DriverPorts {
             instruments.stalls().onStatus(nowNanos);
             publisher.publish(status, nowMillis);
             instruments.observers().report(TimingObservers.Measurement.STATUS, 0, 0);
+            instruments.commands().onStatus();
             clients.onStatus(status);
             reporter.onStatus(status, nowMillis);
             callbacks.runDeferred();

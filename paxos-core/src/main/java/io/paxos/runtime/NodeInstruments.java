@@ -54,6 +54,11 @@ public final class NodeInstruments {
         return stalls.report();
     }
 
+    /** Returns whether the core hangs, in which case its last status is outdated. */
+    public boolean isCoreStalled() {
+        return stalls.isCoreStalled();
+    }
+
     public long uptimeNanos() {
         return clock.nowNanos();
     }

@@ -74,6 +74,10 @@ final class StallDetector {
         workNanos.setRelease(IDLE);
     }
 
+    boolean isCoreStalled() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nowNanos() - statusNanos) >= coreMillisMax;
+    }
+
     StallReport report() {
         long nowNanos = clock.nowNanos();
         long applyMillis = applyMillis(nowNanos);
