@@ -68,16 +68,16 @@ final class AcquireCommand implements Callable<Integer> {
                 String holder = client.holder(name).owner();
                 spec.commandLine()
                         .getErr()
-                        .println("lock " + name
-                                + (holder.isEmpty() ? " was held until the wait ended" : " is held by " + holder));
+                        .println(TerminalText.printable("lock " + name
+                                + (holder.isEmpty() ? " was held until the wait ended" : " is held by " + holder)));
                 return HELD_BY_ANOTHER;
             }
             spec.commandLine().getOut().println(lease.get().token());
             return 0;
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+            throw new ParameterException(spec.commandLine(), TerminalText.printable(String.valueOf(e.getMessage())), e);
         } catch (LockClient.LockException e) {
-            spec.commandLine().getErr().println("lock " + name + ": " + e.getMessage());
+            spec.commandLine().getErr().println(TerminalText.printable("lock " + name + ": " + e.getMessage()));
             return FAILED;
         }
     }

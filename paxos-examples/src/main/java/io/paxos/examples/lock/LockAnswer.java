@@ -14,7 +14,7 @@ import java.io.UncheckedIOException;
  * @param kind the outcome
  * @param owner the current holder; empty if there is none
  * @param token the holder's token, or {@link FencingToken#NONE}
- * @param leftMillis the remaining lease at the time of the last applied command; 0 without a holder
+ * @param leftMillis the remaining lease at the time of the last applied command; 0 without a holder, and in a watch
  */
 record LockAnswer(Kind kind, String owner, FencingToken token, long leftMillis) {
 

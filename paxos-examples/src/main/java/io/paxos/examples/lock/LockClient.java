@@ -141,10 +141,10 @@ public final class LockClient implements AutoCloseable {
         return execute(LockCommand.look(name).encode());
     }
 
-    /** Reports the holder, and then each change of the holder or of its remaining lease. */
+    /** Reports the holder, and then each change of the holder and each renewal, without the remaining lease. */
     QueryWatch watch(String name, Consumer<LockAnswer> listener) {
         return client.watch(
-                LockCommand.look(name).encode(), result -> listener.accept(LockAnswer.decode(result.value())));
+                LockCommand.watch(name).encode(), result -> listener.accept(LockAnswer.decode(result.value())));
     }
 
     private LockAnswer execute(byte[] request) throws InterruptedException {

@@ -29,6 +29,9 @@ record LockCommand(Kind kind, String name, String owner, long leaseMillis, Fenci
 
     private static final byte VERSION = 1;
 
+    /** Marks a {@code LOOK} as a watch. Older servers ignore the owner, but would refuse a new kind. */
+    private static final String WATCH_OWNER = "watch";
+
     /** The operations. The codes are part of the format and must never be reused. */
     enum Kind {
         ACQUIRE(1),
@@ -87,6 +90,15 @@ record LockCommand(Kind kind, String name, String owner, long leaseMillis, Fenci
 
     static LockCommand look(String name) {
         return new LockCommand(Kind.LOOK, name, "-", 0, FencingToken.NONE);
+    }
+
+    /** Returns a query whose answer changes only when the lock changes. */
+    static LockCommand watch(String name) {
+        return new LockCommand(Kind.LOOK, name, WATCH_OWNER, 0, FencingToken.NONE);
+    }
+
+    boolean isWatch() {
+        return kind == Kind.LOOK && owner.equals(WATCH_OWNER);
     }
 
     byte[] encode() {

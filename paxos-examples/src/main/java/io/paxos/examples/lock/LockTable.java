@@ -7,6 +7,7 @@ import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +60,31 @@ public final class LockTable implements StateMachine {
     public byte[] query(byte[] query) {
         LockAnswer answer;
         try {
-            answer = look(LockCommand.decode(query).name());
+            LockCommand command = LockCommand.decode(query);
+            if (command.isWatch()) {
+                return watchedState(command.name());
+            }
+            answer = look(command.name());
         } catch (IllegalArgumentException malformed) {
             answer = LockAnswer.withoutHolder(LockAnswer.Kind.NO_COMMAND);
         }
         return answer.encode();
+    }
+
+    /**
+     * Omits the remaining lease, which changes with every command. The end of the lease follows the answer, so that a
+     * renewal changes the bytes. Clients do not decode it.
+     */
+    private byte[] watchedState(String name) {
+        Held held = unexpiredLock(name);
+        if (held == null) {
+            return LockAnswer.withoutHolder(LockAnswer.Kind.NOT_HELD).encode();
+        }
+        byte[] answer = new LockAnswer(LockAnswer.Kind.HELD, held.owner, held.token, 0).encode();
+        return ByteBuffer.allocate(answer.length + Long.BYTES)
+                .put(answer)
+                .putLong(held.endMillis)
+                .array();
     }
 
     private LockAnswer execute(LockCommand command, FencingToken newToken) {

@@ -47,12 +47,14 @@ final class ReleaseCommand implements Callable<Integer> {
             if (client.release(name, FencingToken.parse(token))) {
                 return 0;
             }
-            spec.commandLine().getErr().println("lock " + name + " is not held under token " + token);
+            spec.commandLine()
+                    .getErr()
+                    .println(TerminalText.printable("lock " + name + " is not held under token " + token));
             return NOT_HELD;
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+            throw new ParameterException(spec.commandLine(), TerminalText.printable(String.valueOf(e.getMessage())), e);
         } catch (LockClient.LockException e) {
-            spec.commandLine().getErr().println("lock " + name + ": " + e.getMessage());
+            spec.commandLine().getErr().println(TerminalText.printable("lock " + name + ": " + e.getMessage()));
             return FAILED;
         }
     }

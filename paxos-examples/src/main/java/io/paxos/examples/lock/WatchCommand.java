@@ -66,7 +66,7 @@ final class WatchCommand implements Callable<Integer> {
             }
             return 0;
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+            throw new ParameterException(spec.commandLine(), TerminalText.printable(String.valueOf(e.getMessage())), e);
         }
     }
 
@@ -87,6 +87,9 @@ final class WatchCommand implements Callable<Integer> {
                 LockAnswer holder = pushed.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS);
                 if (holder != null) {
                     print(describe(holder));
+                    if (holder.kind() == LockAnswer.Kind.HELD && holder.leftMillis() == 0 && !isDone()) {
+                        holder = client.holder(name); // the pushed answer omits the remaining lease
+                    }
                 } else if (watch.ended().isDone()) {
                     throw new LockClient.LockException(watch.ended()
                             .handle((unused, failure) -> String.valueOf(failure))
@@ -119,7 +122,7 @@ final class WatchCommand implements Callable<Integer> {
     private void print(String line) {
         if (!line.equals(lastLine)) {
             PrintWriter out = spec.commandLine().getOut();
-            out.println(line);
+            out.println(TerminalText.printable(line));
             out.flush();
             lastLine = line;
             lines++;

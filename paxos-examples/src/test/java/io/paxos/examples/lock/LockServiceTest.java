@@ -199,6 +199,23 @@ class LockServiceTest {
         assertEquals(0, exitCode.get());
     }
 
+    @Test
+    void commandsPrintNoControlCharacters() {
+        String where = "--servers=127.0.0.1:" + servers.get(0).clientPort();
+        String token = run("acquire", "a\rb", where, "--owner", "x\n\033[2J", "--lease-millis=600000")
+                .out
+                .strip();
+
+        assertEquals(
+                "a?b is held by x??[2J under token " + token,
+                run("watch", "a\rb", where, "--changes=1").out.strip());
+        assertEquals(
+                "lock a?b is held by x??[2J", run("acquire", "a\rb", where).err.strip());
+        assertEquals(
+                "lock a?b is not held under token 999:0",
+                run("release", "a\rb", "999:0", where).err.strip());
+    }
+
     private record Run(int code, String out, String err) {}
 
     private static Run run(String... arguments) {

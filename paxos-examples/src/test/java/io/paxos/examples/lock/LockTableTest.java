@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lock;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -139,5 +141,20 @@ class LockTableTest {
                 Kind.NOT_HELD,
                 LockAnswer.decode(table.query(LockCommand.look("door").encode()))
                         .kind());
+    }
+
+    @Test
+    void aWatchedAnswerChangesOnlyWithItsLock() {
+        byte[] watch = LockCommand.watch("door").encode();
+        FencingToken token = at(10_000, acquire("a")).token();
+        byte[] held = table.query(watch);
+        assertEquals(new LockAnswer(Kind.HELD, "a", token, 0), LockAnswer.decode(held));
+
+        at(10_100, LockCommand.acquire("window", "b", 1_000));
+        assertArrayEquals(held, table.query(watch));
+        at(10_200, LockCommand.renew("door", token, 100));
+        assertFalse(Arrays.equals(held, table.query(watch)));
+        at(10_301, LockCommand.look("window"));
+        assertEquals(Kind.NOT_HELD, LockAnswer.decode(table.query(watch)).kind());
     }
 }
