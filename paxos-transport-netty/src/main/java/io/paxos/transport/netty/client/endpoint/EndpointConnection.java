@@ -2,7 +2,6 @@
 package io.paxos.transport.netty.client.endpoint;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -15,7 +14,6 @@ import io.paxos.transport.netty.client.wire.ClientMessage.Reason;
 import io.paxos.transport.netty.client.wire.ClientMessageKind;
 import io.paxos.transport.netty.client.wire.OutgoingFrames;
 import io.paxos.transport.netty.connect.FailureText;
-import io.paxos.transport.netty.guard.ForeignProtocol;
 import io.paxos.transport.netty.guard.RateLimitedLog;
 import java.util.List;
 import java.util.Queue;
@@ -47,9 +45,6 @@ import org.slf4j.LoggerFactory;
 public final class EndpointConnection extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointConnection.class);
 
-    /** Four bytes distinguish this protocol from all others. */
-    private static final int MAGIC_BYTES = 4;
-
     private enum State {
         AWAITING_HELLO,
         SERVING,
@@ -57,6 +52,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     }
 
     private final EndpointContext endpoint;
+    private final EndpointHandshake handshake;
     private final CommandIntake intake;
     private final EndpointSessions sessions;
     private final EndpointReads reads;
@@ -70,7 +66,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private volatile @Nullable Channel channel;
     private String remote = "an unknown address";
     private String name = "";
-    private @Nullable Future<?> timer;
+    private @Nullable Future<?> retryTimer;
     private int clientFrameBytesMax = ClientCodec.HELLO_BYTES_MAX;
     private int version;
 
@@ -84,6 +80,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     public EndpointConnection(EndpointContext endpoint) {
         this.endpoint = endpoint;
+        this.handshake = new EndpointHandshake(endpoint, this::onHandshakeFailed);
         this.intake = new CommandIntake(endpoint.gateway());
         this.sessions = new EndpointSessions(endpoint, this, intake);
         this.reads = new EndpointReads(endpoint.gateway(), this::enqueue);
@@ -96,22 +93,13 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         context = ctx;
         channel = ctx.channel();
         remote = String.valueOf(ctx.channel().remoteAddress());
-        Channel evicted = endpoint.unidentified().add(ctx.channel());
-        if (evicted != null) {
-            warn(
-                    RateLimitedLog.Kind.UNIDENTIFIED,
-                    "closed a connection from " + evicted.remoteAddress()
-                            + ": too many connections have sent no hello, and this was the oldest");
-            evicted.close();
-        }
-        int millis = endpoint.limits().helloTimeoutMillis();
-        timer = ctx.executor().schedule(() -> onHelloTimeout(ctx), millis, TimeUnit.MILLISECONDS);
+        handshake.begin(ctx.channel());
         super.channelActive(ctx);
     }
 
-    private void onHelloTimeout(ChannelHandlerContext ctx) {
-        if (state == State.AWAITING_HELLO) {
-            closeUnidentified(ctx, "no hello in " + endpoint.limits().helloTimeoutMillis() + " ms");
+    private void onHandshakeFailed(String why) {
+        if (state == State.AWAITING_HELLO && context != null) {
+            closeUnidentified(context, why);
         }
     }
 
@@ -119,9 +107,11 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
         close(ctx);
-        endpoint.unidentified().remove(ctx.channel());
+        handshake.end(ctx.channel());
         endpoint.leave(this);
-        cancelTimer();
+        if (retryTimer != null) {
+            retryTimer.cancel(false);
+        }
         sessions.detachAll();
         intake.clear();
         reads.clear();
@@ -129,13 +119,6 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             watches.clear();
         }
         updates.clear();
-    }
-
-    private void cancelTimer() {
-        Future<?> running = timer;
-        if (running != null) {
-            running.cancel(false);
-        }
     }
 
     private void close(ChannelHandlerContext ctx) {
@@ -201,24 +184,11 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             in.skipBytes(in.readableBytes());
         } else if (state == State.SERVING && !mayRead()) {
             return; // the bytes stay in the buffer until reading resumes
-        } else if (state == State.AWAITING_HELLO && !checkMagic(ctx, in)) {
+        } else if (state == State.AWAITING_HELLO && !handshake.checkMagic(in)) {
             return;
         } else {
             decodeFrame(ctx, in);
         }
-    }
-
-    /** Returns whether the magic number has arrived. Closes the connection if other bytes have. */
-    private boolean checkMagic(ChannelHandlerContext ctx, ByteBuf in) {
-        if (in.readableBytes() < MAGIC_BYTES) {
-            return false; // wait for more bytes
-        }
-        if (in.getInt(in.readerIndex()) != ClientCodec.MAGIC) {
-            int shown = Math.min(in.readableBytes(), ForeignProtocol.SHOWN_BYTES_MAX);
-            closeUnidentified(ctx, ForeignProtocol.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shown)));
-            return false;
-        }
-        return true;
     }
 
     private void decodeFrame(ChannelHandlerContext ctx, ByteBuf in) {
@@ -249,19 +219,12 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     }
 
     private void welcome(ChannelHandlerContext ctx, ClientMessage.Hello hello) {
-        endpoint.unidentified().remove(ctx.channel());
-        cancelTimer();
+        handshake.end(ctx.channel());
         name = hello.name();
         version = Math.min(hello.versionMax(), ClientCodec.VERSION_MAX);
-        String cluster = endpoint.gateway().cluster().name();
-        if (!hello.cluster().isEmpty() && !hello.cluster().equals(cluster)) {
-            refuseHello(ctx, Reason.OTHER_CLUSTER, "this is cluster " + cluster + ", not " + hello.cluster());
-        } else if (version < Math.max(hello.versionMin(), ClientCodec.VERSION_MIN)) {
-            refuseHello(
-                    ctx,
-                    Reason.VERSION,
-                    "this node supports protocol versions " + ClientCodec.VERSION_MIN + " to "
-                            + ClientCodec.VERSION_MAX);
+        ClientMessage.Refusal mismatch = handshake.mismatch(hello, version);
+        if (mismatch != null) {
+            refuseHello(ctx, mismatch.reason(), mismatch.text());
         } else if (mustRedirect()) {
             redirect(ctx);
         } else if (!endpoint.admit(this)) {
@@ -372,7 +335,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private void retryLater() {
         ChannelHandlerContext ctx = context;
         if (ctx != null) {
-            timer = ctx.executor().schedule(this::retry, intake.nextPauseMillis(), TimeUnit.MILLISECONDS);
+            retryTimer = ctx.executor().schedule(this::retry, intake.nextPauseMillis(), TimeUnit.MILLISECONDS);
             scheduleBusyPong(ctx);
         }
     }

@@ -91,7 +91,8 @@ final class EndpointWatches {
     }
 
     private void onApplied() {
-        if (stateChanged.compareAndSet(false, true)) {
+        // Read first: under load the flag is usually set, and even a failed update contends for the cache line.
+        if (!stateChanged.get() && stateChanged.compareAndSet(false, true)) {
             EventLoops.executeUnlessShutDown(channel.eventLoop(), this::resume);
         }
     }
