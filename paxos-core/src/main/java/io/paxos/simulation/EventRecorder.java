@@ -37,7 +37,7 @@ final class EventRecorder {
         }
     }
 
-    /** Sets the listener for each step of a membership change. It runs within a disk write, and may only schedule work. */
+    /** Sets the listener for membership changes. It runs within a disk write, and may only schedule work. */
     void setMembershipListener(Runnable listener) {
         membershipListener = listener;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the operators of {@link FaultClass#MEMBERSHIP}. One or two operators request one change after another. They
- * repeat a request through other nodes, or abandon it. They destroy removed nodes, and reinstall them for later changes.
+ * repeat a request through other nodes, or abandon it. They destroy removed nodes, and reinstall them later.
  * In some runs, they also upgrade members from a release without membership changes.
  *
  * <p>After the faults, each operator repeats its last request until the answer is final.
