@@ -70,6 +70,9 @@ public final class RestoreCommand implements Callable<Integer> {
         console.result(id + " of cluster " + clusterName + " is ready to start in " + target + ".");
         console.result("All commands up to slot " + report.certainSlot() + " are certain. "
                 + describeVotes(report.uncertainSlots()));
+        if (report.uncertainSlots() > 0) {
+            console.result("If this node missed an election, those slots may also lack acknowledged commands.");
+        }
         console.result("Commands after slot " + report.lastSlot() + " are lost. New positions begin at slot "
                 + report.firstNewSlot() + ".");
         return 0;
