@@ -20,6 +20,7 @@ import io.paxos.model.Batch;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Command;
 import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -193,9 +194,10 @@ final class RestoreSimulationTest {
         RunConfig config = new RunConfig(options, scheduler.newRandom(), scheduler.independentRandom("config"));
         EventRecorder recorder = new EventRecorder(scheduler, new Trace(0), new Judges(List.of(after)));
         SimulatedNode node = new SimulatedCluster(scheduler, recorder, config, WORKLOAD::newStateMachine).node(VOTER);
-        // The quorum observer needs a membership, but cannot index the high slots. With the incarnation of the wiped
-        // disk it counts no votes, and still checks that the applied members never change.
-        Membership unused = new Membership(1, List.of(node.member()), List.of(), config.quorums(), config.alpha());
+        // The quorum observer needs a membership, but cannot index the high slots. With another incarnation as
+        // the voter it counts no votes, and still checks that the applied members never change.
+        Membership unused = new Membership(
+                1, List.of(new MemberId(VOTER, new Incarnation(1))), List.of(), config.quorums(), config.alpha());
         recorder.record(new TraceEvent.RunBegan(0, unused, config.electionTimeoutMaxMillis(), config.bounds()));
         node.disk().wipe();
         // All simulated clusters have one name, so it takes a second restore to return to it.
