@@ -231,7 +231,7 @@ final class DemoCommand implements Callable<Integer> {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         String leader = "";
         for (DemoNode member : members) {
-            while (!RespProbe.ask(member.clientPort(), "DBSIZE").startsWith(":") && !member.isRemoved()) {
+            while (!member.probe()) {
                 DemoNode dead = exited.poll(50, TimeUnit.MILLISECONDS);
                 if (dead != null) {
                     if (stopsWithDemo(dead)) {

@@ -28,6 +28,7 @@ final class DemoNode {
     private final Path log;
     private final List<String> command;
     private volatile @Nullable Process process;
+    private boolean removed;
 
     private DemoNode(String id, int clientPort, Path log, List<String> command) {
         this.id = id;
@@ -125,8 +126,15 @@ final class DemoNode {
         return current;
     }
 
+    /** Asks the node. Returns whether it serves reads, or reports that it was removed from the cluster. */
+    boolean probe() {
+        removed = RespProbe.field(RespProbe.ask(clientPort, "INFO"), "role").equals("removed");
+        return removed || RespProbe.ask(clientPort, "DBSIZE").startsWith(":");
+    }
+
+    /** Returns whether the last {@link #probe} found the node removed. */
     boolean isRemoved() {
-        return RespProbe.field(RespProbe.ask(clientPort, "INFO"), "role").equals("removed");
+        return removed;
     }
 
     boolean wasKilled() {

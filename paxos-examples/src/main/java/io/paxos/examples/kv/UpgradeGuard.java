@@ -43,6 +43,9 @@ final class UpgradeGuard {
     /** Time between repeated warnings, and between attempts to take the snapshot. */
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** Time between the timer's reads of the membership. Building the status on every poll would be wasteful. */
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final PaxosNode node;
     private final NodeId self;
     private final KvStateMachine machine;
@@ -53,6 +56,8 @@ final class UpgradeGuard {
     /** Whether each member could apply extended operations when it was last reachable. */
     private final Map<NodeId, Boolean> upgraded = new ConcurrentHashMap<>();
 
+    private List<NodeId> polledMembers = List.of();
+    private long refreshDueNanos = startedNanos;
     private long warningDueNanos = startedNanos;
     private long snapshotDueNanos = startedNanos;
 
@@ -106,7 +111,6 @@ final class UpgradeGuard {
     }
 
     private List<NodeId> findOutdated(List<NodeId> members) {
-        upgraded.keySet().removeIf(known -> !known.equals(self) && !members.contains(known));
         List<NodeId> outdated = new ArrayList<>();
         for (NodeId member : members) {
             if (!member.equals(self) && transport.isReachable(member)) {
@@ -124,7 +128,12 @@ final class UpgradeGuard {
 
     /** Records the releases of the members, reports isolated ones, and takes the snapshot when it is due. */
     void poll(long nowNanos) {
-        List<NodeId> outdated = findOutdated(nodesOf(node.status().membership()));
+        if (nowNanos - refreshDueNanos >= 0) {
+            refreshDueNanos = nowNanos + REFRESH_NANOS;
+            polledMembers = nodesOf(node.status().membership());
+            upgraded.keySet().removeIf(known -> !known.equals(self) && !polledMembers.contains(known));
+        }
+        List<NodeId> outdated = findOutdated(polledMembers);
         if (!machine.keyspace().isExtended()) {
             return;
         }
