@@ -146,7 +146,7 @@ class ClientSessionsTest {
     }
 
     @Test
-    void whatIsNoClientsIsRefusedAtTheGateway() {
+    void gatewayRefusesNodeSessionsAndInternalOrOversizedCommands() {
         try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
             ClientGateway gateway = cluster.node(1).clients();
             assertThrows(IllegalArgumentException.class, () -> gateway.attach(new SessionId(1, 7), 1, new Told()));
@@ -161,7 +161,7 @@ class ClientSessionsTest {
     }
 
     @Test
-    void anOutcomeSaysWhereTheCommandTookEffectAndATokenAsksAgain() throws Exception {
+    void outcomeHasAPositionAndCanBeLookedUpByToken() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
             Outcome outcome = cluster.node(2).execute(bytes("x"), PATIENCE).get(30, TimeUnit.SECONDS);
             Outcome.Done done = assertInstanceOf(Outcome.Done.class, outcome);
@@ -191,7 +191,7 @@ class ClientSessionsTest {
 
     /** The lookup runs on the apply thread, which a command blocks. */
     @Test
-    void aTokenOfWhichNothingIsFoundInTimeIsUnknown() throws Exception {
+    void tokenLookupThatTimesOutIsUnknown() throws Exception {
         CountDownLatch goOn = new CountDownLatch(1);
         CountDownLatch hangs = new CountDownLatch(1);
         try (LocalCluster cluster = new LocalCluster(directory, 1)) {
@@ -231,13 +231,13 @@ class ClientSessionsTest {
     }
 
     @Test
-    void aNodeWhoseStateIsNotThatOfAMajorityStopsAndTheOthersGoOn() {
+    void divergedVoterStopsAndTheOthersContinue() {
         theOddOneOutOf(new LocalCluster(directory, 3), 3, 2);
     }
 
     /** A learner's digest does not count towards the majority, but a diverged learner would serve wrong reads. */
     @Test
-    void aLearnerWhoseStateIsNotThatOfAMajorityStopsToo() {
+    void divergedLearnerStops() {
         theOddOneOutOf(new LocalCluster(directory, 3, 1), 4, 4);
     }
 

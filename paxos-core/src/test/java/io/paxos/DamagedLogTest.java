@@ -211,7 +211,7 @@ class DamagedLogTest {
     // ---- the tests ------------------------------------------------------------------------------------------
 
     @Test
-    void oneNodesDamageIsListedAndSaidToBeRefilledOnceAnotherSentTheValue() throws IOException {
+    void damageOnOneNodeIsReportedAndRepairedFromAPeer() throws IOException {
         long slot;
         try (Nodes nodes = new Nodes(3)) {
             nodes.awaitReady();
@@ -243,7 +243,7 @@ class DamagedLogTest {
 
     /** Hazard S10: every node has lost a chosen value. No other value may ever fill its slot. */
     @Test
-    void aSlotDamagedEverywhereStopsTheClusterThereAndNothingIsPutOverIt() throws IOException {
+    void slotDamagedOnAllNodesStallsTheClusterAndIsNotOverwritten() throws IOException {
         long slot;
         try (Nodes nodes = new Nodes(3)) {
             nodes.awaitReady();
@@ -356,7 +356,7 @@ class DamagedLogTest {
 
     /** The damaged slot is above the known-chosen mark, so no node can determine whether a value was chosen. */
     @Test
-    void aSlotWhoseVotesAreDamagedEverywhereIsNotProposedInByAnybody() throws IOException {
+    void noNodeProposesInASlotWhoseVotesAreAllDamaged() throws IOException {
         for (MemberId member : List.of(A, B, C)) {
             writeLog(member);
             flipVote(member);

@@ -51,7 +51,7 @@ class LearnersTest {
     }
 
     @Test
-    void aLearnerAppliesWhatIsChosenTakesCommandsAndSaysWhoLeads() throws Exception {
+    void learnerAppliesValuesAcceptsCommandsAndReportsTheLeader() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3, 1).startAll()) {
             cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
             PaxosNode learner = cluster.node(4);
@@ -70,7 +70,7 @@ class LearnersTest {
     }
 
     @Test
-    void everyVoterTellsHowFarItIsBehind() throws Exception {
+    void everyVoterReportsTheLearnersLag() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3, 1).startAll()) {
             cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
             for (int number = 1; number <= 3; number++) {
@@ -101,7 +101,7 @@ class LearnersTest {
 
     /** The founding, elections and commands need only the voters. The learner can start at any time. */
     @Test
-    void nobodyWaitsForALearnerThatIsDown() throws Exception {
+    void votersDoNotWaitForAStoppedLearner() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3, 1)) {
             Stream.of(1, 2, 3).forEach(cluster::start);
             cluster.node(1).awaitReady(PATIENCE);
@@ -120,7 +120,7 @@ class LearnersTest {
      * could still win. The outcome of its command would then be unknown.
      */
     @Test
-    void itCountsInNoQuorum() throws Exception {
+    void nonVoterCountsInNoQuorum() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3, 1).startAll()) {
             int last = cluster.leader();
             List<Integer> others =
@@ -142,7 +142,7 @@ class LearnersTest {
 
     /** A learner that is cut off from the leader fetches values and forwards commands through another voter. */
     @Test
-    void itFollowsALeaderThatItCannotHear() throws Exception {
+    void learnerCutOffFromTheLeaderUsesAnotherVoter() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3, 1).startAll()) {
             NodeId leader = new NodeId(cluster.leader());
             cluster.network().cut(leader, N4);
@@ -154,7 +154,7 @@ class LearnersTest {
     }
 
     @Test
-    void aLostDirectoryIsFormattedAnewAndTheLearnerIsTheSameOneAgain() throws Exception {
+    void learnerRecoversFromALostDirectory() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3, 1).startAll()) {
             cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
             cluster.stop(4);
@@ -170,7 +170,7 @@ class LearnersTest {
     }
 
     @Test
-    void whileNobodyAnswersItSaysWhomItAsks() {
+    void healthNamesTheVotersUntilOneAnswers() {
         LocalCluster cluster = new LocalCluster(directory, 3, 1);
         try (PaxosNode learner =
                 cluster.builder(4).stateMachine(new LocalCluster.Remembering()).start()) {
@@ -226,7 +226,7 @@ class LearnersTest {
     }
 
     @Test
-    void behindEverybodysLogItIsSentASnapshotAndItTakesSomeItself() throws Exception {
+    void lateLearnerReceivesASnapshotAndTrimsItsLog() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3, 1)) {
             Stream.of(1, 2, 3).forEach(number -> start(cluster, number, new Diary()));
             cluster.node(1).awaitReady(PATIENCE);

@@ -130,7 +130,7 @@ class NodeBuilderTest {
 
     /** With its headers, a batch of 4 MiB exceeds the frame limit and would never be delivered. */
     @Test
-    void aPageThatTheTransportDoesNotCarryIsNamedWithBothFields() {
+    void pageBytesBeyondTheFrameLimitAreRefused() {
         NodeBuilder builder = valid().transport(new Narrow());
         assertNotNull(builder.batchBytesMax(1 << 20).pageBytesMax(2 << 20).build());
         assertEquals(
@@ -143,7 +143,7 @@ class NodeBuilderTest {
     }
 
     @Test
-    void aPageOfMoreSlotsThanTheTransportCarriesIsNamedToo() {
+    void pageSlotsBeyondTheFrameLimitAreRefused() {
         assertEquals(
                 "pageSlotsMax: 65536 is outside the allowed range 1..49088, since the transport carries frames of up to"
                         + " 4194304 bytes (its frameBytesMax), and batchBytesMax is 1048576",
@@ -192,7 +192,7 @@ class NodeBuilderTest {
     }
 
     @Test
-    void whatIsMissingIsNamedWithTheCallThatAddsIt() {
+    void missingSettingIsReportedWithItsBuilderMethod() {
         assertEquals(
                 "cluster: missing; call cluster(…) on the builder",
                 assertThrows(IllegalArgumentException.class, () -> PaxosNode.builder()
@@ -201,7 +201,7 @@ class NodeBuilderTest {
     }
 
     @Test
-    void everyValueInForceIsPrinted() {
+    void toStringListsTheEffectiveSettings() {
         String text = valid().build().toString();
         assertTrue(
                 text.startsWith(
@@ -222,12 +222,12 @@ class NodeBuilderTest {
     }
 
     @Test
-    void theLongestCommandIsWhatABatchHolds() {
+    void commandLimitIsTheBatchLimitMinusHeaders() {
         assertEquals(1_048_576 - 20 - 45, valid().build().commandBytesMax());
     }
 
     @Test
-    void aFrozenConfigurationDoesNotFollowItsBuilder() {
+    void builtConfigurationIgnoresLaterBuilderChanges() {
         NodeBuilder builder = valid();
         NodeConfiguration configuration = builder.build();
         builder.submitTimeout(Duration.ofSeconds(1));

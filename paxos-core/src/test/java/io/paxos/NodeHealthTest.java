@@ -68,7 +68,7 @@ class NodeHealthTest {
     }
 
     @Test
-    void aStateThatIsMissingIsNamedWithHowMuchOfItCame() {
+    void missingStateIsReportedWithTheSnapshotProgress() {
         SnapshotStatus fetching =
                 new SnapshotStatus(0, 0, false, new SnapshotId(40, 900, 7), new NodeId(2), 300, 1_000, 0);
         ReplicaStatus replica = new ReplicaStatus(
@@ -114,7 +114,7 @@ class NodeHealthTest {
     }
 
     @Test
-    void aNodeThatIsWellGivesNoReason() {
+    void healthyNodeReportsNoReason() {
         assertEquals(
                 "live, ready", NodeHealth.of(follower(true, DiskStatus.HEALTHY)).toString());
     }

@@ -53,7 +53,7 @@ class PaxosNodeTest {
     }
 
     @Test
-    void threeNodesGoOnWithoutTheirLeaderAndAgreeWhenItIsBack() throws Exception {
+    void clusterContinuesWithoutItsLeaderAndAgreesAfterItReturns() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
             for (int number = 1; number <= 3; number++) {
                 cluster.node(number).submitAndWait(bytes("from n" + number), PATIENCE);
@@ -130,7 +130,7 @@ class PaxosNodeTest {
     // ---- leadership -----------------------------------------------------------------------------------------
 
     @Test
-    void leadershipGoesWhereItIsAskedToAndCommandsGoOn() throws Exception {
+    void leadershipMovesToTheTargetWhileCommandsContinue() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
             int leader = cluster.leader();
             cluster.node(leader).submitAndWait(bytes("before"), PATIENCE);
@@ -155,7 +155,7 @@ class PaxosNodeTest {
     }
 
     @Test
-    void leadershipThatIsNotHereOrThatNobodyCanTakeStaysWhereItIs() {
+    void transferFromANonLeaderOrToAnUnusableTargetIsRefused() {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
             int leader = cluster.leader();
             int other = leader == 1 ? 2 : 1;
@@ -303,7 +303,7 @@ class PaxosNodeTest {
     }
 
     @Test
-    void moreThanTheWindowHoldsIsRefusedAtOnce() throws Exception {
+    void commandBeyondTheSubmissionLimitIsRefusedAtOnce() throws Exception {
         CountDownLatch go = new CountDownLatch(1);
         LocalCluster cluster = new LocalCluster(directory, 1);
         try (PaxosNode node = cluster.builder(1)
@@ -330,7 +330,7 @@ class PaxosNodeTest {
     }
 
     @Test
-    void closingWhileBusyTellsEveryCallerSomethingTrueWithinSeconds() throws Exception {
+    void closeUnderLoadCompletesEveryFutureWithACorrectOutcome() throws Exception {
         LocalCluster cluster = new LocalCluster(directory, 3).startAll();
         List<CompletableFuture<byte[]>> results = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
@@ -357,7 +357,7 @@ class PaxosNodeTest {
     }
 
     @Test
-    void aClosedNodeSaysSo() throws Exception {
+    void closedNodeRefusesCallsWithNodeClosedException() throws Exception {
         LocalCluster cluster = new LocalCluster(directory, 1).startAll();
         PaxosNode node = cluster.node(1);
         node.close();
@@ -371,7 +371,7 @@ class PaxosNodeTest {
     }
 
     @Test
-    void anInterruptedCallerKeepsItsInterruptAndLearnsThatNothingIsKnown() {
+    void interruptedCallerKeepsItsInterruptAndGetsAnUnknownOutcome() {
         try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
             Thread.currentThread().interrupt();
             UnknownOutcomeException unknown = assertThrows(
@@ -401,7 +401,7 @@ class PaxosNodeTest {
     }
 
     @Test
-    void anExecutorThatRefusesCostsNoResult() {
+    void resultIsDeliveredDespiteARejectingExecutor() {
         LocalCluster cluster = new LocalCluster(directory, 1);
         Executor executor = work -> {
             throw new RejectedExecutionException("shut down");
@@ -415,7 +415,7 @@ class PaxosNodeTest {
     }
 
     @Test
-    void completingTheFutureWithdrawsNothing() {
+    void cancellingTheFutureDoesNotWithdrawTheCommand() {
         try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
             cluster.node(1).submit(bytes("a")).cancel(true);
             cluster.node(1).submitAndWait(bytes("b"), PATIENCE);

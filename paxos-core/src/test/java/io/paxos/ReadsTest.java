@@ -48,7 +48,7 @@ class ReadsTest {
     }
 
     @Test
-    void everyNodeReadsWhatWasAnsweredOnAnyNodeBefore() throws Exception {
+    void linearizableReadsSeeAcknowledgedWritesOnEveryNode() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
             for (int number = 1; number <= 3; number++) {
                 cluster.node(number).submitAndWait(bytes("from n" + number), PATIENCE);
@@ -83,7 +83,7 @@ class ReadsTest {
     }
 
     @Test
-    void aReadAtTheSlotOfAnotherNeverSeesLessOnAnyNode() throws Exception {
+    void readAtLeastASlotNeverSeesAnOlderState() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
             for (int i = 1; i <= 20; i++) {
                 cluster.node(1).submitAndWait(bytes("x" + i), PATIENCE);
@@ -120,7 +120,7 @@ class ReadsTest {
     }
 
     @Test
-    void leasedReadsSeeWhatWasAnsweredBefore() throws Exception {
+    void leasedReadsSeeAcknowledgedWrites() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3)) {
             for (int number = 1; number <= 3; number++) {
                 cluster.startLeased(number);
@@ -140,7 +140,7 @@ class ReadsTest {
     }
 
     @Test
-    void aQueryIsAnsweredByTheStateMachineAndOneThatAnswersNoneSaysSo() throws Exception {
+    void queryIsAnsweredByTheStateMachineOrFailsAsUnsupported() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 1)) {
             List<String> applied = new ArrayList<>();
             cluster.start(1, cluster.builder(1).stateMachine(new StateMachine() {
@@ -196,7 +196,7 @@ class ReadsTest {
     }
 
     @Test
-    void queriesThatComeTogetherAreAnsweredOneByOneAndTakenAllOrNone() throws Exception {
+    void queryGroupIsAdmittedAsAWholeAndAnsweredIndividually() throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
         try (LocalCluster cluster = new LocalCluster(directory, 1)) {
             PaxosNode node = cluster.start(1, cluster.builder(1).readsMax(3).stateMachine(new StateMachine() {
@@ -244,7 +244,7 @@ class ReadsTest {
 
     /** Without a limit, the answers to a few hundred queries of one client could fill the heap. */
     @Test
-    void queriesWhoseAnswersAreTooLongTogetherAreAskedInPart() throws Exception {
+    void queriesBeyondTheAnswerSizeLimitOfAGroupAreRefused() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 1)) {
             PaxosNode node = cluster.start(1, cluster.builder(1).stateMachine(new StateMachine() {
                 @Override
@@ -283,7 +283,7 @@ class ReadsTest {
     }
 
     @Test
-    void whatAReaderThrowsReachesItsCallerAndTheNodeGoesOn() throws Exception {
+    void readerExceptionReachesTheCallerAndTheNodeContinues() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 1).startAll()) {
             IllegalStateException mine = new IllegalStateException("mine");
             assertSame(mine, failureOf(cluster.node(1).read(ReadLevel.LOCAL, () -> {
@@ -299,7 +299,7 @@ class ReadsTest {
     }
 
     @Test
-    void tooManyAreRefusedAndTheOthersEndWithTheNode() throws Exception {
+    void excessReadsAreRefusedAndPendingReadsFailOnClose() throws Exception {
         LocalCluster cluster = new LocalCluster(directory, 1);
         CountDownLatch busy = new CountDownLatch(1);
         try {

@@ -45,7 +45,7 @@ class RejoinTest {
     }
 
     @Test
-    void itFollowsWithoutAVoteAppliesEverythingAndTakesCommands() throws Exception {
+    void rejoinedNodeAppliesTheLogAndAcceptsCommandsWithoutAVote() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
             cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
             cluster.stop(3);
@@ -69,7 +69,7 @@ class RejoinTest {
 
     /** Stops the follower. A closing leader would transfer leadership, and the command's outcome could be unknown. */
     @Test
-    void itCountsInNoQuorum() throws Exception {
+    void nonVoterCountsInNoQuorum() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
             cluster.stop(3);
             loseDirectory();
@@ -91,7 +91,7 @@ class RejoinTest {
     }
 
     @Test
-    void itsLaterStartsKeepTheRoleWithoutBeingToldTo() throws Exception {
+    void rejoinedNodeKeepsItsRoleAfterARestartWithoutTheFlag() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
             cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
             cluster.stop(3);
@@ -114,7 +114,7 @@ class RejoinTest {
 
     /** The members refuse the reformatted node. Its health report names a remedy, which this test follows. */
     @Test
-    void aDirectoryThatWasFormattedAnewByMistakeRejoins() throws Exception {
+    void directoryReformattedByMistakeCanRejoin() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3).startAll()) {
             cluster.node(1).submitAndWait(bytes("a"), PATIENCE);
             cluster.stop(3);
@@ -148,7 +148,7 @@ class RejoinTest {
     }
 
     @Test
-    void theOnlyVoterHasNobodyToFollow() {
+    void onlyVoterCannotRejoin() {
         NodeBuilder builder =
                 new LocalCluster(directory, 1).builder(1).rejoin(true).stateMachine(new LocalCluster.Remembering());
         assertEquals(
@@ -157,7 +157,7 @@ class RejoinTest {
     }
 
     @Test
-    void whileNobodyAnswersItSaysWhomItAsks() {
+    void healthNamesTheVotersUntilOneAnswers() {
         LocalCluster cluster = new LocalCluster(directory, 3);
         try (PaxosNode follower = cluster.builder(3)
                 .rejoin(true)

@@ -113,7 +113,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void aRestartGoesOnFromTheNewestSnapshotAndTheLogIsTrimmedBehindTheOneBefore() throws Exception {
+    void restartUsesTheNewestSnapshotAndTheLogBeginsAfterThePreviousOne() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 1)) {
             PaxosNode node = start(cluster, 1, new Diary(), 0);
             node.awaitReady(LONG);
@@ -143,7 +143,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void snapshotsAreTakenByThemselvesAndTwoAreKept() throws Exception {
+    void snapshotsAreTakenAutomaticallyAndTwoAreKept() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3)) {
             Diary[] diaries = {new Diary(), new Diary(), new Diary()};
             for (int number = 1; number <= 3; number++) {
@@ -187,7 +187,7 @@ class SnapshotsTest {
 
     /** Node n3 is down while n1 and n2 trim slots that it has not received. */
     @Test
-    void whoFellBehindEverybodysLogGetsASnapshot() throws Exception {
+    void nodeThatMissedTrimmedSlotsReceivesASnapshot() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3)) {
             for (int number = 1; number <= 3; number++) {
                 start(cluster, number, new Diary(), 20);
@@ -231,7 +231,7 @@ class SnapshotsTest {
 
     /** Node n3 loses all its snapshots. Its log is trimmed, so it must fetch the state from another node. */
     @Test
-    void whoLostItsStateAndNotItsLogGetsASnapshotAndKeepsItsVote() throws Exception {
+    void nodeThatLostItsSnapshotsFetchesOneAndKeepsItsVote() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3)) {
             for (int number = 1; number <= 3; number++) {
                 start(cluster, number, new Diary(), 20);
@@ -256,7 +256,7 @@ class SnapshotsTest {
 
     /** The founding needs all three nodes, but only one runs. */
     @Test
-    void aNodeThatAppliedNothingHasNothingToTake() throws Exception {
+    void snapshotIsRefusedBeforeTheFirstAppliedSlot() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 3)) {
             PaxosNode node = start(cluster, 1, new Diary(), 0);
             ExecutionException refused =
@@ -267,7 +267,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void aStateMachineWithoutSnapshotsSaysSoWhenItIsAsked() throws Exception {
+    void snapshotFailsIfTheStateMachineDoesNotSupportIt() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, 1)) {
             PaxosNode node = cluster.start(1);
             node.awaitReady(LONG);

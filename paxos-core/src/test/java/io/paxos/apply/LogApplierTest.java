@@ -54,7 +54,7 @@ class LogApplierTest {
 
     /** A leader change replaces command 5 with a no-op, but command 6 is chosen. The session then resends both. */
     @Test
-    void aLostCommandIsNotOvertakenByTheOneBehindIt() {
+    void lostCommandIsNotOvertakenByTheNextOne() {
         sequence.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2), command(3), command(4))));
         AppliedReport holed = sequence.apply(List.of(slot(2, 0, Command.noOp()), slot(3, 0, command(6))));
         assertEquals(5, holed.gapExpected());
@@ -81,7 +81,7 @@ class LogApplierTest {
     }
 
     @Test
-    void anEarlierBootsCommandsTakeEffectUntilTheNextBootOpensAndAreNobodysResults() {
+    void commandsOfAnEarlierBootApplyWithoutResultsUntilTheNextBootOpens() {
         AppliedReport report = sequence.apply(List.of(
                 slot(1, 0, open(OWN, 2), commandOf(OWN, 2, 2)),
                 slot(2, 0, open(OWN, BOOT)),
@@ -92,7 +92,7 @@ class LogApplierTest {
     }
 
     @Test
-    void anEntryCarriesItsPlaceItsTimeAndItsSession() {
+    void entryHasItsPositionTimeAndSession() {
         sequence.apply(List.of(slot(1, 500, open(OTHER, 9), Command.noOp(), commandOf(OTHER, 9, 2))));
         assertEquals(new Position(1, 2), entries.get(0).position());
         assertEquals(500, entries.get(0).agreedTimeMillis());
@@ -101,7 +101,7 @@ class LogApplierTest {
 
     /** Timestamps can decrease along the log when a new leader recovers the values of two earlier leaders. */
     @Test
-    void agreedTimeStandsStillWhereAStampLiesBehindTheOneBefore() {
+    void agreedTimeDoesNotDecreaseWithAnOlderTimestamp() {
         sequence.apply(List.of(slot(1, 500, open(OTHER, 9), commandOf(OTHER, 9, 2))));
         sequence.apply(List.of(slot(2, 400, commandOf(OTHER, 9, 3)), slot(3, 600, commandOf(OTHER, 9, 4))));
         assertEquals(
@@ -111,7 +111,7 @@ class LogApplierTest {
 
     /** The core thread reads a report while the apply thread already applies the next slots. */
     @Test
-    void aReportThatHasLeftIsNotAddedTo() {
+    void returnedReportIsNotModified() {
         LogApplier digesting = new LogApplier(this::apply, OWN, 1, 2);
         AppliedReport first = digesting.apply(List.of(slot(1, 0, open(OWN, 1))));
         AppliedReport second = digesting.apply(List.of(slot(2, 0, commandOf(OWN, 1, 2))));
@@ -129,7 +129,7 @@ class LogApplierTest {
     }
 
     @Test
-    void aReportSaysHowMuchWasApplied() {
+    void reportContainsTheAppliedSlotAndBytes() {
         Proposal first = slot(1, 0, Command.noOp());
         Proposal second = slot(2, 0, open(OTHER, 1));
         AppliedReport report = sequence.apply(List.of(first, second));
@@ -166,7 +166,7 @@ class LogApplierTest {
 
     /** After the failure, the applier refuses both the remaining slots and a retry of the failed slot. */
     @Test
-    void whatTheStateMachineThrowsLeavesTheAppliedSlotAndEndsApplying() {
+    void stateMachineExceptionStopsApplyingAndKeepsTheAppliedSlot() {
         StackOverflowError bug = new StackOverflowError("bug");
         LogApplier broken = new LogApplier(
                 entry -> {

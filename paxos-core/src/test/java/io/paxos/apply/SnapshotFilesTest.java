@@ -102,7 +102,7 @@ class SnapshotFilesTest {
      * incomplete restore, which would stop the node.
      */
     @Test
-    void aSnapshotThatIsNotNewerIsLeftAloneAndEndsNothing() throws IOException {
+    void outdatedSnapshotIsSkippedWithoutAFailure() throws IOException {
         SnapshotFiles files = with(FOUNDING, 10);
         logApplier.apply(slots(1, 12));
         InstallResult replaced = files.restore(files.newest(), null, logApplier);
@@ -113,7 +113,7 @@ class SnapshotFilesTest {
     }
 
     @Test
-    void aNewerOneTakesThePlaceOfTheStateAndTheHashGoesOnFromThere() throws IOException {
+    void newerSnapshotReplacesTheStateAndTheHashChain() throws IOException {
         SnapshotFiles files = with(FOUNDING, 10);
         logApplier.apply(slots(1, 9));
         InstallResult replaced = files.restore(files.newest(), FOUNDING.id(), logApplier);
@@ -124,7 +124,7 @@ class SnapshotFilesTest {
 
     /** Hazard R7: without the hold, a transfer that outlasts the next two snapshots would restart indefinitely. */
     @Test
-    void theOneThatIsHeldIsReadToItsEndWhileNewerOnesAreWritten() throws IOException {
+    void heldSnapshotStaysReadableWhileNewerOnesAreWritten() throws IOException {
         LogApplier writing = new LogApplier(new Machine(), SessionId.ofNode(SELF), 1);
         SnapshotFiles files = files();
         List<SnapshotId> written = new ArrayList<>();
@@ -148,7 +148,7 @@ class SnapshotFilesTest {
     }
 
     @Test
-    void aStateMachineThatLeavesBytesHasNotRestoredAll() throws IOException {
+    void restoreFailsIfTheStateMachineLeavesBytesUnread() throws IOException {
         SnapshotFiles files = with(FOUNDING, 10);
         machine.reads = STATE_BYTES - 1;
         IOException refused = assertThrows(IOException.class, () -> files.restore(files.newest(), null, logApplier));
@@ -175,7 +175,7 @@ class SnapshotFilesTest {
     }
 
     @Test
-    void aStartTakesNoSnapshotOfAnotherFounding() throws IOException {
+    void startupRefusesASnapshotOfAnotherFounding() throws IOException {
         SnapshotFiles files = with(OTHER_FOUNDING, 10);
         StartupState found = StartupState.find(files.store(), remembered(0));
         assertEquals(10, found.snapshot().slot());
@@ -214,7 +214,7 @@ class SnapshotFilesTest {
     }
 
     @Test
-    void aStartNamesWhatWasReceivedInPart() throws IOException {
+    void startupFindsAPartlyReceivedSnapshot() throws IOException {
         SnapshotFiles source = with(FOUNDING, 10, 20);
         SnapshotId id = source.newest();
         Value piece = Value.of(source.store().bytes(id, 0, 64));

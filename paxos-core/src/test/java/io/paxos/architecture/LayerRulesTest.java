@@ -48,7 +48,7 @@ class LayerRulesTest {
     }
 
     @Test
-    void aValueDoesNotKnowTheHostsApi() {
+    void modelMustNotUseThePublicApi() {
         assertEquals(
                 List.of("model must not use (root)"),
                 reasons(rules.dependenciesPointDownwards(), io.paxos.architecture.fixture.model.TouchesTheRoot.class));

@@ -37,13 +37,13 @@ class CostsTest {
     }
 
     @Test
-    void whatIsWithinItsBoundPassesAtOnce() {
+    void costWithinItsBoundPassesInTheFirstBlock() {
         Costs.of(5, costs -> block(costs, 24));
         assertEquals(1, blocks);
     }
 
     @Test
-    void anArrayMoreThanTheBoundFailsAndSaysWhereToLook() {
+    void costAboveItsBoundFailsAndNamesTheCodeToInspect() {
         AssertionError failure = assertThrows(AssertionError.class, () -> Costs.of(3, costs -> block(costs, 64)));
         assertEquals(3, blocks);
         assertTrue(
@@ -54,7 +54,7 @@ class CostsTest {
     }
 
     @Test
-    void theLeastOfTheBlocksCounts() {
+    void cheapestBlockCounts() {
         Costs.of(3, costs -> block(costs, blocks == 1 ? 24 : 64));
         assertEquals(2, blocks);
     }

@@ -26,7 +26,7 @@ class BrokenStateMachinesTest {
     }
 
     @Test
-    void aCommandAtWhichEveryReplicaThrowsStopsAllAtOneSlotAndNoneHasAppliedIt() {
+    void commandThatAlwaysThrowsStopsAllReplicasAtTheSameSlot() {
         cluster.nodes.forEach(node -> node.machine = BrokenStateMachinesTest::unlessPoison);
         TurnedNode leader = cluster.settle();
         leader.submit("before", 5_000);
@@ -54,7 +54,7 @@ class BrokenStateMachinesTest {
     }
 
     @Test
-    void theOneReplicaThatDiffersIsFoundAtTheNextComparisonAndTheOthersGoOn() {
+    void divergedReplicaStopsAtTheNextComparisonAndTheOthersContinue() {
         TurnedNode leader = cluster.settle();
         TurnedNode odd = cluster.followers().get(0);
         odd.machine = command -> "something else".getBytes(StandardCharsets.UTF_8);

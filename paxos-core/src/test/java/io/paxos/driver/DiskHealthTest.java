@@ -16,7 +16,7 @@ class DiskHealthTest {
     private final DiskHealth disk = new DiskHealth(new DiskTimeouts(500, 2_000, 30_000));
 
     @Test
-    void aWriteOlderThanTheBoundMakesItSlowAndOneThatIsAsOldDoesNot() {
+    void diskIsSlowOnlyWhenAWriteExceedsTheBound() {
         disk.observe(500, 1_000);
         assertTrue(disk.isFitToLead());
         disk.observe(501, 1_001);
@@ -25,7 +25,7 @@ class DiskHealthTest {
     }
 
     @Test
-    void itIsWellWhenNoWriteWasHalfAsOldForLongEnough() {
+    void diskRecoversAfterWritesStayWithinHalfTheBound() {
         disk.observe(600, 1_000);
         disk.observe(250, 2_999);
         assertFalse(disk.isFitToLead());
@@ -40,7 +40,7 @@ class DiskHealthTest {
 
     /** Without hysteresis, a disk that stalls every second would move the leadership every second. */
     @Test
-    void spikesKeepItSlowAsLongAsTheyComeSooner() {
+    void frequentSpikesKeepTheDiskSlow() {
         int changes = 0;
         boolean fit = true;
         for (long now = 0; now < 60_000; now += 10) {
@@ -52,7 +52,7 @@ class DiskHealthTest {
     }
 
     @Test
-    void itSaysWhatIsWrong() {
+    void reportListsTheDiskProblems() {
         assertEquals(DiskStatus.HEALTHY, disk.report());
         disk.observe(812, 1_000);
         assertEquals(new DiskStatus(false, true, List.of("disk slow: oldest write 812 ms")), disk.report());
@@ -73,7 +73,7 @@ class DiskHealthTest {
     }
 
     @Test
-    void patienceSuitsTheTimingUnlessItIsTold() {
+    void diskTimeoutsAreDerivedFromTheTimingAndValidated() {
         assertEquals(new DiskTimeouts(500, 1_800, 30_000), DiskTimeouts.of(Timing.DEFAULT, 30_000));
         assertEquals(
                 new DiskTimeouts(3_000, 12_000, 30_000), DiskTimeouts.of(new Timing(500, 2_000, 3_000, 100), 30_000));

@@ -63,7 +63,7 @@ class DriverTest {
     }
 
     @Test
-    void answersLeaveInTheOrderInWhichTheyWereMade() {
+    void answersAreSentInOrder() {
         cluster.settle();
         TurnedNode voter = cluster.followers().get(0);
         TurnedNode candidate = cluster.followers().get(1);
@@ -119,7 +119,7 @@ class DriverTest {
 
     /** Hazard S21: a copy of this directory runs elsewhere and has contacted a peer first. */
     @Test
-    void aNodeThatAPeerRefusesAsACopyStopsAndSaysWhere() {
+    void nodeRefusedAsACopyStopsWithTheReason() {
         cluster.settle();
         TurnedNode node = cluster.followers().get(0);
         NodeId peer = new NodeId(9);
@@ -134,7 +134,7 @@ class DriverTest {
     // ---- own commands ---------------------------------------------------------------------------------------
 
     @Test
-    void everyNodeAppliesTheSameCommandsWhoeverTheyWereSubmittedTo() {
+    void allNodesApplyTheSameCommandsWhereverTheyAreSubmitted() {
         cluster.settle();
         List<List<CommandOutcome>> outcomes = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
@@ -153,7 +153,7 @@ class DriverTest {
     }
 
     @Test
-    void whatIsSubmittedDuringATurnLeavesAsOneForward() {
+    void commandsOfOneIterationShareOneForward() {
         cluster.settle();
         TurnedNode follower = cluster.followers().get(0);
         cluster.run(100);
@@ -217,7 +217,7 @@ class DriverTest {
     }
 
     @Test
-    void commandsSurviveTheLeaderInTheirOrder() {
+    void commandsSurviveALeaderFailureInOrder() {
         TurnedNode leader = cluster.settle();
         TurnedNode follower = cluster.followers().get(0);
         List<List<CommandOutcome>> outcomes = new ArrayList<>();
@@ -237,7 +237,7 @@ class DriverTest {
     }
 
     @Test
-    void withoutALeaderACommandFailsAtItsDeadlineAndCertainlyDidNotLeave() {
+    void commandWithoutALeaderIsRefusedAtItsDeadline() {
         TurnedNode node = cluster.node(1);
         cluster.down.add(2);
         cluster.down.add(3);
@@ -253,7 +253,7 @@ class DriverTest {
 
     /** The caller times out, but the session keeps resending the command, because later sequences depend on it. */
     @Test
-    void aCommandThatLeftIsUnknownAtItsDeadlineAndIsAppliedAllTheSame() {
+    void sentCommandIsUnknownAtItsDeadlineButIsStillApplied() {
         cluster.settle();
         TurnedNode follower = cluster.followers().get(0);
         cluster.lost = sent -> sent.frame().message() instanceof Message.Forward;
@@ -289,7 +289,7 @@ class DriverTest {
     }
 
     @Test
-    void closingTellsEveryCallerWhatIsKnown() {
+    void closeCompletesEveryPendingCommand() {
         cluster.settle();
         TurnedNode follower = cluster.followers().get(0);
         cluster.lost = sent -> sent.frame().message() instanceof Message.Forward;
@@ -322,7 +322,7 @@ class DriverTest {
 
     /** Hazard S20: the node cannot detect the rollback from its own disk. */
     @Test
-    void aDirectoryPutBackFromAnOlderCopyIsFoundOutByThePeersAndStops() {
+    void peersDetectARestoredDirectoryAndItsNodeStops() {
         cluster.settle();
         int number = cluster.followers().get(0).self.node().number();
         RecordLog copy = cluster.node(number).log.copy();
@@ -338,7 +338,7 @@ class DriverTest {
     }
 
     @Test
-    void aMemberThatSleptCatchesUp() {
+    void memberCatchesUpAfterDowntime() {
         cluster.settle();
         int sleeper = cluster.followers().get(0).self.node().number();
         cluster.down.add(sleeper);
@@ -355,7 +355,7 @@ class DriverTest {
 
     /** The backlog holds four values of about 70 bytes. While the state machine is stalled, later ones are dropped. */
     @Test
-    void whatTheStateMachineHasNoRoomForIsReadFromTheJournalLater() {
+    void valuesBeyondTheApplyBacklogAreReadFromTheJournalLater() {
         TurnedCluster narrow = new TurnedCluster(
                 1, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 300, 1 << 20, 30_000));
         TurnedNode node = narrow.settle();
@@ -430,7 +430,7 @@ class DriverTest {
 
     /** Hazard R7: the snapshot is held only while the member keeps requesting pieces. */
     @Test
-    void theSnapshotThatAnotherMemberIsInTheMiddleOfIsHeld() {
+    void snapshotIsHeldWhileAMemberFetchesIt() {
         TurnedNode leader = cluster.settle();
         FoundingId founding = leader.driver.status().replica().founding();
         MemberId asker = cluster.followers().get(0).self;
@@ -465,7 +465,7 @@ class DriverTest {
 
     /** Hazard V1: the followers form a quorum, so the leader's write backlog could otherwise grow without limit. */
     @Test
-    void aLeaderTakesNoMoreInThanMayWaitForItsDisk() {
+    void leaderBoundsItsWriteBacklog() {
         TurnedCluster slow = new TurnedCluster(
                 3,
                 DriverOptions.of(
@@ -489,7 +489,7 @@ class DriverTest {
     }
 
     @Test
-    void aMemberThatAsksForValuesAgainBeforeItsAnswerIsReadWaits() {
+    void secondCatchUpRequestIsDroppedWhileTheFirstIsRead() {
         TurnedNode leader = cluster.settle();
         cluster.run(500);
         TurnedNode asker = cluster.followers().get(0);
@@ -505,7 +505,7 @@ class DriverTest {
     }
 
     @Test
-    void aStrangerWithAKnownIdIsNotListenedTo() {
+    void prepareFromAnUnknownIncarnationIsIgnored() {
         cluster.settle();
         TurnedNode node = cluster.node(1);
         long promised = node.driver.status().replica().promised().round();
@@ -544,7 +544,7 @@ class DriverTest {
     }
 
     @Test
-    void anOldBootThatFindsALaterOneAtWorkStops() {
+    void oldBootStopsWhenItSeesALaterOne() {
         cluster.settle();
         TurnedNode copy = cluster.followers().get(0);
         int number = copy.self.node().number();
@@ -562,7 +562,7 @@ class DriverTest {
     }
 
     @Test
-    void aNodeThatWaitsForOthersToFoundSaysForWhom() {
+    void foundingNodeReportsTheMissingMembers() {
         cluster.down.add(3);
         cluster.run(2_000);
         ReplicaStatus status = cluster.node(1).driver.status().replica();

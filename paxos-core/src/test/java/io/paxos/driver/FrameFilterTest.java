@@ -73,7 +73,7 @@ class FrameFilterTest {
     }
 
     @Test
-    void whatIsChosenWaitsWhileTheDiskIsBehind() {
+    void chosenValuesAreDroppedWhileTheJournalLags() {
         Message values = new Message.ChosenValues(List.of(new Proposal(1, BALLOT, Value.of(new byte[] {1}))), 1);
         assertTrue(admits(A, values));
         assertFalse(admits(A, values, true));

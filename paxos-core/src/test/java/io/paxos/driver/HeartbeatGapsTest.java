@@ -17,7 +17,7 @@ class HeartbeatGapsTest {
     private final HeartbeatGaps gaps = new HeartbeatGaps(50);
 
     @Test
-    void oneThatComesMoreThanAnIntervalLateIsCounted() {
+    void heartbeatMoreThanOneIntervalLateIsCounted() {
         gaps.onHeartbeat(LEADER, 1_000);
         gaps.onHeartbeat(LEADER, 1_100);
         assertEquals(0, gaps.late());
@@ -57,7 +57,7 @@ class HeartbeatGapsTest {
     }
 
     @Test
-    void theFirstOfAnotherLeaderEndsNoGap() {
+    void firstHeartbeatOfANewLeaderEndsNoGap() {
         gaps.onHeartbeat(LEADER, 1_000);
         gaps.leader(Ballot.NONE, 1_450); // losing the leader also counts as a gap
         gaps.onHeartbeat(LATER, 3_000);
@@ -67,7 +67,7 @@ class HeartbeatGapsTest {
     }
 
     @Test
-    void aFormerLeaderIsNotListenedTo() {
+    void heartbeatOfAFormerLeaderIsIgnored() {
         gaps.onHeartbeat(LATER, 1_000);
         gaps.onHeartbeat(LEADER, 1_050);
         gaps.onHeartbeat(LATER, 1_090);

@@ -21,7 +21,7 @@ class InstallWhileReadingTest {
 
     /** The obsolete page is discarded, so a feed that waited for it would stall indefinitely. */
     @Test
-    void thePageThatIsNotWantedAnyMoreIsNotWaitedFor() {
+    void feedDoesNotWaitForAnObsoletePage() {
         assertNotNull(feed.nextRead(1, 0));
         feed.suspend();
         assertNull(feed.nextRead(2, 0));
@@ -33,7 +33,7 @@ class InstallWhileReadingTest {
     }
 
     @Test
-    void nothingIsFedWhileASnapshotIsOnItsWay() {
+    void feedPausesWhileASnapshotIsInstalled() {
         feed.suspend();
         assertNull(feed.nextRead(1, 0));
         feed.resume();

@@ -50,7 +50,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void nothingIsHandedOnWhileNobodyTakesIt() {
+    void nothingIsSentWithoutALeader() {
         submit(3);
         assertEquals(List.of(), session.nextChunk(nowMillis));
         session.leaderChanged(true);
@@ -75,7 +75,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void aCommandSaysWhatItsOwnerHasTheResultsOf() {
+    void commandAcknowledgesTheReceivedResults() {
         open();
         submit(2);
         assertEquals(2, handOn().get(1).acknowledgedBelow());
@@ -101,7 +101,7 @@ class NodeSessionTest {
 
     /** Locally refused commands were never sent, although they briefly had sequence numbers. */
     @Test
-    void whatIsRefusedHereNeverLeft() {
+    void locallyRefusedCommandCountsAsNotSent() {
         open();
         List<CommandOutcome> first = submit(1);
         handOn();
@@ -117,7 +117,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void aNumberThatWasNotTakenIsGivenToTheNextCommand() {
+    void unusedSequenceGoesToTheNextCommand() {
         open();
         submit(1);
         List<Command> chunk = session.nextChunk(nowMillis);
@@ -129,7 +129,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void aFullLeaderIsNamedAsOverloadToThoseWhoNeverLeft() {
+    void unsentCommandFailsAsOverloadedWhenTheLeaderIsFull() {
         open();
         List<CommandOutcome> outcome = submit(1);
         session.chunkRejected(session.nextChunk(nowMillis), RefusalReason.OVERLOADED, nowMillis);
@@ -140,7 +140,7 @@ class NodeSessionTest {
 
     /** The leader may have accepted another copy of the forward, so the outcome is unknown. */
     @Test
-    void whatIsRefusedElsewhereIsSentAgainAfterADelayFromThatSequenceOn() {
+    void remoteRefusalCausesADelayedResendFromItsSequence() {
         open();
         submit(4);
         handOn();
@@ -158,7 +158,7 @@ class NodeSessionTest {
 
     /** If each refusal doubled the delay, one burst of chunks would raise it to the maximum. */
     @Test
-    void theRefusalsOfOneBurstMakeItWaitOnce() {
+    void burstOfRefusalsCausesOneBackoff() {
         open();
         for (int i = 0; i < 5; i++) {
             submit(1);
@@ -201,7 +201,7 @@ class NodeSessionTest {
     // ---- gaps and timeouts ----------------------------------------------------------------------------------
 
     @Test
-    void aGapIsAnsweredOnceFromTheSequenceThatIsDue() {
+    void gapCausesOneResendFromTheExpectedSequence() {
         open();
         submit(4);
         handOn();
@@ -225,7 +225,7 @@ class NodeSessionTest {
 
     /** Hazard V4: the session resends only its oldest page, with backoff, to avoid overloading a slow cluster. */
     @Test
-    void silenceMakesAPageFromTheHeadGoOutAgainEverMoreSeldom() {
+    void oldestPageIsResentWithBackoff() {
         open();
         for (int i = 0; i < 20; i++) {
             submitBytes(100);
@@ -245,7 +245,7 @@ class NodeSessionTest {
     }
 
     @Test
-    void aSessionWithNothingOnItsWayIsSilent() {
+    void idleSessionSendsNothing() {
         open();
         submit(1);
         handOn();
@@ -266,7 +266,7 @@ class NodeSessionTest {
 
     /** The snapshot covers commands 2 and 3, but has no result for 2. Command 4 remains pending. */
     @Test
-    void whatASnapshotHoldsIsAnsweredFromItsTableAndTheRestGoesOn() {
+    void snapshotCompletesTheCommandsItCoversAndLeavesTheOthersPending() {
         open();
         List<CommandOutcome> lost = submit(2);
         List<CommandOutcome> kept = submit(1);

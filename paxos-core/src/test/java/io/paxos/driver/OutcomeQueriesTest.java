@@ -20,7 +20,7 @@ class OutcomeQueriesTest {
     }
 
     @Test
-    void eachIsToldOnceWhatWasFoundOrAtItsDeadline() {
+    void queryCompletesOnceWithItsResultOrAtItsDeadline() {
         long a = begin("a", 100);
         long b = begin("b", 50);
         long c = begin("c", 100);

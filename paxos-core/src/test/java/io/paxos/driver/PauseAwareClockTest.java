@@ -13,7 +13,7 @@ class PauseAwareClockTest {
     private final PauseAwareClock clock = new PauseAwareClock(300, 50);
 
     @Test
-    void theCoresTimeMovesWithTheTurns() {
+    void coreTimeAdvancesWithEachIteration() {
         assertTrue(clock.advance(7));
         assertFalse(clock.advance(7));
         assertTrue(clock.advance(10));
@@ -34,7 +34,7 @@ class PauseAwareClockTest {
     }
 
     @Test
-    void itKnowsWhenThisTurnAndTheOneBeforeBeganWhateverAPauseCountsAs() {
+    void iterationTimesIncludePauses() {
         clock.advance(1_000);
         assertEquals(1_000, clock.lastIterationMillis());
         clock.advance(1_301);

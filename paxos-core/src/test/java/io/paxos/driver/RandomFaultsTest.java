@@ -36,7 +36,7 @@ class RandomFaultsTest {
 
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 3, 5})
-    void whatCallersAreToldIsTrue(int size) {
+    void reportedOutcomesMatchTheAppliedCommands(int size) {
         for (long seed = 1; seed <= SEEDS_PER_RUN; seed++) {
             try {
                 runOneSeed(size, seed);

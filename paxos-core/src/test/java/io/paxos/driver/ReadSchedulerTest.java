@@ -49,7 +49,7 @@ class ReadSchedulerTest {
     }
 
     @Test
-    void allThatWaitShareARequestAndThoseThatComeLaterTheNext() {
+    void waitingReadsShareARequestAndLaterReadsUseTheNext() {
         ReadTask a = read(ReadTask.Kind.LINEARIZABLE, 0);
         ReadTask b = read(ReadTask.Kind.LINEARIZABLE, 0);
         endTurn(0, 7);
@@ -92,7 +92,7 @@ class ReadSchedulerTest {
     }
 
     @Test
-    void aLeasedReadWithoutALeaseAsksAsOthersDo() {
+    void leasedReadWithoutALeaseRequestsAReadPoint() {
         read(ReadTask.Kind.LEASED, 0);
         endTurn(0, 7);
         assertEquals(List.of(11L, 12L), wanted);
@@ -100,7 +100,7 @@ class ReadSchedulerTest {
 
     /** Without the bound, each iteration would queue another group of reads for the stalled thread. */
     @Test
-    void anApplySideThatStandsStillIsHandedOnlySoMuch() {
+    void stalledApplyThreadReceivesABoundedNumberOfReadGroups() {
         for (int turn = 0; turn < ReadScheduler.DISPATCHED_MAX + 10; turn++) {
             read(ReadTask.Kind.LOCAL, 0);
             endTurn(turn, 7);
@@ -115,7 +115,7 @@ class ReadSchedulerTest {
     }
 
     @Test
-    void whatIsNotConfirmedOrNotAppliedInTimeFails() {
+    void readFailsUnlessConfirmedAndExecutedInTime() {
         read(ReadTask.Kind.LINEARIZABLE, 0);
         read(ReadTask.Kind.AT_LEAST, 8);
         ReadTask local = read(ReadTask.Kind.LOCAL, 0);

@@ -30,7 +30,7 @@ class RestoredStartTest {
      * appear stalled.
      */
     @Test
-    void whatTheFirstTurnWritesIsTimedFromThatTurnOn() {
+    void ageOfTheFirstWriteCountsFromTheFirstIteration() {
         TurnedCluster cluster = new TurnedCluster(3);
         cluster.settle();
         TurnedNode node = cluster.followers().get(0);
@@ -55,7 +55,7 @@ class RestoredStartTest {
      * The empty log has no timestamp. If the leader started at 0, agreed time would stall until its clock caught up.
      */
     @Test
-    void aLogThatEndsAtItsFloorLeadsFromTheTimeOfTheSnapshotOn() {
+    void leaderWithAnEmptyLogContinuesFromTheSnapshotTime() {
         TurnedCluster cluster = new TurnedCluster(1);
         TurnedNode before = cluster.settle();
         cluster.run(1_000);

@@ -47,7 +47,7 @@ class SickDiskTest {
     }
 
     @Test
-    void leadershipLeavesALimpingDiskAndItsNodeRejoinsWell() {
+    void leaderWithASlowDiskTransfersLeadershipAndRecovers() {
         TurnedNode sick = settled();
         TurnedNode follower = cluster.followers().get(0);
         sick.diskStuck = true;
@@ -94,7 +94,7 @@ class SickDiskTest {
 
     /** Every write completes, but exceeds the bound. The node must not lead between these writes. */
     @Test
-    void aDiskThatLimpsOnAndOnIsNotTakenForWellBetweenItsWrites() {
+    void slowDiskDoesNotCountAsHealthyBetweenWrites() {
         TurnedNode limping = settled();
         int changes = 0;
         boolean fit = true;
@@ -127,7 +127,7 @@ class SickDiskTest {
     }
 
     @Test
-    void ifAllDisksAreSlowTheLeaderLeadsOn() {
+    void leaderStaysIfAllDisksAreSlow() {
         TurnedNode leader = settled();
         Ballot ballot = leader.driver.status().replica().leader();
         List<TurnedNode> oneAfterTheOther = new ArrayList<>(cluster.followers());
@@ -145,7 +145,7 @@ class SickDiskTest {
     }
 
     @Test
-    void aLeaderWithoutRoomHandsOverVotesNoMoreAndRejoinsWhenThereIsRoom() {
+    void leaderWithAFullDiskTransfersLeadershipAndVotesOnlyWithFreeSpace() {
         TurnedNode full = settled();
         TurnedNode follower = cluster.followers().get(0);
         full.driver.journalSpace(false, "no next segment in data/n1");
@@ -173,7 +173,7 @@ class SickDiskTest {
 
     /** A follower that drops accepts must not sustain the leader with heartbeat acknowledgements. */
     @Test
-    void aLeaderWhoseQuorumHasNoRoomResigns() {
+    void leaderResignsWhenItsFollowersHaveFullDisks() {
         TurnedNode leader = settled();
         cluster.followers().forEach(node -> node.driver.journalSpace(false, "full"));
         cluster.run(2 * TIMEOUT_MILLIS);
@@ -188,7 +188,7 @@ class SickDiskTest {
     }
 
     @Test
-    void askedToTheLeaderHandsOverUnderLoadAndNothingIsLostOrDoneTwice() {
+    void transferUnderLoadLosesAndDuplicatesNoCommand() {
         TurnedNode leader = settled();
         TurnedNode wanted = cluster.followers().get(1);
         List<List<CommandOutcome>> outcomes = new ArrayList<>();
@@ -212,7 +212,7 @@ class SickDiskTest {
     }
 
     @Test
-    void whoDoesNotLeadSaysSo() {
+    void transferAtAFollowerReportsNotLeading() {
         settled();
         TurnedNode follower = cluster.followers().get(0);
         follower.driver.transferLeadership(null);

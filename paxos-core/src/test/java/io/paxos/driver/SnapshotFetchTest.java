@@ -86,7 +86,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void itAsksWhichThenForABoundedNumberOfPiecesAndForTheNextAsOneIsStored() {
+    void requestsInFlightAreBoundedAndAdvanceAsPiecesAreStored() {
         List<Asked> first = begun();
         assertEquals(List.of(0L, 1_000L, 2_000L), offsets(first));
         fetch.onPiece(B, piece(first.get(0), TEN), 3);
@@ -112,7 +112,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void aPieceTwiceOrOfAnotherRequestOrAnotherMemberIsNotStored() {
+    void duplicateOrUnrequestedPieceIsNotStored() {
         List<Asked> first = begun();
         SnapshotPiece right = piece(first.get(0), TEN);
         fetch.onPiece(C, right, 3);
@@ -143,7 +143,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void itEndsInAnInstall() {
+    void completeTransferInstallsTheSnapshot() {
         List<Asked> under = new ArrayList<>(begun());
         long stored = 0;
         while (!under.isEmpty()) {
@@ -171,7 +171,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void whatIsOverdueIsAskedForAgainUnderAnotherNonceAndASilentMemberIsLeft() {
+    void overdueRequestIsRepeatedWithANewNonceAndThenSentElsewhere() {
         List<Asked> first = begun();
         fetch.onTime(2 + PATIENCE);
         List<Asked> again = takeAsked();
@@ -185,7 +185,7 @@ class SnapshotFetchTest {
 
     /** The first requests are lost in a connection failure. */
     @Test
-    void whatWasAskedForBeforeARequestThatIsAnsweredIsLostAndAskedForAgain() {
+    void answeredRetryCausesEarlierRequestsToBeRepeated() {
         List<Asked> first = begun();
         fetch.onTime(2 + PATIENCE);
         Asked again = takeAsked().get(0);
@@ -195,7 +195,7 @@ class SnapshotFetchTest {
 
     /** On a slow link every answer is overdue, and repeated requests would add to the delay. */
     @Test
-    void whatComesLateIsTakenAndWhileAnythingComesOnlyWhatWasOvertakenIsAskedForAgain() {
+    void latePiecesAreAcceptedAndOnlyOvertakenRequestsAreRepeated() {
         List<Asked> first = begun();
         fetch.onTime(2 + PATIENCE);
         List<Asked> again = takeAsked();
@@ -210,7 +210,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void anotherMemberWithTheSameSnapshotGoesOnWhereTheFirstEnded() {
+    void transferResumesFromAnotherMemberWithTheSameSnapshot() {
         List<Asked> first = begun();
         fetch.onPiece(B, piece(first.get(0), TEN), 3);
         fetch.stored(TEN, 1_000, 3);
@@ -226,7 +226,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void whenNobodyHasThatOneAnyMoreANewestOneIsAskedFor() {
+    void newestSnapshotIsRequestedWhenNoMemberHasTheCurrentOne() {
         begun();
         fetch.onTime(2 + 4 * PATIENCE); // B is silent
         for (NodeId each : List.of(C, A)) {
@@ -247,7 +247,7 @@ class SnapshotFetchTest {
 
     /** The node had nine of ten pieces when it crashed. Only A still has that snapshot. */
     @Test
-    void whatAnEarlierProcessReceivedInPartIsAskedForFirstAndNotFetchedAgain() {
+    void partialSnapshotIsResumedAfterARestart() {
         fetch.resumeFrom(TEN);
         fetch.needed(B, 25, 3, 0);
         Asked first = takeAsked().get(0);
@@ -270,7 +270,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void aPartThatNobodyHasTheRestOfIsGivenUp() {
+    void partialSnapshotIsAbandonedWhenNoMemberHasIt() {
         fetch.resumeFrom(TEN);
         fetch.needed(B, 25, 3, 0);
         for (int each = 0; each < 3; each++) {
@@ -285,7 +285,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void aPartBelowWhatIsNeededIsOfNoUse() {
+    void outdatedPartialSnapshotIsNotResumed() {
         fetch.resumeFrom(new SnapshotId(24, 10_000, 77));
         fetch.needed(B, 25, 3, 0);
         assertTrue(takeAsked().get(0).request().wanted().isNone());
@@ -301,7 +301,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void aSnapshotBelowWhatIsNeededIsNotTakenAndTheNextMemberIsAsked() {
+    void outdatedSnapshotIsSkippedAndTheNextMemberIsAsked() {
         fetch.needed(B, 25, 3, 0);
         fetch.onPiece(B, piece(takeAsked().get(0), new SnapshotId(24, 500, 1)), 1);
         assertEquals(List.of(), ports.take());
@@ -310,7 +310,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void nothingIsFetchedThatIsAppliedAndAFetchIsGivenUpWhenItIs() {
+    void fetchIsSkippedOrCancelledOnceItsSlotIsApplied() {
         fetch.needed(B, 25, 25, 0);
         assertEquals(List.of(), takeAsked());
         begun();
@@ -338,7 +338,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void whatCouldNotBeStoredIsFetchedAnewAWhileLater() {
+    void fetchRestartsWithADelayAfterAStorageFailure() {
         begun();
         fetch.notStored(TEN, 10);
         fetch.onTime(11);
@@ -349,7 +349,7 @@ class SnapshotFetchTest {
     }
 
     @Test
-    void itGoesNoFasterThanItMay() {
+    void fetchObeysTheRateLimit() {
         SnapshotFetch slow = fetch(10_000); // ten pieces a second
         slow.needed(B, 25, 3, 0);
         slow.onPiece(B, piece(takeAsked().get(0), TEN), 0);

@@ -38,7 +38,7 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void membersDoNotTakeThemAtTheSameTime() {
+    void membersTakeSnapshotsAtDifferentTimes() {
         TreeSet<Long> due = new TreeSet<>();
         for (long seed = 0; seed < 50; seed++) {
             due.add(firstDue(seed));
@@ -48,7 +48,7 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void oneAtATimeAndTheNextIsCountedFromWhereTheLastBegan() {
+    void snapshotsDoNotOverlapAndTheIntervalCountsFromTheLastStart() {
         SnapshotSchedule schedule = every(0, 10, 1);
         schedule.applied(13, 0);
         assertTrue(schedule.begin());
@@ -63,7 +63,7 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void neverMeansNeverAndAskingStillWorks() {
+    void disabledScheduleStillAllowsManualSnapshots() {
         SnapshotSchedule schedule = every(0, 0, 1);
         schedule.applied(1L << 40, 1L << 40);
         assertFalse(schedule.begin());
@@ -73,7 +73,7 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void theFloorWaitsForWhoeverFetchesWithinBounds() {
+    void fetchDelaysTrimmingWithinTimeAndSizeBounds() {
         SnapshotSchedule schedule = every(0, 10, 1);
         assertEquals(40, schedule.floorWithin(40, 0));
         schedule.serves(of(30), 1_000);
@@ -92,7 +92,7 @@ class SnapshotScheduleTest {
      * The peer has installed the snapshot and requests the following slots. Trimming them would force another transfer.
      */
     @Test
-    void whoGoesOnBehindTheSnapshotItFetchedKeepsItsLog() {
+    void logIsKeptWhileAPeerCatchesUpAfterItsSnapshot() {
         SnapshotSchedule schedule = every(0, 10, 1);
         schedule.taken(60, 1_000);
         schedule.serves(of(30), 1_000);
@@ -109,7 +109,7 @@ class SnapshotScheduleTest {
 
     /** A newer snapshot may be taken at any moment, and would allow trimming the slots that the peer needs. */
     @Test
-    void whoGoesOnBehindTheNewestSnapshotKeepsItsLogToo() {
+    void logIsKeptWhileAPeerCatchesUpAfterTheNewestSnapshot() {
         SnapshotSchedule schedule = every(0, 10, 1);
         schedule.taken(30, 1_000);
         schedule.serves(of(30), 1_000);
@@ -120,7 +120,7 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void ofTwoThatAreFetchedTheOlderIsKept() {
+    void olderOfTwoFetchedSnapshotsIsHeld() {
         SnapshotSchedule schedule = every(0, 10, 1);
         schedule.serves(of(30), 1_000);
         schedule.serves(of(60), 2_000);

@@ -42,7 +42,7 @@ class SnapshotSourcesTest {
     }
 
     @Test
-    void whoSaysThatItHasOneIsAskedFirstUnlessItLeads() {
+    void memberThatReportedASnapshotIsAskedFirstUnlessItLeads() {
         fetch.members(nodes(1, 2, 3));
         fetch.leader(new NodeId(1));
         fetch.needed(new NodeId(3), 50, 10, 0);
@@ -52,7 +52,7 @@ class SnapshotSourcesTest {
 
     /** Waiting for the timeout after each negative answer would delay the transfer by one timeout per member. */
     @Test
-    void whoHasNothingThatHelpsIsNotWaitedFor() {
+    void memberWithoutASnapshotIsSkippedImmediately() {
         fetch.members(nodes(1, 2, 3));
         fetch.needed(NodeId.NONE, 50, 10, 0);
         for (int answers = 0; answers < 4; answers++) {

@@ -65,7 +65,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void everyMessageComesBackFromHeapAndDirectBuffersOfEitherByteOrder() {
+    void everyMessageRoundTripsInHeapAndDirectBuffersOfEitherByteOrder() {
         for (Message message : SampleFrames.messages()) {
             Frame frame = SampleFrames.frame(message);
             int length = FrameCodec.encodedLength(frame);
@@ -84,7 +84,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void reasonsAndNothingsComeBackToo() {
+    void refusalReasonsAndNoneValuesRoundTrip() {
         for (RefusalReason reason : RefusalReason.values()) {
             Message message = new Message.ForwardRefused(reason, 1, SampleFrames.N1, Ballot.NONE, 0);
             Frame frame = new Frame(FoundingId.NONE, Integer.MAX_VALUE, SampleFrames.N3, Long.MAX_VALUE, message);
@@ -95,7 +95,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void theChecksumOfAValueIsCarriedAndNotComputedAnew() {
+    void frameCarriesTheExistingChecksumOfAValue() {
         Message.Accept accept = new Message.Accept(SampleFrames.proposal(44, SampleFrames.HIGH));
         ByteBuffer bytes = ByteBuffer.wrap(SampleFrames.encoded(accept));
         int length = accept.proposal().value().length();
@@ -113,7 +113,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void strangersAreRecognizedByTheirFirstBytes() {
+    void otherProtocolsAreRefusedByTheirFirstBytes() {
         assertEquals(
                 "frame magic: 47455420 ('GET '), expected f1505853",
                 refused(ascii("GET / HTTP/1.1\r\nHost: n1.example:7000\r\nUser-Agent: curl/8\r\nAccept: */*\r\n\r\n")));
@@ -134,7 +134,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aLengthIsCheckedBeforeItIsBelieved() {
+    void frameLengthOutOfRangeIsRefused() {
         for (int length : new int[] {0, 1, 63, -1, Integer.MIN_VALUE, MAX + 1, Integer.MAX_VALUE}) {
             assertEquals(
                     "frame length: " + length + " bytes is outside the allowed range 64.." + MAX,
@@ -143,7 +143,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aDamagedHeaderIsNotWaitedFor() {
+    void damagedHeaderIsRefusedBeforeTheBodyArrives() {
         String message = refused(damaged(bytes -> bytes.putInt(8, 1 << 19), false));
         assertTrue(message.startsWith("frame: checksum of the header is "), message);
     }
@@ -186,7 +186,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aFrameThatLiesWithCorrectChecksumsIsRefusedWithItsReason() {
+    void invalidFrameWithCorrectChecksumsIsRefusedWithTheReason() {
         assertLie(bytes -> bytes.putShort(6, (short) 777), "frame kind: 777 is unknown");
         assertLie(bytes -> bytes.putInt(12, -1), "frame value bytes: -1 is outside");
         assertLie(bytes -> bytes.putInt(12, bytes.limit() - 63), "frame value bytes: ");

@@ -48,7 +48,7 @@ class FrameFuzzTest {
     }
 
     @Test
-    void damageToAFrameNeverPassesForAFrame() {
+    void damagedFrameIsAlwaysRefused() {
         eachCase(random -> {
             byte[] original = samples.get(random.nextInt(samples.size()));
             byte[] bytes = mutated(original, random);
@@ -59,7 +59,7 @@ class FrameFuzzTest {
     }
 
     @Test
-    void aLieWithCorrectChecksumsIsRefusedOrSaysExactlyWhatItsBytesSay() {
+    void mutatedFrameWithCorrectChecksumsIsRefusedOrRoundTrips() {
         int[] decoded = new int[1];
         eachCase(random -> {
             byte[] bytes = sealed(mutated(random));

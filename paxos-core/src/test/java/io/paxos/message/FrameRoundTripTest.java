@@ -35,7 +35,7 @@ import net.jqwik.api.Tuple;
 class FrameRoundTripTest {
 
     @Property(tries = 4_000)
-    void everyFrameComesBack(@ForAll("frames") Frame frame) {
+    void everyFrameRoundTrips(@ForAll("frames") Frame frame) {
         int length = FrameCodec.encodedLength(frame);
         ByteBuffer bytes = ByteBuffer.allocate(length);
         FrameCodec.encode(frame, bytes);

@@ -48,7 +48,7 @@ class GoldenFilesTest {
     }
 
     @Test
-    void thereIsOneFileForEachKindAndNoneThatNobodyReads() throws IOException, URISyntaxException {
+    void everyKindHasAFileAndNoFileIsUnused() throws IOException, URISyntaxException {
         TreeSet<String> expected =
                 new TreeSet<>(List.of("batch.hex", "membership-flexible.hex", "membership-majority.hex"));
         for (MessageKind kind : MessageKind.values()) {

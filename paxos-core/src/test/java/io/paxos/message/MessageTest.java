@@ -23,7 +23,7 @@ class MessageTest {
     private static final SlotRange COVERED = new SlotRange(5, 8);
 
     @Test
-    void nobodyPreparesVotesOrLeadsAtNoBallot() {
+    void messagesThatNeedABallotRefuseNone() {
         String refusal = "ballot: none, where the ballot of an attempt is required";
         SlotRange slots = new SlotRange(1, 1);
         Ballot none = Ballot.NONE;
@@ -56,7 +56,7 @@ class MessageTest {
     }
 
     @Test
-    void aFoundingThatIsNamedIsNotNone() {
+    void messagesThatNeedAFoundingRefuseNone() {
         String refusal = "founding id: none, where a founding must be named";
         assertRefused(refusal, () -> new Message.FoundingAdopted(FoundingId.NONE));
         assertRefused(refusal, () -> new Message.FoundingActivation(FoundingId.NONE));
@@ -65,7 +65,7 @@ class MessageTest {
     }
 
     @Test
-    void aPromiseSpeaksOnlyOfCoveredSlotsInAscendingOrder() {
+    void promiseContainsOnlyCoveredSlotsInAscendingOrder() {
         assertEquals(
                 2, promise(List.of(proposal(5), proposal(8)), List.of()).votes().size());
         assertRefused(
@@ -112,7 +112,7 @@ class MessageTest {
     }
 
     @Test
-    void listsAreCopiedSoThatNobodyChangesAMessage() {
+    void messageListsAreImmutableCopies() {
         List<Proposal> votes = new ArrayList<>(List.of(proposal(5)));
         Message.Promise promise = promise(votes, List.of());
         votes.clear();

@@ -62,7 +62,7 @@ class WireFormatPageTest {
     }
 
     @Test
-    void theTypesOnThePageAddUpToWhatIsWritten() throws IOException {
+    void documentedFieldSizesMatchTheEncodedLength() throws IOException {
         Map<String, String> rows = rows();
         for (Message message : SampleFrames.messages()) {
             MessageKind kind = MessageKind.of(message);
@@ -103,7 +103,7 @@ class WireFormatPageTest {
     }
 
     @Test
-    void theSizesInWordsAreThoseOfTheCode() {
+    void documentedConstantsMatchTheCode() {
         assertEquals(64, FrameCodec.HEADER_BYTES);
         assertEquals(45, Command.OVERHEAD_BYTES);
         assertEquals(12, MembershipCodec.MEMBER_BYTES);

@@ -69,7 +69,7 @@ class BallotTest {
     }
 
     @Test
-    void aBallotReadsAsRoundAndNode() {
+    void ballotPrintsAsRoundAndNode() {
         assertEquals("7.n2", ballot(7, 2, 1).toString());
         assertEquals("none", Ballot.NONE.toString());
     }

@@ -27,7 +27,7 @@ class BatchTest {
     private static final SessionId SESSION = new SessionId(3, -1);
 
     @Property(tries = 500)
-    void anyBatchComesBack(
+    void everyBatchRoundTrips(
             @ForAll @IntRange(max = Integer.MAX_VALUE) int group,
             @ForAll @LongRange(min = 0) long agreedTimeMillis,
             @ForAll @IntRange(max = 0xFFFF) int featureLevel,
@@ -62,7 +62,7 @@ class BatchTest {
     }
 
     @Test
-    void theLargestBatchComesBackAndOneMoreCommandIsRefused() {
+    void largestBatchRoundTripsAndOneMoreCommandIsRefused() {
         List<Command> most = Collections.nCopies(Batch.COMMANDS_MAX, Command.noOp());
         assertEquals(
                 Batch.COMMANDS_MAX,

@@ -23,7 +23,7 @@ class MembershipCodecTest {
             Membership.ALPHA_MAX);
 
     @Test
-    void whatIsWrittenIsReadBackAndTheRestIsLeftAlone() {
+    void membershipRoundTripsWithoutConsumingLaterBytes() {
         for (Membership membership : List.of(MAJORITY, FLEXIBLE, largest())) {
             ByteBuffer buffer = ByteBuffer.allocate(MembershipCodec.encodedLength(membership) + 7);
             buffer.position(3).order(ByteOrder.LITTLE_ENDIAN);
@@ -69,7 +69,7 @@ class MembershipCodecTest {
     }
 
     @Test
-    void nonsenseIsRefusedWithItsReason() {
+    void invalidEncodingIsRefusedWithTheReason() {
         assertCorrupt(MAJORITY, bytes -> bytes.putShort(0, (short) 2), "membership format level: 2 is unknown");
         assertCorrupt(MAJORITY, bytes -> bytes.putLong(2, 0), "membership version: 0 is below 1");
         assertCorrupt(MAJORITY, bytes -> bytes.putInt(10, -1), "membership alpha: -1 slots");

@@ -18,7 +18,7 @@ class MembershipTest {
     private static final QuorumSystem MAJORITY = new Majority();
 
     @Test
-    void votersAndLearnersStandInAscendingOrderHoweverTheyCame() {
+    void votersAndLearnersAreSorted() {
         Membership membership =
                 new Membership(1, List.of(member(3), member(1)), List.of(new NodeId(9), new NodeId(5)), MAJORITY, 8);
         assertEquals(List.of(member(1), member(3)), membership.voters());
@@ -28,7 +28,7 @@ class MembershipTest {
     }
 
     @Test
-    void theIndexOfAVoterIsItsPlaceAndNobodyElseHasOne() {
+    void onlyVotersHaveAnIndex() {
         Membership membership = new Membership(1, members(2, 4), List.of(new NodeId(7)), MAJORITY, 8);
         for (int i = 0; i < 3; i++) {
             assertEquals(i, membership.indexOf(member(2 + i)));
@@ -64,7 +64,7 @@ class MembershipTest {
     }
 
     @Test
-    void phasesAreAskedSeparately() {
+    void eachPhaseHasItsOwnQuorum() {
         Membership membership = new Membership(1, members(1, 4), List.of(), new FlexibleSizes(3, 2), 8);
         assertEquals(false, membership.isPhase1Quorum(VoterSet.all(2)));
         assertTrue(membership.isPhase2Quorum(VoterSet.all(2)));
@@ -73,7 +73,7 @@ class MembershipTest {
     }
 
     @Test
-    void whatCannotBeAMembershipIsRefusedWithFieldValueAndRange() {
+    void invalidMembershipIsRefusedWithFieldValueAndRange() {
         List<MemberId> three = members(1, 3);
         assertRefused("membership version: 0 is below 1", () -> new Membership(0, three, List.of(), MAJORITY, 8));
         assertRefused(
@@ -144,7 +144,7 @@ class MembershipTest {
     }
 
     @Test
-    void whatCannotBeAPlanIsRefused() {
+    void invalidPlanIsRefused() {
         List<NodeId> three = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
         assertRefused(
                 "founding voters: 0 is outside the allowed range 1..31",
@@ -171,7 +171,7 @@ class MembershipTest {
     }
 
     @Test
-    void aFoundingHasAName() {
+    void foundingRequiresAnId() {
         Membership membership = new Membership(1, members(1, 3), List.of(), MAJORITY, 64);
         assertRefused("founding: the id is none", () -> new Founding(FoundingId.NONE, membership));
         assertSame(membership, new Founding(new FoundingId(0, 1), membership).membership());

@@ -38,7 +38,7 @@ class NamesTest {
                 "n00000001",
                 "99999999"
             })
-    void whatIsNoNodeIdIsRefusedWithTheForm(String text) {
+    void malformedNodeIdIsRefusedWithTheExpectedFormat(String text) {
         assertEquals(
                 "node id: '" + text + "' is not of the form n1, n2, … with a number in 1..1000000",
                 assertThrows(IllegalArgumentException.class, () -> NodeId.parse(text))
@@ -103,7 +103,7 @@ class NamesTest {
     }
 
     @Test
-    void aNodesSessionIsNamedAfterItsLife() {
+    void nodeSessionIdConsistsOfNodeAndIncarnation() {
         MemberId member = new MemberId(new NodeId(3), new Incarnation(-1));
         assertEquals(new SessionId(3, -1), SessionId.ofNode(member));
         assertEquals("3/ffffffffffffffff", SessionId.ofNode(member).toString());
@@ -113,7 +113,7 @@ class NamesTest {
     }
 
     @Test
-    void aFoundingIsNamed() {
+    void foundingIdPrintsAsHexOrNone() {
         assertEquals("0000000000000001ffffffffffffffff", new FoundingId(1, -1).toString());
         assertEquals("none", FoundingId.NONE.toString());
         assertEquals(false, new FoundingId(0, 1).isNone());

@@ -21,7 +21,7 @@ class QuorumSystemTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
-    void aMajorityIsMoreThanHalfAndAnyTwoMeet(int voters) {
+    void majoritiesAreMoreThanHalfAndIntersect(int voters) {
         QuorumSystem majority = new Majority();
         majority.requireFits(voters);
         int[] needed = {0, 1, 2, 2, 3, 3, 4, 4};
@@ -35,7 +35,7 @@ class QuorumSystemTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
-    void flexibleSizesFitExactlyIfTheirQuorumsExistAndMeet(int voters) {
+    void flexibleSizesAreValidExactlyIfTheirQuorumsExistAndIntersect(int voters) {
         int fitting = 0;
         for (int phase1 = 1; phase1 <= 8; phase1++) {
             for (int phase2 = 1; phase2 <= 8; phase2++) {

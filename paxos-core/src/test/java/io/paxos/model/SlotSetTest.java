@@ -23,7 +23,7 @@ class SlotSetTest {
     }
 
     @Property(tries = 300)
-    void filledGapsMakeItSmallAndLoseNothing(@ForAll("slots") List<Long> slots) {
+    void fillingGapsBoundsTheRangesAndKeepsAllSlots(@ForAll("slots") List<Long> slots) {
         SlotSet set = new SlotSet();
         slots.forEach(slot -> set.add(new SlotRange(slot, slot)));
         List<SlotRange> before = set.ranges();

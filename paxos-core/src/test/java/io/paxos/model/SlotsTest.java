@@ -15,7 +15,7 @@ class SlotsTest {
     private static final long MAX = 4611686018427387904L;
 
     @Test
-    void aSlotIsFromOneToMaxAndAPrefixMayBeNothing() {
+    void slotsStartAtOneAndPrefixesAtZero() {
         assertEquals(MAX, Slots.MAX);
         for (long slot : new long[] {1, 2, MAX - 1, MAX}) {
             assertEquals(slot, Slots.requireSlot(slot));
@@ -41,7 +41,7 @@ class SlotsTest {
         "4611686018427387903, 4611686018427387904, 4611686018427387903..",
         "4611686018427387904, 4611686018427387904, 4611686018427387904"
     })
-    void aRangeIsClosedAndReadsAsItsEnds(long first, long last, String text) {
+    void rangeIncludesAndPrintsItsEnds(long first, long last, String text) {
         SlotRange range = new SlotRange(first, last);
         assertEquals(text, range.toString());
         assertEquals(false, range.contains(first - 1));

@@ -25,7 +25,7 @@ class ValueTest {
     }
 
     @Test
-    void bytesAreOwnedAndHandedOutWithoutACopy() {
+    void bytesAreStoredAndReturnedWithoutACopy() {
         byte[] bytes = digits();
         assertSame(bytes, Value.of(bytes).bytes());
         assertSame(bytes, Value.verified(bytes, CHECK_VALUE).bytes());
@@ -42,7 +42,7 @@ class ValueTest {
     }
 
     @Test
-    void bytesThatDoNotMatchTheirChecksumGoNoFurther() {
+    void bytesWithAWrongChecksumAreRefused() {
         for (int bit = 0; bit < 9 * 8; bit++) {
             byte[] damaged = digits();
             damaged[bit / 8] ^= (byte) (1 << bit % 8);

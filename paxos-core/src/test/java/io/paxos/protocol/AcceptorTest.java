@@ -168,7 +168,7 @@ class AcceptorTest {
     }
 
     @Test
-    void nobodyPreparesOrProposesAtAnothersBallot() {
+    void prepareOrAcceptWithAnotherMembersBallotIsIgnored() {
         Bench bench = bench(promisedFive());
         for (Ballot any : List.of(ballot(4, B), PROMISED, ballot(6, B))) {
             wanted().of(bench.prepare(C, new Prepare(any, ATTEMPT, 1)));
@@ -179,7 +179,7 @@ class AcceptorTest {
 
     /** An accept carries no attempt nonce, so the acceptor records the nonce of the first prepare at that ballot. */
     @Test
-    void afterAnAcceptRaisedThePromiseOneAttemptAtThatBallotIsTakenAndNoOther() {
+    void promiseRaisedByAnAcceptAdmitsOnlyOneAttempt() {
         Bench bench = bench(memory(A, members(3)).promised(PROMISED, 0));
         wanted().write(new DurableRecord.Promised(PROMISED, ATTEMPT))
                 .afterWrites(B, empty(PROMISED, ATTEMPT, 1))
@@ -201,7 +201,7 @@ class AcceptorTest {
     }
 
     @Test
-    void aPageForSlotsBelowThePrefixStatesThePrefixInTheirStead() {
+    void pageReportsThePrefixInsteadOfTheSlotsBelowIt() {
         Proposal six = proposal(6, ballot(1, A), "six");
         Bench bench = bench(promisedFive().known(5, 0).votes(six));
         wanted().afterWrites(B, new Promise(PROMISED, ATTEMPT, upFrom(2), 0, 5, List.of(six), List.of(), List.of()))
@@ -209,7 +209,7 @@ class AcceptorTest {
     }
 
     @Test
-    void aPageEndsAtItsBoundOfSlotsAndTheNextGoesOnBehindIt() {
+    void pageEndsAtItsSlotLimitAndTheNextPageContinues() {
         Proposal two = proposal(2, ballot(1, A), "two");
         Proposal five = proposal(5, ballot(1, A), "five");
         Proposal seven = proposal(7, ballot(1, A), "seven");
@@ -286,7 +286,7 @@ class AcceptorTest {
     }
 
     @Test
-    void aFreshVoteEndsASlotsBeingUnknown() {
+    void newVoteClearsAnUnknownSlot() {
         for (long slot : new long[] {4, 5, 6}) {
             Bench bench = bench(promisedFive().unknown(slots(4, 6)));
             Proposal vote = proposal(slot, PROMISED, "x");
@@ -305,7 +305,7 @@ class AcceptorTest {
 
     /** A new vote at or above the promise, or the chosen value, makes an unknown slot known again. */
     @Test
-    void theChosenValueEndsASlotsBeingUnknown() {
+    void chosenValueClearsAnUnknownSlot() {
         Bench bench = bench(promisedFive().unknown(slots(1, 5)));
         Proposal one = proposal(1, ballot(1, C), "one");
         Proposal three = proposal(3, ballot(1, C), "three");
@@ -428,7 +428,7 @@ class AcceptorTest {
     }
 
     @Test
-    void aFullTableTakesNoVoteInAnotherSlotButReplacesWhatItHas() {
+    void fullVoteTableOnlyReplacesExistingVotes() {
         Bench bench = new Bench(
                 promisedFive().votes(proposal(3, ballot(1, A), "three"), proposal(4, ballot(1, A), "four")), SMALL);
         wanted().of(bench.accept(B, proposal(5, PROMISED, "five")));
@@ -442,7 +442,7 @@ class AcceptorTest {
 
     /** A member keeps voting while it fetches a snapshot. Its prefix is stalled, so large votes could fill the heap. */
     @Test
-    void aTableFullOfBytesTakesNoVoteInAnotherSlot() {
+    void voteTableAtItsByteLimitRefusesNewSlots() {
         ProtocolLimits limits = new ProtocolLimits(1_000, 1_024, 16, 1_024, 1_024, 2, 1_000);
         Bench bench = new Bench(promisedFive(), limits);
         String value = "v".repeat(1_000);
@@ -467,7 +467,7 @@ class AcceptorTest {
 
     /** Only an advancing prefix frees space in the table, and the prefix may need this vote to advance. */
     @Test
-    void theSlotBehindThePrefixFindsRoomInAFullTable() {
+    void fullVoteTableAcceptsTheSlotAfterThePrefix() {
         Bench bench = new Bench(
                 promisedFive().votes(proposal(3, ballot(1, A), "three"), proposal(4, ballot(1, A), "four")), SMALL);
         Proposal next = proposal(1, PROMISED, "one");

@@ -78,14 +78,14 @@ class CatchUpTest {
     // ---- asking ----------------------------------------------------------------------------------------------
 
     @Test
-    void aNoticeThatCannotBeProvenIsFetchedAtOnceFromWhoeverSentIt() {
+    void noticeWithoutAMatchingVoteCausesAFetchFromItsSender() {
         Effects asked = a.hear(C, new ChosenNotice(OLD, slot(1), 1));
         wanted().now(C, new CatchUpRequest(nonceIn(asked), slot(1), 0)).of(asked);
         wanted().of(a.hear(C, new ChosenNotice(OLD, slot(1), 1)));
     }
 
     @Test
-    void whatOthersKnowIsFetchedWhenThePrefixHasStoodStillForTwoHeartbeats() {
+    void catchUpStartsWhenThePrefixStallsForTwoHeartbeats() {
         a.at(1_000);
         wanted().of(hears(B, 5));
         wanted().of(a.at(1_099));
@@ -120,12 +120,12 @@ class CatchUpTest {
     }
 
     @Test
-    void anUnsolicitedPageIsNotBelieved() {
+    void unsolicitedPageIsIgnored() {
         wanted().of(a.hear(B, new CatchUpPage(0, 1, List.of(x(1)), 0, 0)));
     }
 
     @Test
-    void anAnswerThatIsOverdueIsSoughtFromTheNextMember() {
+    void overdueRequestGoesToTheNextMember() {
         a.at(1_000);
         hears(B, 5);
         hears(C, 5);
@@ -137,7 +137,7 @@ class CatchUpTest {
 
     /** On a slow link every page is late. Discarding late pages would cause endless retries without progress. */
     @Test
-    void aPageThatComesLateIsLearntAndTheNextIsWaitedForLonger() {
+    void latePageIsLearnedAndExtendsTheTimeout() {
         a.at(1_000);
         hears(B, 9);
         hears(C, 9);
@@ -161,7 +161,7 @@ class CatchUpTest {
 
     /** The floor shows that a snapshot is needed. On a slow link, no answer may ever arrive in time. */
     @Test
-    void aFloorThatComesLateIsHeardToo() {
+    void floorInALatePageStillRequestsASnapshot() {
         a.at(1_000);
         hears(B, 9);
         hears(C, 9);
@@ -174,7 +174,7 @@ class CatchUpTest {
     }
 
     @Test
-    void anEmptyPageSendsItToAnotherMemberAndALoneOneIsAskedWhenItSpeaksAgain() {
+    void memberThatSentAnEmptyPageIsSkippedUntilItReportsAgain() {
         hears(C, 2);
         long nonce = nonceIn(a.hear(B, new ChosenNotice(OLD, slot(1), 2)));
         Effects other = a.hear(B, new CatchUpPage(nonce, 1, List.of(), 0, 0));
@@ -186,7 +186,7 @@ class CatchUpTest {
     }
 
     @Test
-    void whatArrivedByItselfIsNotAskedForAnyMore() {
+    void slotLearnedMeanwhileIsNotRequested() {
         Stepper voted = Stepper.of(memory(A, members(3)).votes(x(1)));
         voted.at(0);
         voted.hear(B, new HeartbeatAck(ballot(1, A), 1, OLD, Ballot.NONE, 1, true));
@@ -217,7 +217,7 @@ class CatchUpTest {
     }
 
     @Test
-    void nobodyIsAskedWhileNobodyKnowsMore() {
+    void nothingIsRequestedUnlessAPeerIsAhead() {
         Stepper behind = Stepper.of(memory(A, members(3)).known(5, 0));
         behind.at(0);
         behind.hear(B, new Canvass(3, 5));

@@ -56,7 +56,7 @@ class CommandForwarderTest {
     }
 
     @Test
-    void commandsGoToTheLeaderThatIsHeard() {
+    void commandsAreForwardedToTheKnownLeader() {
         wanted().now(B, new Forward(1, List.of(of(A, 1), of(A, 2))))
                 .of(following().submit(of(A, 1), of(A, 2)));
     }

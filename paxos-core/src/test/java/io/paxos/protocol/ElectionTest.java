@@ -71,7 +71,7 @@ class ElectionTest {
     // ---- the candidate ---------------------------------------------------------------------------------------
 
     @Test
-    void whoHearsNoLeaderCanvassesAndChangesNothingDurable() {
+    void memberWithoutALeaderCanvassesWithoutWriting() {
         Stepper a = Stepper.of(memory(A, members(3)).known(7, 0).promised(ballot(3, C), 9));
         wanted().of(a.at(0));
         wanted().of(a.at(299));
@@ -83,7 +83,7 @@ class ElectionTest {
     }
 
     @Test
-    void thePatienceIsRandomWithinItsBounds() {
+    void electionTimeoutIsRandomWithinItsBounds() {
         long least = Long.MAX_VALUE;
         long most = 0;
         for (long seed = 0; seed < 300; seed++) {
@@ -98,7 +98,7 @@ class ElectionTest {
     }
 
     @Test
-    void yesFromAQuorumBegins() {
+    void quorumOfGrantsStartsPhase1() {
         Stepper five = Stepper.of(memory(A, members(5)));
         long nonce = five.canvass().nonce();
         wanted().of(five.hear(B, yes(nonce)));
@@ -114,7 +114,7 @@ class ElectionTest {
     }
 
     @Test
-    void yesToAnEarlierCanvassIsTooLate() {
+    void grantForAnEarlierCanvassIsIgnored() {
         Stepper a = Stepper.of(memory(A, members(3)));
         long first = a.canvass().nonce();
         long second = a.canvass().nonce();
@@ -148,7 +148,7 @@ class ElectionTest {
     // ---- answering a canvass --------------------------------------------------------------------------------
 
     @Test
-    void theAnswerIsYesUnlessALeaderWithAQuorumWasHeardWithinTheMinimumTimeout() {
+    void canvassIsGrantedUnlessALeaderWithAQuorumWasRecentlyActive() {
         Stepper a = Stepper.of(memory(A, members(3)).known(4, 0).promised(ballot(5, B), 9));
         a.at(1_000);
         wanted().afterWrites(C, new CanvassReply(77, true, LEADER, Ballot.NONE, 4))
@@ -168,7 +168,7 @@ class ElectionTest {
     }
 
     @Test
-    void aLeaderWithAQuorumSaysNoItself() {
+    void leaderWithAQuorumRefusesACanvass() {
         Stepper a = Stepper.of(memory(A, members(3)));
         Ballot mine = a.lead(B);
         wanted().afterWrites(C, new CanvassReply(77, false, mine, mine, 0)).of(a.hear(C, new Canvass(77, 0)));
@@ -176,7 +176,7 @@ class ElectionTest {
 
     /** Hazard P16: a member that receives no messages canvasses indefinitely. It must not delay other candidates. */
     @Test
-    void aCanvassResetsNobodysTimer() {
+    void canvassDoesNotResetTheElectionTimer() {
         Stepper quiet = Stepper.of(memory(A, members(3)));
         long undisturbed = patience(quiet);
 
@@ -225,7 +225,7 @@ class ElectionTest {
      * preempting each other, and none would finish phase 1.
      */
     @Test
-    void aCandidateThatReadsOnIsGivenTimeAndOneThatRepeatsItselfIsNot() {
+    void onlyAPrepareForANewPageResetsTheElectionTimer() {
         Stepper a = Stepper.of(memory(A, members(3)));
         a.at(0);
         for (int page = 1; page <= 10; page++) {
@@ -320,7 +320,7 @@ class ElectionTest {
 
     /** Even a member with an empty log may be a candidate, because it learns the missing values in phase 1. */
     @Test
-    void whoeverAsksGetsAYesWhateverItsLogHolds() {
+    void canvassIsGrantedRegardlessOfTheCandidatesLog() {
         for (MemberId candidate : List.of(B, C)) {
             Stepper a = Stepper.of(memory(A, members(3)).known(1_000, 0));
             wanted().afterWrites(candidate, new CanvassReply(5, true, Ballot.NONE, Ballot.NONE, 1_000))

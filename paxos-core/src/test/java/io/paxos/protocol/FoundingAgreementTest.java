@@ -80,7 +80,7 @@ class FoundingAgreementTest {
     // ---- the founder -----------------------------------------------------------------------------------------
 
     @Test
-    void aFounderGreetsUntilItHasHeardEveryNodeThenMintsAndOffersBehindTheForce() {
+    void founderWaitsForAllGreetingsAndOffersAfterTheForce() {
         Stepper a = start(fresh(A));
         wanted().afterWrites(B, greeting(FoundingId.NONE))
                 .afterWrites(C, greeting(FoundingId.NONE))
@@ -122,7 +122,7 @@ class FoundingAgreementTest {
     }
 
     @Test
-    void aFounderThatCrashedBehindItsAdoptionOffersTheSameFoundingAgain() {
+    void founderRepeatsTheSameOfferAfterACrash() {
         Stepper a = start(adopted(A));
         wanted().afterWrites(B, greeting(FOUNDING))
                 .afterWrites(C, greeting(FOUNDING))
@@ -155,7 +155,7 @@ class FoundingAgreementTest {
     // ---- the other members -----------------------------------------------------------------------------------
 
     @Test
-    void aMemberAdoptsWhatTheFounderOffersAndSaysSoBehindTheForce() {
+    void memberAdoptsTheOfferAndConfirmsAfterTheForce() {
         Stepper b = start(fresh(B));
         wanted().write(new DurableRecord.FoundingAdopted(OURS))
                 .afterWrites(A, new FoundingAdopted(FOUNDING))
@@ -165,7 +165,7 @@ class FoundingAgreementTest {
     }
 
     @Test
-    void aMemberThatHeardAllStillWaitsForTheFounder() {
+    void memberWithAllGreetingsStillWaitsForTheFounder() {
         Stepper b = start(fresh(B));
         b.hear(A, greeting(FoundingId.NONE));
         wanted().of(b.hear(C, greeting(FoundingId.NONE)));
@@ -181,7 +181,7 @@ class FoundingAgreementTest {
     }
 
     @Test
-    void anActivationIsWrittenAndCountsBehindItsForceWhoeverRelaysIt() {
+    void activationFromAnyMemberTakesEffectAfterTheForce() {
         for (MemberId relay : List.of(A, C)) {
             Stepper b = start(adopted(B));
             wanted().write(new DurableRecord.FoundingActivated(FOUNDING))
@@ -195,7 +195,7 @@ class FoundingAgreementTest {
     }
 
     @Test
-    void anActivationCountsForNobodyWhoDidNotAdopt() {
+    void activationNeedsAnAdoptedFoundingThatIncludesTheSender() {
         Stepper b = start(fresh(B));
         wanted().of(b.hear(A, new FoundingActivation(FOUNDING)));
         Stepper adopted = start(adopted(B));
@@ -204,7 +204,7 @@ class FoundingAgreementTest {
     }
 
     @Test
-    void nobodyPromisesVotesOrAnswersBeforeItsActivationIsDurable() {
+    void memberDoesNotParticipateBeforeItsActivationIsDurable() {
         Stepper b = start(adopted(B));
         b.hear(A, new FoundingActivation(FOUNDING));
         wanted().of(b.hear(A, new Prepare(ballot(1, A), 7, 1)));
@@ -217,7 +217,7 @@ class FoundingAgreementTest {
     }
 
     @Test
-    void whoeverRestartsActivatedVotesAtOnce() {
+    void activatedMemberParticipatesImmediatelyAfterARestart() {
         Stepper b = start(memory(B, THREE));
         assertEquals(Role.FOLLOWER, b.replica.status().role());
         wanted().of(b.at(0));
@@ -227,7 +227,7 @@ class FoundingAgreementTest {
     // ---- late members and unknown senders -------------------------------------------------------------------
 
     @Test
-    void aMemberThatMissedTheActivationIsToldByAnyActivatedOne() {
+    void anyActivatedMemberResendsAMissedActivation() {
         Stepper b = start(memory(B, THREE));
         wanted().afterWrites(C, new FoundingActivation(FOUNDING)).of(b.hear(C, greeting(FOUNDING)));
     }
@@ -272,7 +272,7 @@ class FoundingAgreementTest {
     // ---- fatal conflicts ------------------------------------------------------------------------------------
 
     @Test
-    void aMemberFormattedAnewBeforeTheActivationStopsTheFounding() {
+    void memberReformattedBeforeTheActivationStopsTheFounding() {
         assertEquals(
                 NEW_C + " was reformatted after founding " + FOUNDING
                         + " was adopted; no member has voted yet, so reformat all founding members",
@@ -303,7 +303,7 @@ class FoundingAgreementTest {
     }
 
     @Test
-    void whoIsWaitedForIsNamed() {
+    void statusListsTheMissingMembers() {
         Stepper a = start(fresh(A));
         assertEquals(List.of(new NodeId(2), new NodeId(3)), a.replica.status().waitingFor());
         a.hear(B, greeting(FoundingId.NONE));

@@ -187,7 +187,7 @@ class FoundingCounterExampleTest {
     }
 
     @Test
-    void whoeverRemembersTheFirstIncarnationMetChoosesTwice() {
+    void trustingTheFirstIncarnationSeenChoosesTwoValues() {
         MemberId oldC = member(3, 1);
         MemberId newC = member(3, 2);
         choose("x", believing(member(1, 1), oldC), believing(oldC, oldC));
@@ -199,7 +199,7 @@ class FoundingCounterExampleTest {
 
     /** B must have adopted a founding that names the old C before A and C may choose anything. */
     @Test
-    void withAFoundingThatAllAgreedOnTheNewIncarnationHelpsNobodyToChoose() {
+    void agreedFoundingExcludesANewIncarnationFromQuorums() {
         Node a = fresh(1, 1);
         Node b = fresh(2, 1);
         Node c = fresh(3, 1);

@@ -71,7 +71,7 @@ class HeartbeatsTest {
     }
 
     @Test
-    void theFlagFallsWhenTheQuorumIsAMinimumTimeoutOld() {
+    void quorumFlagExpiresAfterTheMinimumElectionTimeout() {
         Heartbeats heartbeats = started(members(3), 0, A, B);
         assertTrue(heartbeats.hasQuorum(8, 300, 299));
         assertFalse(heartbeats.hasQuorum(8, 300, 300));
@@ -95,7 +95,7 @@ class HeartbeatsTest {
     }
 
     @Test
-    void otherBallotsPromisesSequencesAndStrangersDoNotCount() {
+    void acknowledgementWithAWrongBallotPromiseSequenceOrSenderIsIgnored() {
         Heartbeats heartbeats = started(members(3), 0, A);
         beat(heartbeats, 0);
         heartbeats.confirm(B, ack(ballot(3, A), 1, MINE));
@@ -154,7 +154,7 @@ class HeartbeatsTest {
     }
 
     @Test
-    void aLeaderThatHearsNobodySaysSoFirstAndThenResigns() {
+    void isolatedLeaderClearsItsQuorumFlagAndThenResigns() {
         Stepper a = Stepper.of(memory(A, members(3)));
         leads(a);
         long led = a.nowMillis();
@@ -174,7 +174,7 @@ class HeartbeatsTest {
     }
 
     @Test
-    void aLeaderThatIsAcknowledgedLeadsOn() {
+    void acknowledgedLeaderKeepsItsQuorum() {
         Stepper a = Stepper.of(memory(A, members(3)));
         Ballot mine = leads(a);
         for (int i = 0; i < 100; i++) {
@@ -186,7 +186,7 @@ class HeartbeatsTest {
 
     /** A follower counts towards the quorum only if it has promised the leader's ballot. */
     @Test
-    void acknowledgementsAtAnotherPromiseKeepNobodyInOffice() {
+    void acknowledgementsWithAnotherPromiseDoNotSustainALeader() {
         Stepper a = Stepper.of(memory(A, members(3)).promised(ballot(3, A), 9));
         Ballot mine = leads(a);
         for (int i = 0; i < 9; i++) {

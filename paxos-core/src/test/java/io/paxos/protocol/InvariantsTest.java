@@ -102,7 +102,7 @@ class InvariantsTest {
     }
 
     @Test
-    void aMemberAtRestAndALeaderBreakNone() {
+    void idleMemberAndLeaderSatisfyAllInvariants() {
         Roles roles = roles();
         Invariants invariants = roles.invariants(ONE_OPEN);
         assertDoesNotThrow(invariants::check);
@@ -150,7 +150,7 @@ class InvariantsTest {
     }
 
     @Test
-    void nobodyStandsBelowItsOwnPromise() {
+    void proposerBallotMustNotBeBelowItsOwnPromise() {
         Roles roles = roles();
         roles.proposer.begin(new EffectsBuilder(0));
         Invariants invariants = roles.invariants(ProtocolLimits.DEFAULT);
@@ -182,14 +182,14 @@ class InvariantsTest {
     }
 
     @Test
-    void commandsWaitOnlyAtWhoeverStands() {
+    void idleProposerMustNotQueueCommands() {
         Roles roles = roles();
         roles.pending.offer(List.of(command(1, "x")));
         violates("an idle proposer has queued commands", roles.invariants(ProtocolLimits.DEFAULT));
     }
 
     @Test
-    void theMessageNamesWhatWasFound() {
+    void violationMessageContainsTheValue() {
         Roles roles = roles();
         Invariants invariants = roles.invariants(ProtocolLimits.DEFAULT);
         forge(roles.acceptor, "promised", Ballot.NONE);

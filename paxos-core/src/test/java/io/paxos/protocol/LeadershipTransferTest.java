@@ -108,7 +108,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void aSickLeaderWithNothingInFlightOffersAtOnceToTheMemberThatKnowsMost() {
+    void idleSlowLeaderOffersImmediatelyToTheMostCurrentMember() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 0, true, 1, true);
         Effects effects = a.step(SLOW);
@@ -120,7 +120,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void amongEqualsTheFirstIsAskedAndNeverOneThatIsNotFit() {
+    void firstHealthyMemberGetsTheOfferInATie() {
         assertEquals(
                 B.node(),
                 receiverOfOffer(leader(new Ballot[1], 1, true, 1, true).step(SLOW)));
@@ -130,7 +130,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void whoWasHeardLongAgoOrHasOnlyPromisedIsNotAsked() {
+    void memberWithoutARecentAcknowledgementGetsNoOffer() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, true, 0, true);
         for (int i = 0; i < 5; i++) {
@@ -148,7 +148,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void aLateWordOfFitnessDoesNotReplaceANewerOne() {
+    void lateHealthReportDoesNotReplaceANewerOne() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, true, 0, false);
         long first = messagesIn(a.later(50).sendNow(), Heartbeat.class).get(0).sequence();
@@ -159,7 +159,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void whatIsInFlightIsChosenFirstAndNothingNewIsTaken() {
+    void transferDrainsOpenSlotsAndRefusesNewCommands() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, true, 0, true);
         a.submit(command(1, "x"));
@@ -191,7 +191,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void theOfferIsRepeatedWithEachHeartbeatAndIsOneOffer() {
+    void sameOfferIsRepeatedWithEachHeartbeat() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, true, 1, true);
         LeadershipOffer first = offerIn(a.step(SLOW));
@@ -204,7 +204,7 @@ class LeadershipTransferTest {
 
     /** B shuts down just after it has reported that it is healthy. */
     @Test
-    void ifTheOneItAskedFallsSilentItAsksAnother() {
+    void offerMovesToAnotherMemberIfTheSuccessorIsSilent() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, true, 1, true);
         LeadershipOffer offer = offerIn(a.step(SLOW));
@@ -215,7 +215,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void theOneThatTheHostWantsIsAskedUntilTheEnd() {
+    void requestedSuccessorIsNeverReplaced() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, true, 1, true);
         a.step(new TransferRequested(B.node()));
@@ -229,7 +229,7 @@ class LeadershipTransferTest {
 
     /** The leader stops claiming a quorum and resigns within one maximum election timeout. */
     @Test
-    void anOfferThatNobodyTakesEndsLeadershipWithinATimeout() {
+    void unacceptedOfferEndsLeadershipWithinATimeout() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, true, 1, true);
         a.step(SLOW);
@@ -247,7 +247,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void aHigherPromiseOfItsOwnEndsIt() {
+    void higherLocalPromiseCompletesTheTransfer() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, true, 1, true);
         a.step(SLOW);
@@ -265,7 +265,7 @@ class LeadershipTransferTest {
      * would preempt its own successor.
      */
     @Test
-    void aHigherPromiseOfAnotherEndsItToo() {
+    void higherPromiseOfAPeerCompletesTheTransfer() {
         for (boolean byAck : new boolean[] {true, false}) {
             Ballot[] mine = new Ballot[1];
             Stepper a = leader(mine, 1, true, 1, true);
@@ -286,7 +286,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void withNobodyFitASlowLeaderLeadsOnUntilThereIsSomebody() {
+    void slowLeaderStaysUntilAHealthySuccessorExists() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, false, 1, false);
         wanted().of(a.step(SLOW));
@@ -299,7 +299,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void ifTheOnlyFitMemberFallsSilentWhileItDrainsItLeadsOn() {
+    void leaderStaysIfTheOnlySuccessorFailsDuringTheDrain() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, true, 1, false);
         for (int i = 0; i < 2; i++) {
@@ -326,7 +326,7 @@ class LeadershipTransferTest {
 
     /** A leader with a full disk can neither vote nor store values. */
     @Test
-    void aLeaderWithoutRoomResignsEvenIfNobodyIsFit() {
+    void leaderWithAFullDiskResignsEvenWithoutASuccessor() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, false, 1, false);
         wanted().notice(new TransferStarted(mine[0]))
@@ -340,7 +340,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void theHostMayAskForAMemberOrForTheBest() {
+    void transferGoesToTheRequestedMemberOrToTheBestOne() {
         assertEquals(
                 C.node(),
                 receiverOfOffer(leader(new Ballot[1], 1, true, 0, true).step(new TransferRequested(C.node()))));
@@ -350,7 +350,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void whatCannotBeGivenIsSaidAtOnce() {
+    void impossibleTransferFailsImmediately() {
         wanted().notice(new TransferFinished(C.node(), Result.NO_SUCCESSOR))
                 .of(leader(new Ballot[1], 1, true, 0, false).step(new TransferRequested(C.node())));
         wanted().notice(new TransferFinished(NodeId.NONE, Result.NO_SUCCESSOR))
@@ -362,7 +362,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void whoHandedOverLeadsAgainLikeAnyOther() {
+    void formerLeaderCanBeElectedAgainAfterATransfer() {
         Ballot[] mine = new Ballot[1];
         Stepper a = leader(mine, 1, true, 1, true);
         a.step(new TransferRequested(null));
@@ -387,7 +387,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void aFollowerStandsWhenItsLeaderAsksForIt() {
+    void offerFromTheLeaderStartsAnElection() {
         Effects effects = follower().hear(B, new LeadershipOffer(LEADER, 9, 1));
         Prepare prepare = prepareIn(effects);
         assertEquals(ballot(4, A), prepare.ballot());
@@ -400,7 +400,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void anOfferOfAnotherBallotOrAnotherSenderMovesNobody() {
+    void offerWithAWrongBallotOrSenderIsIgnored() {
         wanted().of(follower().hear(B, new LeadershipOffer(ballot(2, B), 9, 1)));
         wanted().of(follower().hear(B, new LeadershipOffer(ballot(4, B), 9, 1)));
         wanted().of(follower().hear(C, new LeadershipOffer(LEADER, 9, 1)));
@@ -412,7 +412,7 @@ class LeadershipTransferTest {
 
     /** A knows leader B only from C's canvass reply. */
     @Test
-    void anOfferOfALeaderHeardThroughARelayMovesNobody() {
+    void offerFromALeaderKnownOnlyThroughARelayIsIgnored() {
         Stepper a = Stepper.of(memory(A, members(3)).promised(LEADER, 5).known(1, 0));
         Canvass canvass = a.canvass();
         a.hear(C, new CanvassReply(canvass.nonce(), false, LEADER, LEADER, 1));
@@ -421,7 +421,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void whoKnowsLessFetchesFirst() {
+    void laggingSuccessorCatchesUpFirst() {
         Stepper a = follower();
         Effects behind = a.hear(B, new LeadershipOffer(LEADER, 9, 2));
         CatchUpRequest request = Stepper.messageIn(behind.sendNow(), CatchUpRequest.class);
@@ -451,7 +451,7 @@ class LeadershipTransferTest {
     // ---- slow and full disks --------------------------------------------------------------------------------
 
     @Test
-    void whoIsNotFitTakesNoOfferAndSaysSo() {
+    void slowMemberIgnoresOffersAndReportsItsHealth() {
         Stepper a = follower();
         wanted().of(a.step(SLOW));
         wanted().of(a.hear(B, new LeadershipOffer(LEADER, 9, 1)));
@@ -464,7 +464,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void whoIsNotFitDoesNotCanvassHoweverLongNobodyLeads() {
+    void slowMemberDoesNotCanvassEvenWithoutALeader() {
         Stepper a = Stepper.of(memory(A, members(3)));
         a.at(0);
         a.step(SLOW);
@@ -509,7 +509,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void withoutRoomItPromisesNothingVotesForNothingAndCarriesNobody() {
+    void memberWithAFullDiskDoesNotPromiseVoteOrAcknowledge() {
         Stepper a = follower();
         a.hear(B, new Accept(proposal(2, LEADER, "two")));
         a.step(FULL);
@@ -525,7 +525,7 @@ class LeadershipTransferTest {
 
     /** The vote is already on disk, so learning that slot needs no write. The known-chosen mark waits for space. */
     @Test
-    void withoutRoomItLearnsOnlyWhatItVotedFor() {
+    void memberWithAFullDiskLearnsOnlyFromItsOwnVotes() {
         Stepper a = follower();
         a.hear(B, new Accept(proposal(2, LEADER, "two")));
         a.step(FULL);
@@ -539,7 +539,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void fitnessIsKnownBeforeTheFoundingIsActive() {
+    void healthAndTransferEventsAreHandledDuringTheFounding() {
         Stepper a = new Stepper(Given.fresh(A).state(), Given.plan(members(1)), ProtocolLimits.DEFAULT, 1);
         a.at(0);
         wanted().of(a.step(SLOW));

@@ -94,7 +94,7 @@ class LearnerReplicationTest {
     }
 
     @Test
-    void aLearnerThatSaidHowFarItIsIsSentTheValueInTheStepInWhichItIsChosen() {
+    void activeLearnerIsSentEachValueAsSoonAsItIsChosen() {
         Ballot mine = lead();
         Proposal two = at(2, mine, command(2, "x"));
         a.submit(command(2, "x"));
@@ -104,7 +104,7 @@ class LearnerReplicationTest {
     }
 
     @Test
-    void itIsSentNoAcceptAndNoPrepareButEachHeartbeat() {
+    void learnerReceivesHeartbeatsButNoPreparesOrAccepts() {
         Prepare prepare = prepareIn(a.stand(B));
         assertEquals(List.of(), toLearners(a.force()));
         Effects leads = a.hear(B, Stepper.nothing(prepare));
@@ -155,7 +155,7 @@ class LearnerReplicationTest {
     }
 
     @Test
-    void noMoreThanAPageIsUnderWayAndWhatItSaysToHaveMakesRoom() {
+    void atMostOneUnacknowledgedPageIsInFlight() {
         Ballot mine = lead();
         a.hear(D, new Learned(1));
         a.hear(E, new Learned(1));
@@ -173,7 +173,7 @@ class LearnerReplicationTest {
     }
 
     @Test
-    void whatALearnerHasIsNotSentToItAgain() {
+    void valuesThatALearnerHasAreNotResent() {
         Ballot mine = lead();
         a.hear(D, new Learned(2));
         assertEquals(List.of(), pushedIn(choose(2, mine), D));
@@ -181,7 +181,7 @@ class LearnerReplicationTest {
     }
 
     @Test
-    void everyVoterShowsHowFarEachLearnerSaidItIs() {
+    void voterStatusShowsTheProgressOfEachLearner() {
         Stepper b = Stepper.of(memory(B, THREE_AND_TWO).known(9, 0));
         b.at(1_000);
         assertEquals(
@@ -202,7 +202,7 @@ class LearnerReplicationTest {
 
     /** B needs one more promise, and later one more vote. Learner D sends both. */
     @Test
-    void nothingThatALearnerSaysCountsInAQuorum() {
+    void learnerNeverCountsInAQuorum() {
         Stepper b = Stepper.of(memory(B, THREE_AND_TWO));
         Message.Canvass canvass = b.canvass();
         wanted().of(b.hear(D, new CanvassReply(canvass.nonce(), true, Ballot.NONE, Ballot.NONE, 0)));
@@ -245,7 +245,7 @@ class LearnerReplicationTest {
     }
 
     @Test
-    void aValueIsBelievedOfNobodyButWhoSawItChosen() {
+    void voterIgnoresPushedValues() {
         Stepper b = Stepper.of(memory(B, THREE_AND_TWO));
         Proposal one = proposal(1, ballot(7, A), "x");
         for (MemberId from : List.of(A, D, Given.STRANGER)) {

@@ -88,7 +88,7 @@ class LearnerTest {
     // ---- notices ---------------------------------------------------------------------------------------------
 
     @Test
-    void aNoticeAtTheBallotOfTheVoteIsBelieved() {
+    void noticeAtTheBallotOfTheVoteMarksItChosen() {
         Proposal vote = proposal(1, NEW, "x");
         Bench bench = bench(empty().votes(vote));
         wanted().chosen(vote).of(bench.notice(0, NEW, slot(1)));
@@ -98,7 +98,7 @@ class LearnerTest {
 
     /** C voted for w at ballot 1; x was chosen at ballot 2 by others. */
     @Test
-    void aNoticeAtAnotherBallotThanTheVotesIsNotBelieved() {
+    void noticeAtAnotherBallotRequiresAFetch() {
         for (Ballot voted : List.of(OLD, ballot(3, B), ballot(2, A), ballot(2, C))) {
             Bench bench = bench(empty().votes(proposal(1, voted, "w")));
             wanted().of(bench.notice(1, NEW, slot(1)));
@@ -113,7 +113,7 @@ class LearnerTest {
     }
 
     @Test
-    void aNoticeOfARangeIsBelievedSlotBySlot() {
+    void noticeForARangeIsCheckedSlotBySlot() {
         Proposal one = proposal(1, NEW, "one");
         Proposal two = proposal(2, NEW, "two");
         Proposal four = proposal(4, NEW, "four");
@@ -144,7 +144,7 @@ class LearnerTest {
     // ---- order -----------------------------------------------------------------------------------------------
 
     @Test
-    void slotsAreChosenInAnyOrderAndHandedOutInTheirs() {
+    void slotsChosenOutOfOrderAreDeliveredInOrder() {
         Proposal one = proposal(1, NEW, "one");
         Proposal two = proposal(2, NEW, "two");
         Proposal three = proposal(3, NEW, "three");
@@ -157,7 +157,7 @@ class LearnerTest {
     }
 
     @Test
-    void whatTheJournalRememberedAboveThePrefixIsHandedOutAtTheFirstStep() {
+    void recoveredValuesAfterThePrefixAreDeliveredInTheFirstStep() {
         Proposal five = proposal(5, NEW, "five");
         Proposal seven = proposal(7, NEW, "seven");
         Bench bench = bench(empty().known(4, 0).chosen(five, seven));
@@ -183,7 +183,7 @@ class LearnerTest {
     }
 
     @Test
-    void thereIsRoomForSoManyAboveAHoleAndTheHoleItselfAlwaysFits() {
+    void valuesAfterAGapAreBoundedButTheNextSlotAlwaysFits() {
         Bench bench = new Bench(empty(), 2);
         Proposal one = proposal(1, NEW, "one");
         wanted().write(new DurableRecord.Chosen(proposal(3, NEW, "three"))).of(bench.learn(proposal(3, NEW, "three")));
@@ -194,7 +194,7 @@ class LearnerTest {
     }
 
     @Test
-    void stampsOfThePrefixNeverGoBack() {
+    void timestampOfThePrefixNeverDecreases() {
         Bench bench = bench(empty().known(1, 700));
         assertEquals(700, bench.learner.lastTimeMillis());
         bench.learn(new Proposal(2, NEW, value("x", 900)));
@@ -237,7 +237,7 @@ class LearnerTest {
 
     /** The mark states that the journal has every chosen value up to its slot, so the values must be written first. */
     @Test
-    void theMarkComesBehindTheValuesOfTheSameStep() {
+    void markIsWrittenAfterTheValuesOfTheSameStep() {
         Bench bench = bench(empty());
         Proposal one = proposal(1, NEW, "one");
         Proposal two = proposal(2, NEW, "two");
@@ -252,7 +252,7 @@ class LearnerTest {
 
     /** The snapshot closes the gap below slots 4 and 5. In an idle cluster, no later event would deliver them. */
     @Test
-    void whatWasKnownAboveTheGapIsHandedOutWhenASnapshotClosesIt() {
+    void valuesAfterAGapAreDeliveredWhenASnapshotClosesIt() {
         Proposal four = proposal(4, NEW, "four");
         Proposal five = proposal(5, NEW, "five");
         Bench bench = bench(empty());
@@ -267,7 +267,7 @@ class LearnerTest {
     }
 
     @Test
-    void theMarkRidesAlongWithOtherWrites() {
+    void markIsAddedToOtherWrites() {
         Proposal one = proposal(1, NEW, "one");
         Bench bench = bench(empty().votes(one));
         bench.mark(0);
@@ -278,7 +278,7 @@ class LearnerTest {
     }
 
     @Test
-    void aloneTheMarkGoesOnlyAfterAnIdleWhile() {
+    void markIsWrittenAloneOnlyAfterAnIdlePeriod() {
         Proposal one = proposal(1, NEW, "one");
         Bench bench = bench(empty().votes(one));
         wanted().of(bench.mark(40));

@@ -86,7 +86,7 @@ class LeasesTest {
     }
 
     @Test
-    void aLeaderReadsByItsLeaseCountedFromWhenItAsked() {
+    void leaseCountsFromTheTimeOfTheRequest() {
         Stepper a = leader();
         Ballot[] mine = new Ballot[1];
         long asked = granted(a, mine);
@@ -111,7 +111,7 @@ class LeasesTest {
     }
 
     @Test
-    void itIsRenewedWithEachHeartbeat() {
+    void leaseIsRenewedWithEachHeartbeat() {
         Stepper a = leader();
         Ballot[] mine = new Ballot[1];
         granted(a, mine);
@@ -124,7 +124,7 @@ class LeasesTest {
     }
 
     @Test
-    void afterAPauseItIsGoneAndWhatIsUnderWayBringsItNotBack() {
+    void pauseInvalidatesTheLeaseAndTheGrantsInFlight() {
         Stepper a = leader();
         Ballot[] mine = new Ballot[1];
         granted(a, mine);
@@ -139,7 +139,7 @@ class LeasesTest {
     }
 
     @Test
-    void beforeItOffersLeadershipItSurrendersForGood() {
+    void leaderSurrendersItsLeasePermanentlyBeforeAnOffer() {
         Stepper a = leader();
         Ballot[] mine = new Ballot[1];
         granted(a, mine);
@@ -156,7 +156,7 @@ class LeasesTest {
     }
 
     @Test
-    void alongWithLeadershipItIsGone() {
+    void leaseEndsWithTheLeadership() {
         Stepper a = leader();
         Ballot[] mine = new Ballot[1];
         granted(a, mine);
@@ -184,7 +184,7 @@ class LeasesTest {
     }
 
     @Test
-    void whoGrantedPromisesNobodyElseForAWholeLease() {
+    void grantBlocksPromisesToOtherCandidatesForTheLeaseDuration() {
         Stepper b = bound();
         wanted().of(b.hear(C, new Prepare(ballot(9, C), 3, 1)));
         wanted().of(b.hear(C, new Accept(proposal(1, ballot(9, C), "x"))));
@@ -195,7 +195,7 @@ class LeasesTest {
     }
 
     @Test
-    void aGrantCountsFromTheNextWordOfTheTimeForThisOneMayLieFarBehind() {
+    void grantCountsFromTheNextClockUpdate() {
         Stepper b = Stepper.leased(memory(B, members(3)).promised(LEADER, 3), TERMS);
         b.at(0);
         b.at(1_000);
@@ -209,7 +209,7 @@ class LeasesTest {
     }
 
     @Test
-    void theLeaderItselfMayGoHigherAndItsAcceptsAreHeard() {
+    void leaseHolderMayProposeAndRaiseItsBallot() {
         Stepper b = bound();
         assertEquals(
                 1,
@@ -219,7 +219,7 @@ class LeasesTest {
     }
 
     @Test
-    void aSurrenderOfThatBallotFreesIt() {
+    void surrenderOfTheMatchingBallotReleasesTheGrant() {
         Stepper b = bound();
         b.hear(A, new LeaseSurrender(ballot(6, A)));
         assertFalse(promises(b, ballot(9, C)));
@@ -228,7 +228,7 @@ class LeasesTest {
     }
 
     @Test
-    void whoStartedPromisesNobodyForAWholeLease() {
+    void restartedMemberMakesNoPromiseForTheLeaseDuration() {
         Stepper b = Stepper.leased(memory(B, members(3)).promised(LEADER, 3), TERMS);
         assertFalse(promises(b, ballot(9, C)));
         b.at(5_000);
@@ -241,7 +241,7 @@ class LeasesTest {
     }
 
     @Test
-    void whoIsBoundNeitherStandsNorSaysYesToACanvass() {
+    void memberRefusesCanvassesWhileItsGrantLasts() {
         Stepper b = bound();
         CanvassReply reply = messageIn(b.hear(C, new Canvass(5, 0)).sendAfterWrites(), CanvassReply.class);
         assertFalse(reply.granted());
@@ -258,14 +258,14 @@ class LeasesTest {
     }
 
     @Test
-    void withoutLeasesNothingIsGrantedAndNobodyBound() {
+    void memberWithLeasesDisabledGrantsNoneAndStillPromises() {
         Stepper b = Stepper.of(memory(B, members(3)).promised(LEADER, 3));
         wanted().now(A, new ReadRoundAnswer(LEADER, 4, false)).of(b.hear(A, new ReadRound(LEADER, 4, 300)));
         assertTrue(promises(b, ballot(9, C)));
     }
 
     @Test
-    void whoTakesAnOfferTellsTheOthersThatTheyAreFree() {
+    void successorBroadcastsTheLeaseSurrender() {
         Stepper b = bound();
         b.hear(A, new Heartbeat(LEADER, 1, true, 0));
         Effects taken = b.hear(A, new LeadershipOffer(LEADER, 12, 0));

@@ -67,7 +67,7 @@ class LostValueRepairTest {
     }
 
     @Test
-    void holesAreAskedForLowestFirstAndJournalledAsChosen() {
+    void lostValuesAreRequestedInOrderAndWrittenAsChosen() {
         Stepper a = knowing(9, slots(3, 5), slot(8));
         wanted().of(a.at(1_000));
         wanted().of(hears(a, B, 2));
@@ -95,7 +95,7 @@ class LostValueRepairTest {
     }
 
     @Test
-    void whatARoundOfReadingFoundIsAskedForToo() {
+    void valueLostAtRuntimeIsRequested() {
         Stepper a = knowing(9);
         hears(a, C, 9);
         Effects asked = a.step(new Event.ValuesUnknown(slot(7)));
@@ -111,7 +111,7 @@ class LostValueRepairTest {
     }
 
     @Test
-    void whoHasTheSameHoleIsAskedOnceAHeartbeatAndTheNextOneInTurn() {
+    void emptyPageMovesTheRepairToTheNextMemberAfterAHeartbeat() {
         Stepper a = knowing(9, slot(3));
         long nonce = nonceIn(hears(a, B, 9));
         wanted().of(hears(a, C, 9));
@@ -137,14 +137,14 @@ class LostValueRepairTest {
      * before leading, and A could not supply it.
      */
     @Test
-    void aPromiseVouchesForNothingFromTheFirstHoleOn() {
+    void promisedPrefixEndsBeforeTheFirstLostValue() {
         Stepper a = knowing(9, slot(3), slot(11));
         assertVouchesFor(2, List.of(slots(3, 9), slot(11)), promised(a, 2));
         assertVouchesFor(2, List.of(slots(3, 9), slot(11)), promised(a, 3));
     }
 
     @Test
-    void whoReadsFromBehindTheHoleOnIsPromisedTheWholePrefix() {
+    void prepareAfterTheLostValueGetsTheWholePrefix() {
         Stepper a = knowing(9, slot(3), slot(11));
         assertVouchesFor(9, List.of(slot(11)), promised(a, 4));
         assertVouchesFor(9, List.of(slot(11)), promised(a, 9));
@@ -152,13 +152,13 @@ class LostValueRepairTest {
 
     /** A later page of a promise must not report a higher prefix than the first page. */
     @Test
-    void aPageAboveThePrefixVouchesForWhatIsBelowTheHoleOnly() {
+    void pageAboveThePrefixReportsOnlyThePrefixBeforeTheLostValue() {
         Stepper a = knowing(9, slot(3), slot(11));
         assertVouchesFor(2, List.of(slot(11)), promised(a, 10));
     }
 
     @Test
-    void aFilledHoleIsVouchedForAgain() {
+    void repairRestoresThePromisedPrefix() {
         Stepper a = knowing(9, slot(3));
         long nonce = nonceIn(hears(a, B, 9));
         a.hear(B, new CatchUpPage(nonce, 3, List.of(x(3)), 0, 9));
@@ -190,14 +190,14 @@ class LostValueRepairTest {
 
     /** B and C voted in slot 3, but do not know that it is chosen. One of them must lead to recover the value. */
     @Test
-    void aLeaderAskedForAValueItLostByOneThatKnowsLessHandsOver() {
+    void leaderTransfersLeadershipWhenALaggingMemberNeedsItsLostValue() {
         Stepper a = leading();
         a.hear(B, new CatchUpRequest(7, slots(3, 4), 2));
         assertEquals(2, offered(a).get(0).knownChosen(), "the offer requires only the prefix that A can serve");
     }
 
     @Test
-    void aLeaderAskedForWhatItHasOrByOneThatLostTheSameValueStays() {
+    void leaderStaysWhenAskedForIntactValuesOrForARepair() {
         Stepper a = leading();
         a.hear(B, new CatchUpRequest(7, slots(4, 5), 3));
         a.hear(C, new CatchUpRequest(8, slots(2, 3), 1));
@@ -206,7 +206,7 @@ class LostValueRepairTest {
     }
 
     @Test
-    void whoIsNeededAndCannotHelpDoesNotStandUntilItIsAskedNoMore() {
+    void memberDoesNotCanvassWhileAPeerNeedsItsLostValue() {
         Stepper a = knowing(9, slot(3));
         a.at(0);
         a.hear(B, new CatchUpRequest(7, slot(3), 2));
@@ -222,7 +222,7 @@ class LostValueRepairTest {
     }
 
     @Test
-    void whoGotTheValueBackStandsAtOnce() {
+    void memberCanvassesAgainAfterTheRepair() {
         Stepper a = knowing(9, slot(3));
         a.at(0);
         a.hear(B, new CatchUpRequest(7, slot(3), 2));

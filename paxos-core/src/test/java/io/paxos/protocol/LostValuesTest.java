@@ -39,7 +39,7 @@ class LostValuesTest {
     }
 
     @Property(tries = 500)
-    void itIsTheSetOfLostSlots(@ForAll("changes") List<Change> changes) {
+    void lostValuesBehaveLikeASetOfSlots(@ForAll("changes") List<Change> changes) {
         LostValues lostValues = new LostValues();
         TreeSet<Long> model = new TreeSet<>();
         for (Change each : changes) {

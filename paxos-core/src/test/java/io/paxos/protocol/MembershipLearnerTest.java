@@ -77,7 +77,7 @@ class MembershipLearnerTest {
     }
 
     @Test
-    void itAsksTheVotersForTheFoundingAndTellsThemHowFarItIsFromThenOn() {
+    void learnerRequestsTheFoundingAndThenReportsItsProgress() {
         Stepper d = ofPlan();
         assertEquals(Role.LEARNER, d.replica.status().role());
         wanted().now(A, new FollowRequest(FoundingId.NONE)).of(d.at(0));
@@ -110,7 +110,7 @@ class MembershipLearnerTest {
     }
 
     @Test
-    void thePlanOfAnotherMembershipStopsIt() {
+    void differentFoundingPlanStopsTheLearner() {
         Founding without = new Founding(FOUNDING, Given.members(3));
         wanted().notice(new Notice.MustStop(
                         "this node is not a founding member:" + " n1 reports that the cluster was founded with"
@@ -121,7 +121,7 @@ class MembershipLearnerTest {
     }
 
     @Test
-    void valuesThatTheLeaderSendsAreJournalledHandedOutAndAcknowledgedBehindTheForce() {
+    void pushedValuesAreWrittenDeliveredAndAcknowledgedAfterTheForce() {
         Stepper d = learning();
         Proposal one = proposal(1, SEVEN, "x");
         Proposal two = proposal(2, SEVEN, "y");
@@ -133,7 +133,7 @@ class MembershipLearnerTest {
     }
 
     @Test
-    void whatDidNotReachItIsPulledAtOnce() {
+    void missedValuesAreFetchedImmediately() {
         Stepper d = learning();
         Proposal two = proposal(2, SEVEN, "y");
         Effects gap = d.hear(A, new ChosenValues(List.of(two), 2));
@@ -158,7 +158,7 @@ class MembershipLearnerTest {
     }
 
     @Test
-    void itHearsTheLeaderItselfAndForwardsToIt() {
+    void learnerFollowsHeartbeatsAndForwardsToTheLeader() {
         Stepper d = learning();
         d.at(0);
         wanted().notice(new Notice.CommandsRefused(command(1, "x").session(), 1, RefusalReason.NO_LEADER))
@@ -176,7 +176,7 @@ class MembershipLearnerTest {
     }
 
     @Test
-    void whileItHearsTheLeaderItAsksEachVoterInTurnNowAndThen() {
+    void learnerWithALeaderPollsTheVotersInRotation() {
         Stepper d = learning();
         StringBuilder asked = new StringBuilder();
         for (long millis = 0; millis <= 1_500; millis += 50) {
@@ -191,14 +191,14 @@ class MembershipLearnerTest {
     }
 
     @Test
-    void itServesWhatItHas() {
+    void learnerServesCatchUpRequests() {
         Stepper d = Stepper.of(memory(D, THREE_AND_TWO).known(4, 0));
         wanted().notice(new Notice.CatchUpRead(B.node(), 5, new SlotRange(2, 4)))
                 .of(d.hear(B, new CatchUpRequest(5, new SlotRange(2, 9), 1)));
     }
 
     @Test
-    void itNeverVotesPromisesOrStands() {
+    void learnerNeverVotesPromisesOrStartsAnElection() {
         Stepper d = learning();
         d.at(0);
         Ballot eight = ballot(8, B);
@@ -228,7 +228,7 @@ class MembershipLearnerTest {
     }
 
     @Test
-    void itsStatusTellsHowFarItIsBehind() {
+    void learnerStatusShowsItsLag() {
         Stepper d = Stepper.of(memory(D, THREE_AND_TWO).known(4, 0));
         d.at(0);
         d.hear(A, new Heartbeat(SEVEN, 1, true, 9));

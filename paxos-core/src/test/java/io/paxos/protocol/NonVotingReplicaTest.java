@@ -102,7 +102,7 @@ class NonVotingReplicaTest {
     }
 
     @Test
-    void itAdoptsTheFoundingOfAMemberAndFollowsBehindTheForce() {
+    void replicaAdoptsAMembersFoundingAndFollowsAfterTheForce() {
         Stepper c = start(fresh(NEW_C));
         c.at(0);
         wanted().write(new DurableRecord.FoundingAdopted(OURS), new DurableRecord.FoundingActivated(FOUNDING))
@@ -118,7 +118,7 @@ class NonVotingReplicaTest {
 
     /** The journal accepts no values before the activation, so the node would otherwise wait indefinitely. */
     @Test
-    void whoDiedBetweenAdoptionAndActivationActivates() {
+    void replicaActivatesAfterACrashBetweenAdoptionAndActivation() {
         Stepper c = start(fresh(NEW_C).after(List.of(new DurableRecord.FoundingAdopted(OURS))));
         c.at(0);
         wanted().write(new DurableRecord.FoundingActivated(FOUNDING))
@@ -130,7 +130,7 @@ class NonVotingReplicaTest {
     }
 
     @Test
-    void itBelievesNobodyWhoIsNoVoterOfWhatHeOffers() {
+    void foundingIsAdoptedOnlyFromAFollowAnswerOfOneOfItsVoters() {
         Stepper c = start(fresh(NEW_C));
         c.at(0);
         wanted().of(c.hear(STRANGER, answer(SEVEN, 2)));
@@ -165,7 +165,7 @@ class NonVotingReplicaTest {
     // ---- following ----------------------------------------------------------------------------------------------
 
     @Test
-    void itPullsWhatWasChosenJournalsItAndHandsItOutInOrder() {
+    void chosenValuesAreFetchedWrittenAndDeliveredInOrder() {
         Stepper c = start(following());
         c.at(0);
         CatchUpRequest request = requestIn(c.hear(A, answer(SEVEN, 2)));
@@ -182,7 +182,7 @@ class NonVotingReplicaTest {
     }
 
     @Test
-    void whatMembersSayOfTheirPrefixMakesItPullAtOnce() {
+    void higherPrefixOfAMemberCausesAnImmediateFetch() {
         for (Message news : List.of(new Heartbeat(SEVEN, 1, true, 2), new ChosenNotice(SEVEN, slot(2), 2))) {
             Stepper c = start(following());
             c.at(0);
@@ -192,7 +192,7 @@ class NonVotingReplicaTest {
     }
 
     @Test
-    void onePageIsUnderWayAtATime() {
+    void onlyOnePageIsInFlight() {
         Stepper c = start(following());
         c.at(0);
         requestIn(c.hear(A, answer(SEVEN, 2_000)));
@@ -232,7 +232,7 @@ class NonVotingReplicaTest {
 
     /** Messages are addressed by node id, so the new incarnation receives those meant for the old one. */
     @Test
-    void itAnswersNothingThatWasMeantForTheLostOne() {
+    void messagesForTheOldIncarnationAreIgnored() {
         Stepper c = start(following());
         c.at(0);
         c.hear(A, answer(SEVEN, 0));
@@ -261,7 +261,7 @@ class NonVotingReplicaTest {
     }
 
     @Test
-    void holesOfItsJournalAreFilledAgain() {
+    void lostValuesAreRepaired() {
         Proposal lost = proposal(3, SEVEN, "z");
         Stepper c = start(following().known(4, 0).unknown(slot(3)));
         c.at(0);
@@ -286,7 +286,7 @@ class NonVotingReplicaTest {
     // ---- the voters' side -----------------------------------------------------------------------------------
 
     @Test
-    void aMemberTellsItTheFoundingTheLeaderAndHowFarItIs() {
+    void followAnswerContainsTheFoundingLeaderAndPrefix() {
         Stepper b = Stepper.of(memory(B, THREE).known(4, 0));
         wanted().now(NEW_C, answer(Ballot.NONE, 4)).of(b.hear(NEW_C, new FollowRequest(FoundingId.NONE)));
         b.at(0);
@@ -301,7 +301,7 @@ class NonVotingReplicaTest {
     }
 
     @Test
-    void aMemberReadsForItAndRelaysItsCommandsAndTheirRefusal() {
+    void voterServesCatchUpAndRelaysCommandsAndRefusals() {
         Stepper b = Stepper.of(memory(B, THREE).known(4, 0));
         b.at(0);
         wanted().notice(new Notice.CatchUpRead(C.node(), 5, new SlotRange(2, 4)))
@@ -317,7 +317,7 @@ class NonVotingReplicaTest {
 
     /** Candidate B needs one more promise. The new C sends that promise, a vote, and other voter messages. */
     @Test
-    void nothingElseThatItSaysMovesAMember() {
+    void voterIgnoresConsensusMessagesFromANonVotingReplica() {
         Stepper b = Stepper.of(memory(B, THREE));
         Prepare prepare = Stepper.prepareIn(b.stand(A));
         b.force();

@@ -46,7 +46,7 @@ class PendingCommandsTest {
     }
 
     @Test
-    void whatWaitsIsNotTakenTwice() {
+    void duplicateOfAQueuedCommandIsDropped() {
         PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         assertEquals(List.of(), pending.offer(of(A, 1, 2, 3)));
         long bytes = pending.bytes();
@@ -57,7 +57,7 @@ class PendingCommandsTest {
     }
 
     @Test
-    void whatWasProposedIsNotTakenTwice() {
+    void duplicateOfAProposedCommandIsDropped() {
         PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         pending.offer(of(A, 1, 2, 3));
         drained(pending);
@@ -68,7 +68,7 @@ class PendingCommandsTest {
 
     /** Commands 1 to 3 were lost in transit, so every applier skipped commands 4 to 6. */
     @Test
-    void whatWasSkippedForAGapIsTakenAgain() {
+    void commandsSkippedAfterAGapAreQueuedAgain() {
         PendingCommands pending = new PendingCommands(ProtocolLimits.DEFAULT);
         pending.offer(of(A, 4, 5, 6));
         drained(pending);
@@ -80,7 +80,7 @@ class PendingCommandsTest {
 
     /** If the leader dropped a repeated opening, it could neither keep a session alive nor reopen an expired one. */
     @Test
-    void openingOfAClientsSessionIsTakenEachTimeAndCountsAnew() {
+    void clientOpeningIsAlwaysQueuedAndResetsDuplicateDetection() {
         SessionId client = new SessionId(0, 7);
         Command opening = new Command(Command.Kind.SESSION_OPEN, client, 1, 1, 0, new byte[32]);
         Command second = new Command(Command.Kind.COMMAND, client, 1, 2, 0, new byte[1]);
@@ -136,7 +136,7 @@ class PendingCommandsTest {
     }
 
     @Test
-    void whatIsTakenAgainBehindANewOneIsCounted() {
+    void requeuedCommandsCountTowardsTheByteLimit() {
         PendingCommands pending = new PendingCommands(new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4));
         assertEquals(List.of(), pending.offer(List.of(large(2))));
         assertFalse(pending.offer(List.of(large(1), large(2))).isEmpty());

@@ -97,7 +97,7 @@ class PromiseTallyTest {
     }
 
     @Test
-    void whoeverDoesNotVoteIsNotCounted() {
+    void promiseOfANonVoterIsNotCounted() {
         PromiseTally tally = tally(members(3), 1);
         tally.add(A, whole(1));
         tally.add(STRANGER, whole(1));
@@ -124,7 +124,7 @@ class PromiseTallyTest {
     }
 
     @Test
-    void pagesCountInOrderAndOnlyTheLastMakesAReportWhole() {
+    void pagesCountInOrderAndTheLastCompletesThePromise() {
         PromiseTally tally = tally(members(3), 1);
         tally.add(A, whole(1));
         assertFalse(tally.add(B, page(upFrom(5), 0, List.of())), "the second page first");
@@ -161,7 +161,7 @@ class PromiseTallyTest {
     }
 
     @Test
-    void thePrefixIsTheHighestAnybodyKnowsOrHasInASnapshot() {
+    void prefixIsTheHighestReportedPrefixOrFloor() {
         PromiseTally tally = tally(members(3), 4);
         tally.add(A, page(upFrom(4), 3, List.of()));
         assertEquals(3, tally.prefix());
@@ -182,7 +182,7 @@ class PromiseTallyTest {
     }
 
     @Test
-    void unknownRangesThatDoNotMeetCostTwoMembersNothingBetweenThem() {
+    void disjointUnknownRangesCostOnlyOnePromisePerSlot() {
         PromiseTally tally = tally(members(5), 1);
         tally.add(A, unknown(slots(4, 6)));
         tally.add(B, unknown(slots(7, 9)));
@@ -206,7 +206,7 @@ class PromiseTallyTest {
     }
 
     @Test
-    void anUnknownSlotThatSomebodyKnowsChosenDoesNotMatterEither() {
+    void unknownSlotReportedAsChosenNeedsNoQuorum() {
         PromiseTally tally = tally(members(3), 1);
         tally.add(A, unknown(slot(4)));
         tally.add(B, chosen(proposal(4, ballot(1, C), "x")));
@@ -320,7 +320,7 @@ class PromiseTallyTest {
     }
 
     @Test
-    void itAgreesWithTheSlowWayOnRandomPages() {
+    void randomPagesGiveTheSameResultAsTheReference() {
         List<Membership> memberships = List.of(
                 members(1),
                 members(2),
@@ -385,7 +385,7 @@ class PromiseTallyTest {
     }
 
     @Test
-    void thoseWhoseReportIsWholeAreNamed() {
+    void membersWithCompletePromisesAreListed() {
         PromiseTally tally = tally(members(3), 1);
         tally.add(C, whole(1));
         tally.add(A, page(slots(1, 4), 0, List.of()));

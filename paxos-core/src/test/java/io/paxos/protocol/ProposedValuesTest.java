@@ -55,7 +55,7 @@ class ProposedValuesTest {
     private final Stepper a = Stepper.of(memory(A, members(3)));
 
     @Test
-    void perSlotTheHighestBallotWinsAndHolesBecomeNoOps() {
+    void highestBallotWinsEachSlotAndGapsBecomeNoOps() {
         Stepper leader = Stepper.of(memory(A, members(3))
                 .promised(ballot(3, C), 9)
                 .votes(
@@ -92,7 +92,7 @@ class ProposedValuesTest {
 
     /** A, D and E form the quorum, and only D reports a vote. */
     @Test
-    void aVoteReportedByAnybodyInTheQuorumIsEnough() {
+    void voteReportedByOneQuorumMemberIsProposed() {
         Stepper five = Stepper.of(memory(A, members(5)));
         Prepare prepare = prepareIn(five.stand(B, C));
         five.force();
@@ -132,7 +132,7 @@ class ProposedValuesTest {
      * dropped that value, the slot would appear free and receive a no-op.
      */
     @Test
-    void aValueReportedAsChosenThatFindsNoRoomIsProposedAndNotReplaced() {
+    void chosenValueThatCannotBeStoredIsProposedAgain() {
         Stepper leader = Stepper.of(
                 memory(A, members(3)).promised(ballot(1, C), 9).chosen(proposal(3, ballot(1, C), "three")), TINY);
         Prepare prepare = prepareIn(leader.stand(B));
@@ -160,7 +160,7 @@ class ProposedValuesTest {
     }
 
     @Test
-    void itLeadsOnlyWhenItHasFetchedWhatOthersKnowChosen() {
+    void leaderProposesOnlyAfterFetchingTheReportedPrefix() {
         Prepare prepare = prepareIn(a.stand(B));
         a.force();
 
@@ -188,7 +188,7 @@ class ProposedValuesTest {
     }
 
     @Test
-    void noOpsAndBatchesAreStampedNoEarlierThanWhatTheQuorumReported() {
+    void newTimestampsAreNotBelowThoseOfEarlierReportedSlots() {
         Stepper leader =
                 Stepper.of(memory(A, members(3)).promised(ballot(1, A), 9).known(4, 100));
         Prepare prepare = prepareIn(leader.stand(B));
@@ -209,7 +209,7 @@ class ProposedValuesTest {
 
     /** The timestamp of a chosen value after a gap counts, although no member reports a vote for it. */
     @Test
-    void aChosenValueAboveAHoleHoldsTheStampUpToo() {
+    void chosenValueAfterAGapRaisesTheTimestamp() {
         Prepare prepare = prepareIn(a.stand(B));
         a.force();
         Ballot mine = prepare.ballot();

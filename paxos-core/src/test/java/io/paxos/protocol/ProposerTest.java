@@ -76,7 +76,7 @@ class ProposerTest {
     }
 
     @Test
-    void aQuorumOfReportsMakesALeaderThatProposesASlotOfItsOwn() {
+    void quorumOfPromisesElectsALeaderThatProposesANoOp() {
         Prepare prepare = prepareIn(a.stand(B));
         wanted().of(a.force());
 
@@ -93,7 +93,7 @@ class ProposerTest {
     }
 
     @Test
-    void itsOwnReportCountsOnlyWhenItComesBackFromTheDisk() {
+    void localPromiseCountsOnlyWhenDurable() {
         Prepare prepare = prepareIn(a.stand(B));
 
         wanted().of(a.hear(B, nothing(prepare)));
@@ -104,7 +104,7 @@ class ProposerTest {
     }
 
     @Test
-    void theRoundIsAboveEveryOneSeenWhoeverSpokeOfIt() {
+    void newRoundExceedsEveryRoundSeenInAnyMessage() {
         Ballot seen = ballot(7, C);
         Stepper remembers = Stepper.of(memory(A, members(3)).promised(seen, 5));
         assertEquals(ballot(8, A), prepareIn(remembers.stand(B)).ballot());
@@ -141,7 +141,7 @@ class ProposerTest {
 
     /** The proposer crashes between prepare and accept, and then receives promises for its old attempt. */
     @Test
-    void afterARestartTheOldPromisesOpenNothing() {
+    void promisesFromBeforeARestartAreIgnored() {
         Effects begun = a.stand(B);
         Prepare old = prepareIn(begun);
 
@@ -198,7 +198,7 @@ class ProposerTest {
     }
 
     @Test
-    void preparesAreRepeatedOnlyToThoseWhoseReportIsNotWhole() {
+    void preparesAreResentOnlyToMembersWithIncompletePromises() {
         Stepper five = Stepper.of(memory(A, members(5)));
         Prepare prepare = prepareIn(five.stand(B, C));
         five.force();
@@ -223,7 +223,7 @@ class ProposerTest {
 
     /** A page of values can take long to transfer, and each duplicate delays the next page. */
     @Test
-    void eachTimePreparesAreRepeatedLater() {
+    void prepareRetransmissionsBackOff() {
         Prepare prepare = prepareIn(a.stand(B));
         a.force();
         wanted().afterWrites(B, prepare).afterWrites(C, prepare).of(a.later(100));
@@ -265,7 +265,7 @@ class ProposerTest {
 
     /** With a small phase-1 quorum, a leader is elected before a phase-2 quorum has answered. */
     @Test
-    void aLeaderByASmallPhase1QuorumHasATimeoutToHearItsPhase2Quorum() {
+    void leaderWithASmallPhase1QuorumHasOneTimeoutToReachAPhase2Quorum() {
         Stepper leader = Stepper.of(memory(A, members(5, new QuorumSystem.FlexibleSizes(2, 4), 64)));
         Prepare prepare = prepareIn(leader.stand(B, C, D));
         leader.force();
@@ -291,7 +291,7 @@ class ProposerTest {
     }
 
     @Test
-    void aSingleNodeTakesTheSameWay() {
+    void singleNodeRunsTheSameProtocol() {
         Stepper alone = Stepper.of(memory(A, members(1, MAJORITY, 64)));
         alone.at(0);
         Effects begun = alone.at(450);
@@ -307,7 +307,7 @@ class ProposerTest {
 
     /** C reports a ballot that is too high for any acceptor to promise. The next attempt ignores it. */
     @Test
-    void aPoisonousBallotInARefusalDoesNotRaiseTheNextRound() {
+    void excessiveBallotInARefusalDoesNotRaiseTheNextRound() {
         Stepper a = Stepper.of(memory(A, members(3)).promised(ballot(5, C), 5));
         a.hear(C, new CanvassReply(1, false, ballot(Ballot.ROUND_MAX, C), Ballot.NONE, 0));
         assertEquals(ballot(6, A), prepareIn(a.stand(B)).ballot());

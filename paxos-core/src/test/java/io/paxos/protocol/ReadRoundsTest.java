@@ -54,7 +54,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void aLeaderAsksAllVotersAndKnowsWhenOneMoreSaysYes() {
+    void leaderAsksAllVotersAndAQuorumConfirmsTheReadPoint() {
         Ballot[] mine = new Ballot[1];
         Stepper a = recovered(mine);
         ReadRound round = new ReadRound(mine[0], 1, 0);
@@ -64,7 +64,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void beforeItHasRecoveredNobodyIsAskedAndThenAtOnce() {
+    void readRoundStartsOnlyWhenTheLeaderHasRecovered() {
         Stepper a = Stepper.of(memory(A, members(3)));
         Ballot mine = a.lead(B);
         a.force();
@@ -77,7 +77,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void whoAsksWhileARoundIsUnderWayWaitsForTheNextAndTheNewestOfEachIsAnswered() {
+    void newestRequestOfEachNodeWaitsForTheNextRound() {
         Ballot[] mine = new Ballot[1];
         Stepper a = recovered(mine);
         a.step(WANTED);
@@ -92,7 +92,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void answersOfAnEarlierRoundOfAnotherBallotAndOfStrangersDoNotCount() {
+    void answerWithAWrongRoundBallotOrSenderIsIgnored() {
         Ballot[] mine = new Ballot[1];
         Stepper a = recovered(mine);
         a.step(WANTED);
@@ -106,7 +106,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void itTakesAPhaseTwoQuorumWhateverAPhaseOneQuorumIs() {
+    void readRoundNeedsAPhase2Quorum() {
         Stepper a = Stepper.of(memory(A, members(3, new QuorumSystem.FlexibleSizes(1, 3), Given.ALPHA)));
         Ballot mine = a.lead(B, C);
         a.force();
@@ -118,7 +118,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void aloneItIsAQuorum() {
+    void singleNodeConfirmsItsOwnReadPoint() {
         Stepper a = Stepper.of(memory(A, members(1)));
         a.at(0);
         for (int i = 0; i < 20; i++) {
@@ -129,7 +129,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void whoDidNotAnswerIsAskedAgainInTheSameRound() {
+    void roundIsResentToMembersThatHaveNotAnswered() {
         Ballot[] mine = new Ballot[1];
         Stepper a = Stepper.of(memory(A, members(5)));
         mine[0] = a.lead(B, C);
@@ -151,7 +151,7 @@ class ReadRoundsTest {
     // ---- members ---------------------------------------------------------------------------------------------
 
     @Test
-    void aMemberSaysYesAtOnceUnlessItPromisedSomebodyAbove() {
+    void memberConfirmsARoundUnlessItPromisedAHigherBallot() {
         Ballot leader = ballot(7, A);
         for (Ballot promised : List.of(Ballot.NONE, ballot(6, C), leader)) {
             Stepper b = Stepper.of(memory(B, members(3)).promised(promised, 3));
@@ -164,7 +164,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void aFollowerAsksItsLeaderAndIsToldByIt() {
+    void followerGetsItsReadPointFromTheLeader() {
         Stepper b = follower(A);
         wanted().now(A, new ReadPointRequest(1, B.node(), 71)).of(b.step(WANTED));
         wanted().notice(new ReadPointReady(71, 40, 0))
@@ -190,7 +190,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void withoutALeaderNobodyIsAsked() {
+    void noReadPointIsRequestedWithoutALeader() {
         Stepper b = Stepper.of(memory(B, members(3)));
         b.at(1_000);
         wanted().of(b.step(WANTED));

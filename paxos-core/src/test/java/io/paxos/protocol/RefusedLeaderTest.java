@@ -69,7 +69,7 @@ class RefusedLeaderTest {
 
     /** B follows A, but has promised ballot 9.C to a failed candidate. A must prepare a higher ballot. */
     @Test
-    void aLeaderStandsAgainAboveAStrandedPromiseWithoutACanvass() {
+    void leaderPreparesAboveAnAbandonedPromiseWithoutACanvass() {
         Ballot mine = a.lead(B);
         wanted().of(a.hear(B, new HeartbeatAck(mine, 1, ballot(9, C), mine, 0, true)));
 
@@ -81,7 +81,7 @@ class RefusedLeaderTest {
     }
 
     @Test
-    void aRefusedAcceptBringsALeaderBackJustAsWell() {
+    void rejectedAcceptMakesTheLeaderPrepareAgain() {
         Ballot mine = a.lead(B);
         wanted().of(a.hear(B, new Rejected(mine, 0, 1, ballot(9, C), Ballot.NONE, 0)));
         assertEquals(ballot(10, A), prepareIn(a.later(50)).ballot());
@@ -89,7 +89,7 @@ class RefusedLeaderTest {
 
     /** The window is full of slots that cannot be chosen at the old ballot. The queued commands must stay queued. */
     @Test
-    void commandsThatWaitForPlacesWaitWhileTheLeaderStandsAgain() {
+    void commandsStayQueuedWhileTheLeaderPreparesAgain() {
         Stepper leader = Stepper.of(
                 memory(A, members(3)), new ProtocolLimits(1, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192));
         Ballot mine = leader.lead(B);
@@ -118,7 +118,7 @@ class RefusedLeaderTest {
      * so the command loses its slot. The leader must not drop the retry as a duplicate.
      */
     @Test
-    void aCommandWhoseSlotWasLostWhileTheLeaderStoodAgainIsTakenAgain() {
+    void commandThatLostItsSlotInANewBallotIsAcceptedAgain() {
         Stepper leader = Stepper.of(memory(A, members(5)));
         Ballot mine = leader.lead(B, C);
         leader.submit(command(1, "lost"));
@@ -150,7 +150,7 @@ class RefusedLeaderTest {
     }
 
     @Test
-    void aSlotThatSomebodyKnowsChosenIsFetchedAndTheLeaderStays() {
+    void leaderFetchesASlotThatAPeerKnowsChosenAndStays() {
         Ballot mine = a.lead(B);
         Effects refused = a.hear(B, new Rejected(mine, 0, 1, mine, Ballot.NONE, 1));
         CatchUpRequest request = messageIn(refused.sendNow(), CatchUpRequest.class);

@@ -87,7 +87,7 @@ class ReplicaTest {
     }
 
     @Test
-    void anyOtherExceptionKillsItToo() {
+    void anyOtherExceptionAlsoStopsTheReplica() {
         Proposal noBatch = new Proposal(1, ballot(1, B), Value.of(new byte[3]));
         Stepper a = Stepper.of(memory(A, members(3)).votes(noBatch));
         ChosenNotice chosen = new ChosenNotice(ballot(1, B), new SlotRange(1, 1), 1);
@@ -108,7 +108,7 @@ class ReplicaTest {
     // ---- unknown senders ------------------------------------------------------------------------------------
 
     @Test
-    void nobodyButMembersIsListenedTo() {
+    void messagesFromNonMembersAreIgnored() {
         Stepper a = Stepper.of(memory(A, members(3)));
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 2_000; i++) {
@@ -156,7 +156,7 @@ class ReplicaTest {
 
     /** Hazard S1: for any input, a message that depends on a write waits until the write is durable. */
     @Test
-    void whatRevealsAPromiseOrAVoteNeverLeavesAtOnce() {
+    void messagesThatRevealAPromiseOrVoteWaitForTheWrites() {
         TreeSet<String> seen = new TreeSet<>();
         for (long seed = 0; seed < 300; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

@@ -58,7 +58,7 @@ class RollbackDetectorTest {
     // ---- recording and reporting ----------------------------------------------------------------------------
 
     @Test
-    void aMemberThatStartsIsToldTheHighestPromiseAndTheHighestVoteThatWereSeenOfIt() {
+    void restartedMemberReceivesItsHighestObservedPromiseAndVote() {
         a.hear(C, vote(slots(3, 5), SEVEN));
         a.hear(C, vote(slot(4), SEVEN));
         a.hear(C, promiseOf(ballot(9, B)));
@@ -66,7 +66,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void aMemberNobodyHeardIsToldNothing() {
+    void memberWithoutObservedStateReceivesNoReport() {
         wanted().of(a.step(new PeerStarted(C)));
         wanted().of(a.step(new PeerStarted(STRANGER)));
     }
@@ -78,7 +78,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void whoAnswersBelowItsPromiseIsToldOnceAHeartbeat() {
+    void memberBelowItsObservedPromiseIsNotifiedOncePerHeartbeat() {
         a.at(1_000);
         a.hear(C, promiseOf(ballot(9, B)));
         Remembered told = new Remembered(ballot(9, B), 0, Ballot.NONE);
@@ -114,7 +114,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void aPromiseThatAnswersForTheSlotCounts() {
+    void promiseThatAccountsForTheObservedSlotCounts() {
         Proposal seen = proposal(5, FOUR, "x");
         assertTrue(leadsAfter((ballot, attempt) ->
                 new Promise(ballot, attempt, upFrom(1), 0, 0, List.of(seen), List.of(), List.of())));
@@ -140,7 +140,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void whoPromisedLessThanWasSeenMustStop() {
+    void memberThatLostAnObservedPromiseStops() {
         List<Notice> said = toldTo(memory(C, members(3)).promised(FOUR, 1), new Remembered(SEVEN, 0, Ballot.NONE));
         assertEquals(1, said.size());
         assertTrue(said.get(0) instanceof Notice.MustStop stop && stop.reason().contains("older copy"), said::toString);
@@ -148,7 +148,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void whoLostAVoteThatWasSeenMustStop() {
+    void memberThatLostAnObservedVoteStops() {
         Given.Memory lost = memory(C, members(3)).promised(SEVEN, 1).votes(proposal(4, SEVEN, "x"));
         assertEquals(1, toldTo(lost, new Remembered(SEVEN, 5, FOUR)).size());
         Given.Memory older = memory(C, members(3)).promised(SEVEN, 1).votes(proposal(5, ballot(3, B), "x"));
@@ -156,7 +156,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void whoRemembersAsMuchOrMoreGoesOn() {
+    void memberWithAllObservedStateContinues() {
         Given.Memory same = memory(C, members(3)).promised(SEVEN, 1).votes(proposal(5, FOUR, "x"));
         assertEquals(List.of(), toldTo(same, new Remembered(SEVEN, 5, FOUR)));
         assertEquals(List.of(), toldTo(same, new Remembered(FOUR, 0, Ballot.NONE)));
@@ -171,7 +171,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void aStrangerIsNotBelieved() {
+    void reportFromANonMemberIsIgnored() {
         wanted().of(Stepper.of(memory(C, members(3))).hear(STRANGER, new Remembered(SEVEN, 5, SEVEN)));
     }
 }

@@ -117,7 +117,7 @@ class SlotWindowTest {
     }
 
     @Test
-    void theWordOfWhatWasChosenGoesAlongWithTheNextAccept() {
+    void chosenNoticeIsSentWithTheNextAccept() {
         Ballot mine = leadAndRecover(a, B);
         a.submit(command(1, "x"));
         a.force();
@@ -134,7 +134,7 @@ class SlotWindowTest {
 
     /** B answers its forwarded command from its own log, so the notice must not wait for the next accept. */
     @Test
-    void whileOthersSendCommandsOnTheyAreToldAtOnce() {
+    void chosenNoticesAreImmediateWhileFollowersForwardCommands() {
         Ballot mine = leadAndRecover(a, B);
         a.hear(B, new Forward(1, List.of(command(1, "x"))));
         a.force();
@@ -149,7 +149,7 @@ class SlotWindowTest {
     }
 
     @Test
-    void theOwnVoteCountsOnlyWhenItComesBackFromTheDisk() {
+    void localVoteCountsOnlyWhenDurable() {
         Ballot mine = leadAndRecover(a, B);
         a.submit(command(1, "x"));
         wanted().of(a.votes(C, mine, slot(2)));
@@ -170,7 +170,7 @@ class SlotWindowTest {
     }
 
     @Test
-    void votesThatAreNotForThisSlotAtThisBallotByAMemberOnceDoNotCount() {
+    void duplicateVotesAndVotesWithAWrongSlotBallotOrSenderAreIgnored() {
         Stepper five = Stepper.of(memory(A, members(5)));
         Ballot mine = leadAndRecover(five, B, C);
         five.submit(command(1, "x"));
@@ -207,7 +207,7 @@ class SlotWindowTest {
     // ---- many slots ------------------------------------------------------------------------------------------
 
     @Test
-    void slotsAreChosenInAnyOrderAndNoticesNameNeighboursTogether() {
+    void slotsAreChosenInAnyOrderAndConsecutiveOnesShareANotice() {
         Ballot mine = leadAndRecover(a, B);
         for (int i = 1; i <= 4; i++) {
             a.submit(command(i, "x" + i));
@@ -256,7 +256,7 @@ class SlotWindowTest {
 
     /** The transport drops frames that exceed its buffer for a peer. Each drop costs a retransmission timeout. */
     @Test
-    void noMoreBytesAreUnderWayThanATransportHolds() {
+    void bytesInFlightAreBounded() {
         ProtocolLimits limits = new ProtocolLimits(64, 1_024, 1, 1 << 20, 1_024, 64, 64);
         Stepper leader = Stepper.of(memory(A, members(3)), limits);
         Ballot mine = leadAndRecover(leader, B);
@@ -301,7 +301,7 @@ class SlotWindowTest {
     }
 
     @Test
-    void recoveredSlotsWaitForThePlacesToo() {
+    void recoveredSlotsAlsoWaitForTheWindow() {
         Stepper narrow = Stepper.of(memory(A, members(3, MAJORITY, 2))
                 .promised(ballot(1, C), 9)
                 .votes(proposal(2, ballot(1, C), "two"), proposal(4, ballot(1, C), "four")));
@@ -330,7 +330,7 @@ class SlotWindowTest {
      * permanently unless A retries its vote.
      */
     @Test
-    void anOwnVoteThatFoundNoRoomIsCastWhenThereIsSome() {
+    void localVoteIsRetriedWhenTheVoteTableHasSpace() {
         Stepper full = Stepper.of(
                 memory(A, members(3))
                         .promised(ballot(1, C), 9)
@@ -356,7 +356,7 @@ class SlotWindowTest {
 
     /** Tries every pattern of gaps in eight slots, with mixed ballots. */
     @Test
-    void everyHoleOfAWindowIsFilledAndNothingElseIsReplaced() {
+    void everyGapGetsANoOpAndAllVotedValuesAreKept() {
         for (long pattern = 1; pattern < 256; pattern++) {
             List<Proposal> votes = new ArrayList<>();
             for (int bit = 0; bit < 8; bit++) {
@@ -408,7 +408,7 @@ class SlotWindowTest {
     }
 
     @Test
-    void whatDoesNotFitIsRefusedAsAWhole() {
+    void submissionThatDoesNotFitIsRefusedAsAWhole() {
         Stepper narrow = Stepper.of(memory(A, members(3)), TWO_OPEN);
         leadAndRecover(narrow, B);
         narrow.submit(command(1, "a"));
@@ -424,7 +424,7 @@ class SlotWindowTest {
     }
 
     @Test
-    void stampsAreThoseOfTheLogPlusTheLeadersOwnElapsedTime() {
+    void timestampsAreTheLogTimePlusTheLeadersElapsedTime() {
         Stepper leader = Stepper.of(memory(A, members(3)).known(3, 1_000));
         Ballot mine = leader.lead(B);
         long led = leader.nowMillis();
@@ -446,7 +446,7 @@ class SlotWindowTest {
     // ---- retransmission -------------------------------------------------------------------------------------
 
     @Test
-    void acceptsAreRepeatedToThoseWhoHaveNotVotedOnceAWhile() {
+    void acceptsAreResentPeriodicallyToMembersThatHaveNotVoted() {
         Stepper five = Stepper.of(memory(A, members(5)));
         Ballot mine = leadAndRecover(five, B, C);
         five.submit(command(1, "x"));
@@ -466,7 +466,7 @@ class SlotWindowTest {
 
     /** Hazard V4: on a slow link all accepts are late, and retransmissions would add to the delay. */
     @Test
-    void whereVotesTakeLongAcceptsAreRepeatedLaterUntilOneIsQuick() {
+    void retransmissionTimeoutFollowsTheVoteLatency() {
         Ballot mine = leadAndRecover(a, B);
         assertEquals(List.of(100L), repeatedWithin(150, mine, 2));
         assertEquals(List.of(300L), repeatedWithin(500, mine, 3), "twice as long as the last one took");

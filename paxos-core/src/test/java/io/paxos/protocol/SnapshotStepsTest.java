@@ -58,7 +58,7 @@ class SnapshotStepsTest {
     // ---- trimming --------------------------------------------------------------------------------------------
 
     @Test
-    void aFloorIsWrittenSaidInPromisesAndNeverGoesBack() {
+    void floorIsWrittenReportedInPromisesAndNeverDecreases() {
         Stepper a = Stepper.of(memory(A, members(3)).known(9, 0));
         wanted().write(new DurableRecord.Trimmed(6)).of(a.step(new SnapshotTaken(6)));
         wanted().of(a.step(new SnapshotTaken(6)));
@@ -75,7 +75,7 @@ class SnapshotStepsTest {
     }
 
     @Test
-    void whatIsAtOrBelowTheFloorIsNotServed() {
+    void slotsAtOrBelowTheFloorAreNotServed() {
         Stepper a = Stepper.of(memory(A, members(3)).known(9, 0));
         a.step(new SnapshotTaken(6));
         wanted().now(B, new CatchUpPage(7, 6, List.of(), 6, 9)).of(a.hear(B, new CatchUpRequest(7, slots(6, 8), 5)));
@@ -85,7 +85,7 @@ class SnapshotStepsTest {
 
     /** A lost value at or below the floor needs no repair, because the snapshot covers it. */
     @Test
-    void aHoleBelowTheFloorIsForgottenAndOneThatReachesAboveItIsCut() {
+    void onlyLostValuesAboveTheFloorAreRepaired() {
         Stepper a = Stepper.of(memory(A, members(3)).known(9, 0).unknown(slots(2, 3), slots(5, 8)));
         a.step(new SnapshotTaken(6));
         a.hear(B, new HeartbeatAck(ballot(1, A), 1, OLD, Ballot.NONE, 9, true));
@@ -103,7 +103,7 @@ class SnapshotStepsTest {
     }
 
     @Test
-    void aPageFromAboveItsFloorSaysThatASnapshotIsNeeded() {
+    void catchUpBelowAPeersFloorNeedsASnapshot() {
         Stepper a = Stepper.of(memory(A, members(3)));
         assertEquals(
                 List.of(new Notice.SnapshotNeeded(B.node(), 12)),
@@ -113,7 +113,7 @@ class SnapshotStepsTest {
 
     /** The peer has already trimmed the lost slot from its log. */
     @Test
-    void aHoleBelowAnothersFloorNeedsASnapshotToo() {
+    void lostValueBelowAPeersFloorNeedsASnapshot() {
         Stepper a = Stepper.of(memory(A, members(3)).known(9, 0).unknown(slot(3)));
         Effects asks = a.hear(B, new HeartbeatAck(ballot(1, A), 1, OLD, Ballot.NONE, 9, true));
         long nonce = messageIn(asks.sendNow(), CatchUpRequest.class).nonce();
@@ -134,7 +134,7 @@ class SnapshotStepsTest {
 
     /** Slots 11, 12 and 14 have votes, and 13 and 15 are known chosen. The snapshot ends at slot 12. */
     @Test
-    void whatStandsAboveTheSnapshotStaysWhatItWas() {
+    void installKeepsVotesAndChosenValuesAboveTheSnapshot() {
         Stepper a = Stepper.of(
                 memory(A, members(3)).known(3, 0).votes(x(11), x(12), x(14)).chosen(x(13), x(15)));
         Effects installed = a.step(new SnapshotInstalled(12, 777));
@@ -148,7 +148,7 @@ class SnapshotStepsTest {
     }
 
     @Test
-    void nothingAtOrBelowTheSnapshotIsVotedForLearntOrHandedOutAgain() {
+    void slotsInTheSnapshotAreNotVotedOnOrDeliveredAgain() {
         Stepper a = Stepper.of(memory(A, members(3)));
         a.step(new SnapshotInstalled(12, 777));
         Ballot ballot = ballot(2, B);

@@ -139,7 +139,7 @@ class ApplyWorkerTest {
     }
 
     @Test
-    void aQuickMachineIsCalledByTheThreadThatTurned() throws Exception {
+    void fastStateMachineRunsOnTheCallingThread() throws Exception {
         start();
         List<Boolean> knows = new ArrayList<>();
         machine.onApply = entry -> knows.add(applyWorker.isHeldByCurrentThread());
@@ -151,7 +151,7 @@ class ApplyWorkerTest {
     }
 
     @Test
-    void oneThatDoesNotSayThatItIsQuickIsCalledOnItsOwnThread() throws Exception {
+    void stateMachineNotDeclaredFastRunsOnTheApplyThread() throws Exception {
         machine.quick = false;
         start();
         turn(slot(2, 5));
@@ -160,7 +160,7 @@ class ApplyWorkerTest {
     }
 
     @Test
-    void muchAtOnceIsForTheApplyThread() throws Exception {
+    void largeBatchRunsOnTheApplyThread() throws Exception {
         start();
         turn(slot(2, 100_000));
         eventually("applied", () -> machine.count == 1);
@@ -169,7 +169,7 @@ class ApplyWorkerTest {
 
     /** A query can be slow, so the apply thread runs it. Later slots wait for it. */
     @Test
-    void whatIsNotASlotIsForTheApplyThread() throws Exception {
+    void lookupRunsOnTheApplyThreadBeforeLaterSlots() throws Exception {
         start();
         List<Thread> lookedBy = new ArrayList<>();
         CountDownLatch looks = new CountDownLatch(1);
@@ -192,7 +192,7 @@ class ApplyWorkerTest {
     }
 
     @Test
-    void nothingIsLeftLyingAndSlotsAreAppliedInOrderByOneAtATime() throws Exception {
+    void allSlotsAreAppliedInOrderByOneThreadAtATime() throws Exception {
         int slots = 20_000;
         int turners = 3;
         start();
@@ -234,7 +234,7 @@ class ApplyWorkerTest {
     }
 
     @Test
-    void oneThatIsCaughtBeingSlowIsLentNoThreadUntilItHasBeenQuickForAWhile() throws Exception {
+    void slowStateMachineRunsOnTheApplyThreadUntilItIsFastAgain() throws Exception {
         start();
         machine.onApply = entry -> {
             long until = System.nanoTime() + 100 * ApplyWorker.FAST_NANOS;
@@ -258,7 +258,7 @@ class ApplyWorkerTest {
     }
 
     @Test
-    void whatThrowsOnALentThreadEndsTheNodeAndNothingIsAppliedBehindIt() throws Exception {
+    void exceptionOnABorrowedThreadStopsTheNodeBeforeTheNextSlot() throws Exception {
         start();
         IllegalStateException bug = new IllegalStateException("a bug");
         machine.onApply = entry -> {
@@ -277,7 +277,7 @@ class ApplyWorkerTest {
 
     /** The node must not report its end while a borrowed thread is still in the state machine. */
     @Test
-    void theApplyThreadEndsAfterTheLentOneHasLeft() throws Exception {
+    void applyThreadWaitsForABorrowedThreadBeforeItEnds() throws Exception {
         start();
         CountDownLatch inside = new CountDownLatch(1);
         CountDownLatch goesOn = new CountDownLatch(1);

@@ -19,7 +19,7 @@ class BatchQueueTest {
     private final BatchQueue<Integer> queue = new BatchQueue<>();
 
     @Test
-    void theTakerGetsEverythingAtOnceAndInOrder() {
+    void consumerGetsAllItemsAtOnceAndInOrder() {
         queue.put(1);
         queue.putAll(List.of(2, 3));
         queue.putAll(List.of());
@@ -29,7 +29,7 @@ class BatchQueueTest {
     }
 
     @Test
-    void nothingIsLostAndTheOrderOfEachPutterIsKept() throws Exception {
+    void allItemsArriveInTheOrderOfTheirProducer() throws Exception {
         int putters = 4;
         int each = 5_000;
         List<Thread> threads = IntStream.range(0, putters)
@@ -56,7 +56,7 @@ class BatchQueueTest {
     }
 
     @Test
-    void closingWakesTheTakerAndHandsOutNothingMore() throws Exception {
+    void closeWakesTheConsumerAndEndsDelivery() throws Exception {
         CountDownLatch ended = new CountDownLatch(1);
         new Thread(() -> {
                     assertTrue(queue.takeAll().isEmpty());
@@ -78,7 +78,7 @@ class BatchQueueTest {
     }
 
     @Test
-    void whatIsPutQuietlyIsThereForWhoLooks() {
+    void itemsAddedWithoutAWakeupAreVisible() {
         queue.putAllWithoutWakeup(List.of(1));
         queue.putWithoutWakeup(2);
         assertFalse(queue.isEmpty());
@@ -88,7 +88,7 @@ class BatchQueueTest {
     }
 
     @Test
-    void aTakerThatIsWokenLooksThoughThereIsNothing() throws Exception {
+    void wakeupEndsTheWaitOnAnEmptyQueue() throws Exception {
         CountDownLatch ended = new CountDownLatch(1);
         new Thread(() -> {
                     queue.await(Long.MAX_VALUE);
@@ -103,7 +103,7 @@ class BatchQueueTest {
 
     /** Otherwise a wakeup between the consumer's last check and its wait would be lost. */
     @Test
-    void aTakerThatIsWokenBeforeItWaitsDoesNotWait() {
+    void wakeupBeforeTheWaitIsNotLost() {
         queue.wakeConsumer();
         queue.await(Long.MAX_VALUE);
         long began = System.nanoTime();

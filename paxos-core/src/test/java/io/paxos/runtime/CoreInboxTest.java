@@ -42,7 +42,7 @@ class CoreInboxTest {
     }
 
     @Test
-    void whatIsNoFrameIsNeverDropped() {
+    void inputsOtherThanFramesAreNeverDropped() {
         for (int i = 0; i < 5; i++) {
             inbox.receive(FRAME);
             inbox.put(Driver::endIteration);
@@ -51,7 +51,7 @@ class CoreInboxTest {
     }
 
     @Test
-    void aNodeThatEndsTakesNothingIn() {
+    void stoppingNodeAcceptsNoFrame() {
         stop.close();
         inbox.receive(FRAME);
         assertEquals(0, inbox.poll().size());

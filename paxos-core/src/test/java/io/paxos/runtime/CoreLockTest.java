@@ -32,7 +32,7 @@ class CoreLockTest {
     }
 
     @Test
-    void whoBringsSomethingInTurnsACoreThatIsAtRest() {
+    void callingThreadRunsAnIdleCore() {
         List<Thread> turnedBy = new ArrayList<>();
         turnstile(mayWait -> {
             turnedBy.add(Thread.currentThread());
@@ -44,7 +44,7 @@ class CoreLockTest {
 
     /** Several threads enqueue at full speed. Every input must be consumed, by one thread at a time. */
     @Test
-    void nothingIsLeftLyingAndTurnsNeverMeet() throws Exception {
+    void allInputsAreConsumedAndIterationsNeverOverlap() throws Exception {
         int threads = 4;
         int each = 20_000;
         AtomicInteger inside = new AtomicInteger();
@@ -86,7 +86,7 @@ class CoreLockTest {
     }
 
     @Test
-    void aThreadThatWasLentIsNotKept() {
+    void borrowedThreadRunsOnlyAFewIterations() {
         AtomicInteger turns = new AtomicInteger();
         turnstile(mayWait -> {
             turns.incrementAndGet();
@@ -97,7 +97,7 @@ class CoreLockTest {
     }
 
     @Test
-    void whatIsBroughtInFromWithinATurnWaitsForTheNext() {
+    void inputAddedDuringAnIterationWaitsForTheNext() {
         List<Integer> taken = new ArrayList<>();
         turnstile(mayWait -> {
             taken.add(inbox.poll().size());
@@ -112,7 +112,7 @@ class CoreLockTest {
 
     /** An exception leaves the iteration unfinished, so no thread may run the core again. */
     @Test
-    void aCoreThatThrewIsTurnedNoMore() {
+    void coreNeverRunsAgainAfterAnException() {
         AtomicInteger turns = new AtomicInteger();
         CoreLock coreLock = turnstile(mayWait -> {
             turns.incrementAndGet();
@@ -127,7 +127,7 @@ class CoreLockTest {
 
     /** An iteration throws while the core thread waits for the lock. That thread must not use the partial state. */
     @Test
-    void whoWaitedOutsideWhileTheCoreThrewDoesNotTurnIt() throws Exception {
+    void waitingThreadDoesNotRunTheCoreAfterAnException() throws Exception {
         CountDownLatch inside = new CountDownLatch(1);
         CountDownLatch throwsNow = new CountDownLatch(1);
         AtomicInteger turns = new AtomicInteger();
@@ -150,7 +150,7 @@ class CoreLockTest {
     }
 
     @Test
-    void closedForGoodItWaitsForWhoIsInAndLetsNobodyInAnyMore() throws Exception {
+    void closeWaitsForTheCurrentIterationAndPreventsLaterOnes() throws Exception {
         CountDownLatch inside = new CountDownLatch(1);
         CountDownLatch leaves = new CountDownLatch(1);
         AtomicInteger turns = new AtomicInteger();

@@ -12,7 +12,7 @@ class DutyCycleThrottleTest {
     private static final long MILLI = 1_000_000;
 
     @Test
-    void theRestIsInProportionToTheWork() {
+    void pauseIsProportionalToTheWork() {
         assertEquals(30 * MILLI, DutyCycleThrottle.pauseNanos(25, 10 * MILLI));
         assertEquals(10 * MILLI, DutyCycleThrottle.pauseNanos(50, 10 * MILLI));
         assertEquals(990 * MILLI, DutyCycleThrottle.pauseNanos(1, 10 * MILLI));
@@ -20,7 +20,7 @@ class DutyCycleThrottleTest {
     }
 
     @Test
-    void aStepThatHungIsNotMadeUpFor() {
+    void pauseAfterAVeryLongStepIsCapped() {
         assertEquals(750 * MILLI, DutyCycleThrottle.pauseNanos(25, 60_000 * MILLI));
         assertEquals(0, DutyCycleThrottle.pauseNanos(25, -1));
     }

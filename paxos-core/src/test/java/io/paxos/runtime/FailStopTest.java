@@ -123,7 +123,7 @@ class FailStopTest {
     }
 
     @Test
-    void anErrorFromTheCompletionExecutorStopsTheNodeAndLosesNoCaller() throws Exception {
+    void executorErrorStopsTheNodeAndStillDeliversTheResult() throws Exception {
         FaultyParts parts = new FaultyParts(1, new RecordLog(), 1);
         Error noThread = new OutOfMemoryError("unable to create native thread");
         parts.completionExecutor = telling -> {

@@ -52,7 +52,7 @@ class HandOverTest {
     }
 
     @Test
-    void leadershipLeavesANodeWhoseDiskHangsAndItRejoinsFit() throws Exception {
+    void leaderWithAHangingDiskResignsAndLaterRecovers() throws Exception {
         cluster.start();
         HangingDisks.Node sick = cluster.leader();
         HangingDisks.Node other = cluster.anyBut(sick);
@@ -96,7 +96,7 @@ class HandOverTest {
     }
 
     @Test
-    void aLeaderThatClosesIsFollowedByTheOneItChose() throws Exception {
+    void closingLeaderTransfersLeadership() throws Exception {
         cluster.start();
         HangingDisks.Node closing = cluster.leader();
         eventually(
@@ -113,7 +113,7 @@ class HandOverTest {
     }
 
     @Test
-    void closeIsBoundedIfNobodyTakesOver() throws Exception {
+    void closeIsBoundedWithoutASuccessor() throws Exception {
         cluster.start();
         HangingDisks.Node closing = cluster.leader();
         List<HangingDisks.Node> others = new ArrayList<>(cluster.nodes());
@@ -128,7 +128,7 @@ class HandOverTest {
     }
 
     @Test
-    void theLastOneLeftClosesWithoutWaitingForAnybody() throws Exception {
+    void allNodesCanCloseOneAfterAnother() throws Exception {
         cluster.start();
         for (HangingDisks.Node node : cluster.nodes()) {
             node.runtime().close();

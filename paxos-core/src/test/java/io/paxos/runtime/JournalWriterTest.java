@@ -109,7 +109,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void aThreadAppendsItselfOnlyAfterManyQuickForces() throws Exception {
+    void callingThreadAppendsOnlyAfterManyFastForces() throws Exception {
         thread.start();
         for (int i = 0; i < LatencyTracker.FAST_SCORE; i++) {
             assertSame(thread, turn(1, true));
@@ -120,7 +120,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void muchAtOnceIsForTheJournalsThread() throws Exception {
+    void largeWriteGoesToTheJournalThread() throws Exception {
         thread.start();
         turnUntilOneAppendsItself();
         assertSame(thread, turn((16 << 10) + 1, true));
@@ -130,7 +130,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void aForceThatHangsCostsTheTrustAtOnce() throws Exception {
+    void oneHangingForceMovesAppendsToTheJournalThread() throws Exception {
         thread.start();
         Thread lent = lentThatHangs();
         // Block long enough to use up even the highest latency score.
@@ -174,7 +174,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void whatIsWrittenDuringAnAppendByALentThreadFollowsIt() throws Exception {
+    void writesDuringAnAppendOnABorrowedThreadFollowIt() throws Exception {
         thread.start();
         Thread lent = lentThatHangs();
         long last = sequence;
@@ -190,7 +190,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void anOrderlyEndProvesTheLastBatch() throws Exception {
+    void cleanShutdownMarksTheLastBatch() throws Exception {
         thread.start();
         turn(1, false);
         long marks = journal.times("mark");
@@ -215,7 +215,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void afterManyBytesInARowTheJournalsThreadHasItsTurn() throws Exception {
+    void journalThreadRunsAfterManyBytesOnBorrowedThreads() throws Exception {
         thread.start();
         turnUntilOneAppendsItself();
         long prepared = journal.times("prepare");
@@ -231,7 +231,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void theLastAppendIsMarkedWhenNothingFollowsAlsoIfALentThreadMadeIt() throws Exception {
+    void idleMarkFollowsAnAppendOnABorrowedThread() throws Exception {
         thread.start();
         for (int i = 0; i < 5; i++) {
             turnUntilOneAppendsItself();
@@ -246,7 +246,7 @@ class JournalWriterTest {
 
     /** A force can take long, so the appending thread must wake the core thread for pending inputs. */
     @Test
-    void whoGoesToAppendLeavesTheInboxToTheCoresThread() throws Exception {
+    void appendingThreadWakesTheCoreThreadForPendingInputs() throws Exception {
         inbox.setCoreLock(new CoreLock(inbox, stop, mayWait -> {}, () -> {}));
         thread.start();
         turnUntilOneAppendsItself();
@@ -267,7 +267,7 @@ class JournalWriterTest {
 
     /** Recovery would treat a write after a gap as proof that the missing write was forced. */
     @Test
-    void anAppendByALentThreadThatFailsStopsTheNodeBeforeAnybodyElseAppends() throws Exception {
+    void failedAppendOnABorrowedThreadStopsTheNodeBeforeTheNextAppend() throws Exception {
         thread.start();
         turnUntilOneAppendsItself();
         OutOfMemoryError planted = new OutOfMemoryError("planted");
@@ -282,7 +282,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void anAppendByTheJournalsThreadThatFailsStopsTheNodeBeforeAnybodyElseAppends() throws Exception {
+    void failedAppendOnTheJournalThreadStopsTheNodeBeforeTheNextAppend() throws Exception {
         thread.start();
         turnUntilOneAppendsItself();
         long last = sequence;
@@ -298,7 +298,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void theJournalsThreadEndsOnlyWhenNobodyAppendsAndNobodyWillAnyMore() throws Exception {
+    void shutdownWaitsForTheCurrentAppendAndPreventsLaterOnes() throws Exception {
         thread.start();
         Thread lent = lentThatHangs();
         long last = sequence;
@@ -318,7 +318,7 @@ class JournalWriterTest {
 
     /** Three borrowed threads compete with the core thread and the journal thread. */
     @Test
-    void howeverThreadsMeetEachWriteIsAppendedOnceAndInSequence() throws Exception {
+    void concurrentWritesAreAppendedOnceAndInSequence() throws Exception {
         int threads = 3;
         int each = 10_000;
         thread.start();

@@ -18,7 +18,7 @@ class LatencyTrackerTest {
     }
 
     @Test
-    void itTakesManyQuickForcesToEarnIt() {
+    void diskCountsAsFastOnlyAfterManyFastForces() {
         took(LatencyTracker.FAST_SCORE - 1, JournalWriter.FAST_NANOS);
         assertFalse(latency.isFast());
         latency.record(JournalWriter.FAST_NANOS);
@@ -26,7 +26,7 @@ class LatencyTrackerTest {
     }
 
     @Test
-    void aSlowOneNowAndThenIsForgiven() {
+    void occasionalSlowForceIsTolerated() {
         took(LatencyTracker.SCORE_MAX, 1);
         for (int i = 0; i < 100; i++) {
             latency.record(2 * JournalWriter.FAST_NANOS);
@@ -36,7 +36,7 @@ class LatencyTrackerTest {
     }
 
     @Test
-    void oneThatHangsCostsItAtOnce() {
+    void oneHangingForceResetsTheScore() {
         took(1_000, 1);
         latency.record(TimeUnit.MILLISECONDS.toNanos(100));
         assertFalse(latency.isFast());
@@ -45,7 +45,7 @@ class LatencyTrackerTest {
     }
 
     @Test
-    void aDiskThatIsJustNotQuickNeverEarnsIt() {
+    void diskJustAboveTheThresholdNeverCountsAsFast() {
         took(10_000, JournalWriter.FAST_NANOS + 1);
         assertFalse(latency.isFast());
     }

@@ -24,7 +24,7 @@ class SnapshotWorkerTest {
 
     /** A sends half of a snapshot and fails. The worker must close that file before it receives a snapshot from B. */
     @Test
-    void aTransferThatIsGivenUpMakesRoomForTheNext() throws IOException, InterruptedException {
+    void abandonedTransferDoesNotBlockTheNext() throws IOException, InterruptedException {
         StopSignal stop = new StopSignal();
         CoreInbox inbox = new CoreInbox(1_000, false, stop);
         CallbackExecutor callbacks = new CallbackExecutor("n1", null, 100, new NodeListenerOfNothing(), stop);

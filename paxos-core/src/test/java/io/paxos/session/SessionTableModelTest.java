@@ -98,7 +98,7 @@ class SessionTableModelTest {
 
     /** This test has no parameters, because planted bugs refer to it by name. */
     @Test
-    void itDecidesAsTheDumbOneAndSurvivesSnapshots() throws IOException {
+    void tableMatchesTheModelAndSurvivesSnapshots() throws IOException {
         for (long seed = 1; seed <= 20; seed++) {
             new SessionTableModelTest().decidesAlike(seed);
         }

@@ -72,7 +72,7 @@ class SessionTableTest {
     }
 
     @Test
-    void sessionsDoNotTouchEachOther() {
+    void sessionsAreIndependent() {
         openAndApply(3, 5);
         SessionId other = new SessionId(2, 77);
         assertEquals(Verdict.NOT_OPEN, judge(new Command(Kind.COMMAND, other, 3, 6, 0, new byte[0])));
@@ -82,7 +82,7 @@ class SessionTableTest {
     }
 
     @Test
-    void whatOpensNoSessionChangesNothing() {
+    void invalidOpeningChangesNothing() {
         assertEquals(Verdict.OUT_OF_RANGE, judge(new Command(Kind.SESSION_OPEN, SESSION, 1, 2, 0, new byte[0])));
         assertEquals(Verdict.OUT_OF_RANGE, judge(new Command(Kind.SESSION_OPEN, CLIENT, 1, 1, 0, new byte[7])));
         assertEquals(0, table.size());
@@ -91,7 +91,7 @@ class SessionTableTest {
     // ---- results ----------------------------------------------------------------------------------------------
 
     @Test
-    void resultsAreKeptUntilTheirOwnerHasThem() {
+    void resultsAreKeptUntilAcknowledged() {
         openAndApply(3, 5);
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), kept());
         judge(new Command(Kind.COMMAND, SESSION, 3, 6, 4, new byte[0]));
@@ -159,14 +159,14 @@ class SessionTableTest {
     /** The session opens at 1,000 with a timeout of 5,000. Command 2 is applied at 3,000. */
     @ParameterizedTest(name = "command 3 at {0}: {1}")
     @CsvSource({"3000, APPLY", "7999, APPLY", "8000, APPLY", "8001, NOT_OPEN"})
-    void aSessionExpiresWhenNothingOfItWasAppliedForLongerThanItsTimeOut(long at, Verdict verdict) {
+    void sessionExpiresWhenIdleForLongerThanItsTimeout(long at, Verdict verdict) {
         assertEquals(Verdict.APPLY, judgeAt(1_000, openClient(1_000, 7)));
         assertEquals(Verdict.APPLY, judgeAt(3_000, ofClient(2)));
         assertEquals(verdict, judgeAt(at, ofClient(3)));
     }
 
     @Test
-    void theOpeningAgainKeepsItAlive() {
+    void repeatedOpeningKeepsTheSessionAlive() {
         judgeAt(1_000, openClient(1_000, 7));
         assertEquals(6_001, table.nothingExpiresBeforeMillis());
         assertEquals(Verdict.DUPLICATE, judgeAt(6_000, openClient(1_000, 7)));
@@ -212,7 +212,7 @@ class SessionTableTest {
 
     @ParameterizedTest(name = "{0} ms: {1}")
     @CsvSource({"999, OUT_OF_RANGE", "1000, APPLY", "86400000, APPLY", "86400001, OUT_OF_RANGE", "-1, OUT_OF_RANGE"})
-    void aTimeOutIsFromASecondToADay(long timeoutMillis, Verdict verdict) {
+    void timeoutRangesFromOneSecondToOneDay(long timeoutMillis, Verdict verdict) {
         byte[] payload = SessionOpening.at(0, 1, 2, timeoutMillis).encode();
         assertEquals(verdict, judgeAt(0, new Command(Kind.SESSION_OPEN, CLIENT, 1, 1, 0, payload)));
     }
@@ -224,7 +224,7 @@ class SessionTableTest {
     }
 
     @Test
-    void thereIsRoomForSoManySessionsOfClientsAndThenForNone() {
+    void numberOfClientSessionsIsBounded() {
         byte[] payload = SessionOpening.at(0, 1, 2, 5_000).encode();
         for (int tag = 1; tag <= SessionTable.CLIENT_SESSIONS_MAX; tag++) {
             judgeAt(0, new Command(Kind.SESSION_OPEN, new SessionId(0, 1_000 + tag), 1, 1, 0, payload));
@@ -245,7 +245,7 @@ class SessionTableTest {
         "5, 1, NOT_YET",
         "2, 1, FORGOTTEN"
     })
-    void whatBecameOfACommandIsKnownOfThisBootAndTheOneBefore(long boot, long sequence, Fate fate) {
+    void outcomesAreKnownForTheCurrentAndThePreviousBoot(long boot, long sequence, Fate fate) {
         openAndApply(3, 5);
         judge(open(4));
         assertEquals(fate, table.fateOf(SESSION, boot, sequence));

@@ -78,7 +78,7 @@ class ObserverTest {
     }
 
     @Test
-    void whatIsHandedOutIsTheChosenValue() {
+    void deliveredValueMustBeTheChosenOne() {
         force(A, activated(A), new DurableRecord.Accepted(proposal(FIRST, 1)));
         force(B, activated(B), new DurableRecord.Accepted(proposal(FIRST, 1)));
         assertDoesNotThrow(() -> observer.handedOut(C, proposal(FIRST, 1)));
@@ -141,7 +141,7 @@ class ObserverTest {
     }
 
     @Test
-    void nobodyVotesBeforeTheFoundingIsActive() {
+    void voteBeforeTheActivationIsAViolation() {
         refused(
                 "n1/0000 votes before the founding is active",
                 () -> force(A, new Recollection(), new DurableRecord.Accepted(proposal(FIRST, 1))));

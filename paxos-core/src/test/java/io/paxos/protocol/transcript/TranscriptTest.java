@@ -14,7 +14,7 @@ class TranscriptTest {
             List.of("# prose", "", "cluster nodes=1", "----", "one line", "another", "", "# more", "tick n1 5", "----");
 
     @Test
-    void proseCommandsAndOutputAreToldApart() {
+    void parserSeparatesProseCommandsAndOutput() {
         assertEquals(
                 List.of(
                         new Entry(3, List.of("# prose", ""), "cluster nodes=1", List.of("one line", "another")),
@@ -23,7 +23,7 @@ class TranscriptTest {
     }
 
     @Test
-    void whatIsWrittenIsWhatWasRead() {
+    void transcriptRoundTrips() {
         assertEquals(String.join("\n", LINES) + "\n", Transcript.format(Transcript.parse(LINES)));
     }
 
@@ -42,7 +42,7 @@ class TranscriptTest {
     }
 
     @Test
-    void whatIsNotUnderWayCannotBeDelivered() {
+    void deliveryFailsIfNoMatchingMessageIsInFlight() {
         Script script = new Script();
         script.run("cluster nodes=3 founded");
         IllegalArgumentException refused =

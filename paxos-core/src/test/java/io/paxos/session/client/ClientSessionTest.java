@@ -288,7 +288,7 @@ class ClientSessionTest {
     }
 
     @Test
-    void withoutAnAnswerItIsSentAgainThenElsewhere() {
+    void unansweredCommandsAreResentAndThenMoveToAnotherNode() {
         open();
         tick(309);
         assertSent();

@@ -56,13 +56,13 @@ class AppendListTest {
     }
 
     @Test
-    void lengthsThatAppendsTellAreHeldToTheOrder() {
+    void lengthsReturnedByAppendsMustMatchTheOrder() {
         Judged.accepted(LIST, appendTo(1, "a", 2, 0, 9), appendTo(2, "b", 1, 1, 8), read(3, 10, 11, "b", "a"));
         Judged.refused(LIST, appendTo(1, "a", 2, 0, 9), appendTo(2, "b", 1, 1, 8), read(3, 10, 11, "a", "b"));
     }
 
     @Test
-    void statesWithTheSameElementsAreEqualHoweverTheyCameAbout() {
+    void statesWithTheSameElementsAreEqual() {
         AppendList.Contents<String> ab = contents("a", "b");
         assertEquals(ab, contents("a", "b"));
         assertEquals(ab.hashCode(), contents("a", "b").hashCode());

@@ -17,27 +17,27 @@ class BruteForceComparisonTest {
     private static final int OPERATIONS_MAX = 7;
 
     @Test
-    void theyAgreeOnRegisters() {
+    void checkerMatchesBruteForceOnRegisters() {
         compare(new Load.OfRegister(3));
     }
 
     @Test
-    void theyAgreeOnCasRegisters() {
+    void checkerMatchesBruteForceOnCasRegisters() {
         compare(new Load.OfCasRegister(3));
     }
 
     @Test
-    void theyAgreeOnCounters() {
+    void checkerMatchesBruteForceOnCounters() {
         compare(new Load.OfCounter(false));
     }
 
     @Test
-    void theyAgreeOnLists() {
+    void checkerMatchesBruteForceOnLists() {
         compare(new Load.OfList(2));
     }
 
     @Test
-    void theyAgreeOnMapsThoughOneLooksAtAllKeysTogether() {
+    void checkerMatchesBruteForceOnMaps() {
         compare(new Load.OfKeys<>(2, new Load.OfCasRegister(2)));
     }
 

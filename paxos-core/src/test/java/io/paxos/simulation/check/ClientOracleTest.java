@@ -23,7 +23,7 @@ class ClientOracleTest {
     private long reads;
 
     @Test
-    void aValueThatNobodySentIsRefused() {
+    void valueThatNoClientSentIsRefused() {
         assertViolation(
                 "no phantom values: client 2 read write 1/1 from key x, but no client had sent it",
                 read(2, "x", 1, A1));
@@ -187,7 +187,7 @@ class ClientOracleTest {
     }
 
     @Test
-    void aWriteThatComesBeforeWhatWasToldWhenItWasSentIsRefused() {
+    void writeOrderedBeforeAnAlreadyReportedVersionIsRefused() {
         accepted(
                 new Observation.WriteInvoked(A1, "x"),
                 new Observation.WriteAnswered(A1, 2),
@@ -198,7 +198,7 @@ class ClientOracleTest {
     }
 
     @Test
-    void whatOverlapsMayComeInAnyOrder() {
+    void overlappingOperationsMayTakeEffectInAnyOrder() {
         accepted(
                 new Observation.WriteInvoked(A1, "x"),
                 new Observation.WriteInvoked(B1, "x"),
@@ -210,7 +210,7 @@ class ClientOracleTest {
     }
 
     @Test
-    void aWriteOfUnknownOutcomeBindsNobodyBeforeItIsSeen() {
+    void unknownWriteConstrainsNoReadUntilItIsSeen() {
         accepted(
                 new Observation.WriteInvoked(A1, "x"),
                 new Observation.ReadInvoked(2, 1, "x"),
@@ -228,7 +228,7 @@ class ClientOracleTest {
     }
 
     @Test
-    void whatNoClientCanObserveIsAMistakeOfTheCaller() {
+    void impossibleObservationIsAnIllegalArgument() {
         accepted(new Observation.WriteInvoked(A1, "x"), new Observation.ReadInvoked(1, 1, "x"));
         impossible("it was invoked before", new Observation.WriteInvoked(A1, "x"));
         impossible("it was not invoked", new Observation.WriteAnswered(B1, 1));

@@ -9,17 +9,17 @@ class CounterTest {
     private static final Counter COUNTER = new Counter();
 
     @Test
-    void incrementsTellSuccessiveSums() {
+    void incrementsReturnSuccessiveSums() {
         Judged.accepted(COUNTER, add(1, 1, 1, 0, 1), add(2, 1, 2, 2, 3), get(3, 2, 4, 5));
     }
 
     @Test
-    void overlappingIncrementsMayTellSumsInAnyOrder() {
+    void overlappingIncrementsMayReturnSumsInAnyOrder() {
         Judged.accepted(COUNTER, add(1, 1, 2, 0, 9), add(2, 1, 3, 1, 8), add(3, 1, 1, 2, 7));
     }
 
     @Test
-    void twoIncrementsThatTellTheSameSumAreRefused() {
+    void twoIncrementsThatReturnTheSameSumAreRefused() {
         Judged.refused(COUNTER, add(1, 1, 1, 0, 9), add(2, 1, 1, 1, 8));
     }
 
@@ -60,13 +60,13 @@ class CounterTest {
     }
 
     @Test
-    void addingNothingTellsTheSum() {
+    void addingZeroReturnsTheSum() {
         Judged.accepted(COUNTER, add(1, 3, 3, 0, 1), add(2, 0, 3, 2, 3));
         Judged.refused(COUNTER, add(1, 3, 3, 0, 1), add(2, 0, 0, 2, 3));
     }
 
     @Test
-    void moreOperationsInFlightThanAWordHasBitsAreJudged() {
+    void moreThan64OperationsInFlightAreSupported() {
         List<Operation<Counter.Input, Long>> operations = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
             operations.add(add(i, 1, 150 - i, i, 1_000 + i));
@@ -77,7 +77,7 @@ class CounterTest {
     }
 
     @Test
-    void moreUnknownOperationsThanAWordHasBitsAreJudged() {
+    void moreThan64UnknownOperationsAreSupported() {
         List<Operation<Counter.Input, Long>> operations = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
             operations.add(openAdd(i, 1, i));

@@ -17,7 +17,7 @@ class HistoryTest {
     private final History.Builder<Counter.Input, Long> builder = History.builder();
 
     @Test
-    void whatIsRecordedIsTheHistory() {
+    void historyContainsTheRecordedOperations() {
         int add = builder.invoke(1, ADD, 10);
         int get = builder.invoke(2, GET, 11);
         builder.respond(get, 0L, 12);
@@ -75,14 +75,14 @@ class HistoryTest {
     }
 
     @Test
-    void aClientThatGaveUpMayGoOn() {
+    void clientMayContinueAfterLeavingAnOperationOpen() {
         builder.leaveOpen(builder.invoke(1, ADD, 0));
         builder.respond(builder.invoke(1, GET, 1), 1L, 2);
         Judged.accepted(new Counter(), builder.build());
     }
 
     @Test
-    void recordingMayGoOnAfterAHistoryWasTaken() {
+    void recordingMayContinueAfterBuild() {
         int add = builder.invoke(1, ADD, 0);
         History<Counter.Input, Long> early = builder.build();
         builder.acknowledge(add, 1);
@@ -125,7 +125,7 @@ class HistoryTest {
     }
 
     @Test
-    void aSecondEndIsRefused() {
+    void secondCompletionOfAnOperationIsRefused() {
         int add = builder.invoke(1, ADD, 10);
         builder.leaveOpen(add);
         refused(
@@ -137,7 +137,7 @@ class HistoryTest {
     }
 
     @Test
-    void anEndOfNothingIsRefused() {
+    void completionWithoutAnInvocationIsRefused() {
         builder.invoke(1, ADD, 10);
         refused(
                 IllegalArgumentException.class,

@@ -28,7 +28,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aRefusalTellsWhatWasTriedAndWhatIsLeft() {
+    void refusalShowsThePartialOrderAndTheRemainingOperations() {
         History<Counter.Input, Long> history = History.ofTimes(List.of(
                 Operation.answered(1, Counter.increment(), 1L, 0, 1),
                 Operation.open(2, new Counter.Add(10), 2),
@@ -65,7 +65,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void tooManyStepsAreUndecidedAndNoPass() {
+    void searchBeyondTheStepLimitIsUndecidedAndFailsTheAssertion() {
         Verdict<Counter.Input, Long> verdict = CHECKER.stepsMax(1_000).check(hard());
         assertEquals(
                 "would take more than 1000 steps of the model, the most allowed (stepsMax)",
@@ -149,7 +149,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aModelThatChangesAStateItSaidItWouldNotIsRefused() {
+    void modelThatChangesStateInAReadOnlyOperationIsRefused() {
         Model<Long, String, Long> broken = new Model<>() {
             @Override
             public Long initial() {
@@ -175,7 +175,7 @@ class LinearizabilityCheckerTest {
 
     @Test
     @SuppressWarnings("NullableOptional") // Matches the signature in Register.
-    void aModelThatDoesNotSayWhatChangesNothingIsOnlySlower() {
+    void modelWithoutReadOnlyHintsGetsTheSameVerdict() {
         Register<Integer> register = new Register<>();
         Model<Optional<Integer>, Register.Input<Integer>, Optional<Integer>> terse = new Model<>() {
             @Override

@@ -65,7 +65,7 @@ class OracleAgainstCheckerTest {
     private History.Builder<Asked, Told> history = History.builder();
 
     @Test
-    void whatTheOracleRefusesHasNoOrder() {
+    void oracleRejectsOnlyNonLinearizableHistories() {
         int refused = 0;
         int refusedByRealTime = 0;
         int notLinearizable = 0;

@@ -12,7 +12,7 @@ class RegisterTest {
     private static final Register<Integer> REGISTER = new Register<>();
 
     @Test
-    void nothingHappenedIsFine() {
+    void emptyHistoryIsAccepted() {
         Judged.accepted(REGISTER, History.ofTimes(List.of()));
     }
 
@@ -85,7 +85,7 @@ class RegisterTest {
     }
 
     @Test
-    void aWriteOfTheValueThatIsThereMayUndoAnother() {
+    void writeOfTheCurrentValueMayUndoAConcurrentWrite() {
         // The second write of 5 begins while the register holds 5. The checker must still try it after the 7.
         Judged.accepted(
                 REGISTER, write(1, 5, 0, 1), write(2, 5, 2, 20), write(3, 7, 3, 4), read(1, 7, 5, 6), read(1, 5, 7, 8));

@@ -70,7 +70,7 @@ final class AcceptorMutants {
                 Mutant.of("vote-without-membership", "S18", "messages of a non-voter count like those of a voter")
                         .in("protocol/VotingReplica", "if (memberships.isVoter(from)) {", "if (!from.isNone()) {")
                         .caughtBy(
-                                "io.paxos.protocol.NonVotingReplicaTest#nothingElseThatItSaysMovesAMember",
+                                "io.paxos.protocol.NonVotingReplicaTest#voterIgnoresConsensusMessagesFromANonVotingReplica",
                                 "a non-voter sends no such messages while the members are fixed"),
                 Mutant.of(
                                 "activation-of-a-follower-lost",
@@ -105,7 +105,7 @@ final class AcceptorMutants {
                         .in(ACCEPTOR, "clipped.add(new SlotRange(firstUnservable,", "new SlotRange(firstUnservable,")
                         .in(ACCEPTOR, "Math.min(learner.knownChosen(), covered.last())));", "covered.last());")
                         .caughtBy(
-                                "io.paxos.protocol.LostValueRepairTest#aPromiseVouchesForNothingFromTheFirstHoleOn",
+                                "io.paxos.protocol.LostValueRepairTest#promisedPrefixEndsBeforeTheFirstLostValue",
                                 ONLY_ONE_KNEW),
                 Mutant.of("lost-values-vouched-for", "S10", "the chosen prefix of a promise includes lost values")
                         .in(
@@ -113,7 +113,7 @@ final class AcceptorMutants {
                                 "return firstLost == 0 ? knownChosen : firstLost - 1;",
                                 "return knownChosen;")
                         .caughtBy(
-                                "io.paxos.protocol.LostValueRepairTest#aPromiseVouchesForNothingFromTheFirstHoleOn",
+                                "io.paxos.protocol.LostValueRepairTest#promisedPrefixEndsBeforeTheFirstLostValue",
                                 ONLY_ONE_KNEW),
                 Mutant.of(
                                 "leads-without-what-others-need",
@@ -121,7 +121,7 @@ final class AcceptorMutants {
                                 "a leader keeps leading although it lost a value that others need")
                         .in("protocol/LostValueRepair", "health.setBlocksOthers(true);", "")
                         .caughtBy(
-                                "io.paxos.protocol.LostValueRepairTest#aLeaderAskedForAValueItLostByOneThatKnowsLessHandsOver",
+                                "io.paxos.protocol.LostValueRepairTest#leaderTransfersLeadershipWhenALaggingMemberNeedsItsLostValue",
                                 ONLY_ONE_KNEW),
                 Mutant.of("page-says-nothing-above", "P6", "the first page of a promise claims to cover all slots")
                         .in(ACCEPTOR, "last = lastReported;", "last = Slots.MAX;"),

@@ -148,7 +148,7 @@ final class DriverMutants {
                                 "        if (digests.isEmpty()) {\n            return List.of();\n        }\n",
                                 "        if (digests.isEmpty()) {\n            return digests;\n        }\n")
                         .caughtBy(
-                                "io.paxos.apply.LogApplierTest#aReportThatHasLeftIsNotAddedTo",
+                                "io.paxos.apply.LogApplierTest#returnedReportIsNotModified",
                                 "the race needs two threads, and the simulator has one"),
                 Mutant.of("results-of-another-boot", "C5", "callers receive the results of an earlier boot's commands")
                         .in(

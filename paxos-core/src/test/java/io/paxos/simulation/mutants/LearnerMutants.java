@@ -23,7 +23,7 @@ final class LearnerMutants {
                                 "Long asked = late.remove(toNonce);",
                                 "Long asked = late.remove(-toNonce);")
                         .caughtBy(
-                                "io.paxos.protocol.CatchUpTest#aPageThatComesLateIsLearntAndTheNextIsWaitedForLonger",
+                                "io.paxos.protocol.CatchUpTest#latePageIsLearnedAndExtendsTheTimeout",
                                 "every page from every member must take longer than an election timeout"),
                 Mutant.of("learner-counted", "M5", "a learner's progress report counts as a vote in every open slot")
                         .in(MEMBER, ON_PROGRESS, ON_PROGRESS + """
@@ -85,7 +85,7 @@ final class LearnerMutants {
                                 "boolean fits = state.inFlight.isEmpty() ||",
                                 "boolean fits = each.slot() > 0 || state.inFlight.isEmpty() ||")
                         .caughtBy(
-                                "io.paxos.protocol.LearnerReplicationTest#noMoreThanAPageIsUnderWayAndWhatItSaysToHaveMakesRoom",
+                                "io.paxos.protocol.LearnerReplicationTest#atMostOneUnacknowledgedPageIsInFlight",
                                 "it only wastes memory"));
     }
 }

@@ -95,7 +95,7 @@ final class ProposerMutants {
                                 "if (ack.ballot().equals(ballot) && ack.promised().equals(ballot) && sent != null) {",
                                 "if (ack.ballot().equals(ballot) && sent != null) {")
                         .caughtBy(
-                                "io.paxos.protocol.HeartbeatsTest#acknowledgementsAtAnotherPromiseKeepNobodyInOffice",
+                                "io.paxos.protocol.HeartbeatsTest#acknowledgementsWithAnotherPromiseDoNotSustainALeader",
                                 "the next accept is rejected, which reveals the higher promise"),
                 Mutant.of("half-is-a-quorum", "P24", "exactly half of the voters form a quorum in both phases")
                         .in(QUORUMS, """
@@ -126,7 +126,7 @@ final class ProposerMutants {
                                 "out.write(new DurableRecord.FoundingActivated(founding.id()));",
                                 "out.write(new DurableRecord.FoundingActivated(founding.id())); active = true;")
                         .caughtBy(
-                                "io.paxos.protocol.FoundingAgreementTest#anActivationIsWrittenAndCountsBehindItsForceWhoeverRelaysIt",
+                                "io.paxos.protocol.FoundingAgreementTest#activationFromAnyMemberTakesEffectAfterTheForce",
                                 "the driver holds back every answer until all earlier writes are forced, this one too"));
     }
 }

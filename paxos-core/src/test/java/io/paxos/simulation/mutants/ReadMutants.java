@@ -21,14 +21,14 @@ final class ReadMutants {
                                 ROUNDS,
                                 "Ballot now = proposer.isRecovered() ? proposer.ballot() : Ballot.NONE;",
                                 "Ballot now = proposer.isElected() ? proposer.ballot() : Ballot.NONE;")
-                        .caughtBy(READ_STEPS + "beforeItHasRecoveredNobodyIsAskedAndThenAtOnce", NARROW),
+                        .caughtBy(READ_STEPS + "readRoundStartsOnlyWhenTheLeaderHasRecovered", NARROW),
                 Mutant.of("read-without-a-quorum", "P20", "a read point is confirmed without a quorum")
                         .in(
                                 ROUNDS,
                                 "if (!round.confirmed && isQuorum(slot, round.answered)) {",
                                 "if (!round.confirmed) {")
                         .caughtBy(
-                                READ_STEPS + "aLeaderAsksAllVotersAndKnowsWhenOneMoreSaysYes",
+                                READ_STEPS + "leaderAsksAllVotersAndAQuorumConfirmsTheReadPoint",
                                 "simulation finds it too, but the test is more direct"),
                 Mutant.of("read-by-a-phase-1-quorum", "P20", "a phase-1 quorum confirms read points")
                         .in(
@@ -36,7 +36,7 @@ final class ReadMutants {
                                 "return memberships.isPhase2Quorum(slot, set);",
                                 "return memberships.isPhase1Quorum(slot, set);")
                         .caughtBy(
-                                READ_STEPS + "itTakesAPhaseTwoQuorumWhateverAPhaseOneQuorumIs",
+                                READ_STEPS + "readRoundNeedsAPhase2Quorum",
                                 "it matters only with flexible quorums whose phase 1 is small"),
                 Mutant.of("read-confirmed-before-it-was-asked", "P20", "answers of an earlier round confirm the next")
                         .in(
@@ -44,7 +44,7 @@ final class ReadMutants {
                                 "|| !answer.ballot().equals(ballot) || answer.round() != round.number) {",
                                 "|| !answer.ballot().equals(ballot) || answer.round() > round.number) {")
                         .caughtBy(
-                                READ_STEPS + "answersOfAnEarlierRoundOfAnotherBallotAndOfStrangersDoNotCount", NARROW),
+                                READ_STEPS + "answerWithAWrongRoundBallotOrSenderIsIgnored", NARROW),
                 Mutant.of(
                                 "read-confirmed-by-who-promised-others",
                                 "P20",
@@ -54,7 +54,7 @@ final class ReadMutants {
                                 "if (!round.ballot().owner().equals(from) || acceptor.promised().isAbove(round.ballot())) {",
                                 "if (!round.ballot().owner().equals(from)) {")
                         .caughtBy(
-                                READ_STEPS + "aMemberSaysYesAtOnceUnlessItPromisedSomebodyAbove",
+                                READ_STEPS + "memberConfirmsARoundUnlessItPromisedAHigherBallot",
                                 "simulation finds it too, but the test is more direct"),
                 Mutant.of("read-joins-the-round-under-way", "P20", "a read shares a round that began before it")
                         .in(
@@ -63,7 +63,7 @@ final class ReadMutants {
                                 "boolean free = current == null || current.confirmed; if (!free && current != null) {"
                                         + " current.requests.addAll(waiting.values()); waiting.clear(); }")
                         .caughtBy(
-                                READ_STEPS + "whoAsksWhileARoundIsUnderWayWaitsForTheNextAndTheNewestOfEachIsAnswered",
+                                READ_STEPS + "newestRequestOfEachNodeWaitsForTheNextRound",
                                 "simulation finds it too, but the test is more direct"),
                 Mutant.of("read-before-the-point-is-applied", "P21", "a read runs before its read point is applied")
                         .in(
@@ -95,7 +95,7 @@ final class ReadMutants {
                                         leased = later;
                                     }
                                 """)
-                        .caughtBy(LEASE_STEPS + "aLeaderReadsByItsLeaseCountedFromWhenItAsked", NARROW),
+                        .caughtBy(LEASE_STEPS + "leaseCountsFromTheTimeOfTheRequest", NARROW),
                 Mutant.of("lease-not-shrunk", "P19", "a leader does not shorten its lease for clock drift")
                         .in(
                                 "protocol/LeaseTerms",
@@ -105,7 +105,7 @@ final class ReadMutants {
                 Mutant.of("lease-kept-over-a-pause", "P19", "a pause does not end a lease")
                         .in(ROUNDS, "leased = null;\n        if (current != null) {", "if (current != null) {")
                         .caughtBy(
-                                LEASE_STEPS + "afterAPauseItIsGoneAndWhatIsUnderWayBringsItNotBack",
+                                LEASE_STEPS + "pauseInvalidatesTheLeaseAndTheGrantsInFlight",
                                 "the driver checks its clock again when the read completes"),
                 Mutant.of("lease-kept-over-a-hand-over", "P19", "a leader uses its lease during a leadership transfer")
                         .in(ROUNDS, "surrendered = proposer.ballot();\n        leased = null;", "")
@@ -113,11 +113,11 @@ final class ReadMutants {
                                 ROUNDS,
                                 "announceSurrender(surrendered, out);",
                                 "announceSurrender(proposer.ballot(), out);")
-                        .caughtBy(LEASE_STEPS + "beforeItOffersLeadershipItSurrendersForGood", NARROW),
+                        .caughtBy(LEASE_STEPS + "leaderSurrendersItsLeasePermanentlyBeforeAnOffer", NARROW),
                 Mutant.of("grant-forgotten-at-once", "P19", "a member ignores the lease that it granted")
                         .in(GRANTS, "fresh = true;", "granted = Ballot.NONE;")
                         .caughtBy(
-                                LEASE_STEPS + "whoGrantedPromisesNobodyElseForAWholeLease",
+                                LEASE_STEPS + "grantBlocksPromisesToOtherCandidatesForTheLeaseDuration",
                                 "the election timeout delays candidates just as long"),
                 Mutant.of(
                                 "grant-forgotten-by-a-restart",
@@ -128,7 +128,7 @@ final class ReadMutants {
                                 "return !terms.areOff() && (!started ||",
                                 "return terms.leaseMillis() < 0 && (!started ||")
                         .caughtBy(
-                                LEASE_STEPS + "whoStartedPromisesNobodyForAWholeLease",
+                                LEASE_STEPS + "restartedMemberMakesNoPromiseForTheLeaseDuration",
                                 "the election timeout delays candidates just as long"),
                 Mutant.of("grant-dated-before-a-pause", "P19", "a grant starts at a clock reading from before a pause")
                         .in(
@@ -136,6 +136,6 @@ final class ReadMutants {
                                 "granted = ballot;\n        fresh = true;",
                                 "granted = ballot;\n        untilMillis = nowMillis + terms.leaseMillis();")
                         .caughtBy(
-                                LEASE_STEPS + "aGrantCountsFromTheNextWordOfTheTimeForThisOneMayLieFarBehind", NARROW));
+                                LEASE_STEPS + "grantCountsFromTheNextClockUpdate", NARROW));
     }
 }

@@ -46,17 +46,17 @@ final class SessionMutants {
                 Mutant.of("activity-not-in-the-snapshot", "R6", "a restored node expires sessions at another time")
                         .in(CODEC, "session.activeMillis = in.readLong();", "session.activeMillis = in.readLong() / 2;")
                         .caughtBy(
-                                "io.paxos.session.SessionTableModelTest#itDecidesAsTheDumbOneAndSurvivesSnapshots",
+                                "io.paxos.session.SessionTableModelTest#tableMatchesTheModelAndSurvivesSnapshots",
                                 "a session must be renewed between the two expiry times"),
                 Mutant.of("acknowledged-too-far", "C3", "a result is deleted before its client has received it")
                         .in(TABLE, "while (firstKept < below &&", "while (firstKept <= below &&")
                         .caughtBy(
-                                TABLE_TEST + "resultsAreKeptUntilTheirOwnerHasThem",
+                                TABLE_TEST + "resultsAreKeptUntilAcknowledged",
                                 "the retry still reports correctly that the command took effect"),
                 Mutant.of("thrown-is-skipped", "C1", "a command is skipped if the state machine throws")
                         .in(APPLY, "throw new ApplyFailedException(position, thrown);", "return NO_RESULT;")
                         .caughtBy(
-                                "io.paxos.apply.LogApplierTest#whatTheStateMachineThrowsLeavesTheAppliedSlotAndEndsApplying",
+                                "io.paxos.apply.LogApplierTest#stateMachineExceptionStopsApplyingAndKeepsTheAppliedSlot",
                                 "the supplied state machines do not throw"),
                 Mutant.of("releases-compared", "C2", "results of different releases are compared")
                         .in("driver/HashComparison", "other.release() == own.release()", "true")

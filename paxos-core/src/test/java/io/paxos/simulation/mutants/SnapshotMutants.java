@@ -18,18 +18,18 @@ final class SnapshotMutants {
                 Mutant.of("served-let-go", "R7", "a snapshot is deleted while another member fetches it")
                         .in("driver/SnapshotCoordinator", "            ports.hold(now);\n", "")
                         .caughtBy(
-                                "io.paxos.driver.DriverTest#theSnapshotThatAnotherMemberIsInTheMiddleOfIsHeld",
+                                "io.paxos.driver.DriverTest#snapshotIsHeldWhileAMemberFetchesIt",
                                 "the member restarts the transfer, and finishes when the load ends"),
                 Mutant.of("time-of-snapshot-lost", "R6", "agreed time restarts at 0 if the log ends at its floor")
                         .in("driver/SnapshotCoordinator", "if (knowsMore || knowsTheTime) {", "if (knowsMore) {")
                         .caughtBy(
-                                "io.paxos.driver.RestoredStartTest#aLogThatEndsAtItsFloorLeadsFromTheTimeOfTheSnapshotOn",
+                                "io.paxos.driver.RestoredStartTest#leaderWithAnEmptyLogContinuesFromTheSnapshotTime",
                                 "a member must be sent a snapshot of the very last slot, restart and lead before anything"
                                         + " else is chosen"),
                 Mutant.of("install-races-with-apply", "R1", "slots are applied while a snapshot is being installed")
                         .in("driver/ApplyFeed", "suspended = true;", "suspended = false;")
                         .caughtBy(
-                                "io.paxos.driver.InstallWhileReadingTest#nothingIsFedWhileASnapshotIsOnItsWay",
+                                "io.paxos.driver.InstallWhileReadingTest#feedPausesWhileASnapshotIsInstalled",
                                 "no member's log has the missing slots, so there is nothing to apply"),
                 Mutant.of("snapshot-slots-applied", "R1", "a slot that the snapshot holds is applied after it")
                         .in(
@@ -55,7 +55,7 @@ final class SnapshotMutants {
                 Mutant.of("gap-closed-unseen", "R2", "chosen values above an installed snapshot are not delivered")
                         .in(LEARNER, "advance(out); // the snapshot may have closed", "// the snapshot may have closed")
                         .caughtBy(
-                                "io.paxos.protocol.LearnerTest#whatWasKnownAboveTheGapIsHandedOutWhenASnapshotClosesIt",
+                                "io.paxos.protocol.LearnerTest#valuesAfterAGapAreDeliveredWhenASnapshotClosesIt",
                                 "the next chosen value causes their delivery"),
                 Mutant.of("older-snapshot-installed", "R3", "a snapshot replaces a state that is newer")
                         .in(APPLY, "boolean older = id.slot() <= applied;", "boolean older = false;")
@@ -68,7 +68,7 @@ final class SnapshotMutants {
                                 "long left = report.older() ? 0 : reader.readToEnd();",
                                 "long left = reader.readToEnd();")
                         .caughtBy(
-                                "io.paxos.apply.SnapshotFilesTest#aSnapshotThatIsNotNewerIsLeftAloneAndEndsNothing",
+                                "io.paxos.apply.SnapshotFilesTest#outdatedSnapshotIsSkippedWithoutAFailure",
                                 "thousands of runs contain no install of an older snapshot"),
                 Mutant.of("restored-into-the-old-map", "R4", "a state machine merges a snapshot into its old state")
                         .in("simulation/KeyValueWorkload", "map.clear();", "")
@@ -79,7 +79,7 @@ final class SnapshotMutants {
                 Mutant.of("half-restored", "R4", "a restore succeeds although it leaves bytes unread")
                         .in("apply/SnapshotFiles", "if (left > 0) {", "if (left < 0) {")
                         .caughtBy(
-                                "io.paxos.apply.SnapshotFilesTest#aStateMachineThatLeavesBytesHasNotRestoredAll",
+                                "io.paxos.apply.SnapshotFilesTest#restoreFailsIfTheStateMachineLeavesBytesUnread",
                                 "the supplied state machines read all they wrote"),
                 Mutant.of("pieces-of-another-snapshot", "R5", "pieces of different snapshots are concatenated")
                         .in(
@@ -129,7 +129,7 @@ final class SnapshotMutants {
                                 "return held.isNone() ? allowed : Math.min(allowed, held.slot());",
                                 "return allowed;")
                         .caughtBy(
-                                "io.paxos.driver.SnapshotScheduleTest#theFloorWaitsForWhoeverFetchesWithinBounds",
+                                "io.paxos.driver.SnapshotScheduleTest#fetchDelaysTrimmingWithinTimeAndSizeBounds",
                                 "the member fetches a newer snapshot, and finishes when the load ends"),
                 Mutant.of("part-forgotten-at-a-start", "R7", "pieces received before a restart are fetched again")
                         .in(
@@ -137,7 +137,7 @@ final class SnapshotMutants {
                                 "id = partial.slot() >= floor ? partial : SnapshotId.NONE;",
                                 "id = SnapshotId.NONE;")
                         .caughtBy(
-                                "io.paxos.driver.SnapshotFetchTest#whatAnEarlierProcessReceivedInPartIsAskedForFirstAndNotFetchedAgain",
+                                "io.paxos.driver.SnapshotFetchTest#partialSnapshotIsResumedAfterARestart",
                                 "the transfer only takes longer"),
                 Mutant.of("membership-not-in-the-snapshot", "R8", "a snapshot contains the wrong membership")
                         .in(

@@ -24,7 +24,7 @@ final class TransferMutants {
                                 HAND_OVER,
                                 "if (!ofOwnLeader || !proposer.isIdle()",
                                 "if (offer.ballot().isNone() || !proposer.isIdle()")
-                        .caughtBy(STEPS + "anOfferOfAnotherBallotOrAnotherSenderMovesNobody", HARMLESS),
+                        .caughtBy(STEPS + "offerWithAWrongBallotOrSenderIsIgnored", HARMLESS),
                 Mutant.of("offer-taken-twice", "P17", "a duplicate offer starts another election")
                         .in(HAND_OVER, "takenNonce = offer.nonce();", "")
                         .caughtBy(STEPS + "anOfferIsTakenOnce", HARMLESS),
@@ -34,7 +34,7 @@ final class TransferMutants {
                                 "if (!proposer.isIdle() || !health.canLead()) {\n            postpone(now);",
                                 "if (!proposer.isIdle()) {\n            postpone(now);")
                         .caughtBy(
-                                STEPS + "whoIsNotFitDoesNotCanvassHoweverLongNobodyLeads",
+                                STEPS + "slowMemberDoesNotCanvassEvenWithoutALeader",
                                 "such a leader is slow, but safe"),
                 Mutant.of(
                                 "flag-kept-after-time-out",
@@ -44,7 +44,7 @@ final class TransferMutants {
                                 end(Result.NOT_TAKEN, out);
                                 """)
                         .caughtBy(
-                                STEPS + "anOfferThatNobodyTakesEndsLeadershipWithinATimeout",
+                                STEPS + "unacceptedOfferEndsLeadershipWithinATimeout",
                                 "the leader repeats the transfer until a member accepts it"),
                 Mutant.of("fights-its-successor", "P17", "a leader competes with its successor during a transfer")
                         .in(
@@ -55,14 +55,14 @@ final class TransferMutants {
                                 "protocol/Proposer",
                                 "if (out.nowMillis() >= restartMillis && (draining || !health.canLead())) {",
                                 "if (restartMillis < 0) {")
-                        .caughtBy(STEPS + "aHigherPromiseOfAnotherEndsItToo", "competing ballots do not affect safety"),
+                        .caughtBy(STEPS + "higherPromiseOfAPeerCompletesTheTransfer", "competing ballots do not affect safety"),
                 Mutant.of("votes-without-room", "S13", "an acceptor votes although its disk is full")
                         .in(
                                 "protocol/Acceptor",
                                 "if (!health.mayVote()) {\n            return; // no disk space",
                                 "if (promised.isNone()) {\n            return; // no disk space")
                         .caughtBy(
-                                STEPS + "withoutRoomItPromisesNothingVotesForNothingAndCarriesNobody",
+                                STEPS + "memberWithAFullDiskDoesNotPromiseVoteOrAcknowledge",
                                 "the write fails and the node stops, which is unnecessary but safe"),
                 Mutant.of("carries-without-voting", "S13", "a member that cannot vote still acknowledges heartbeats")
                         .in(
@@ -70,7 +70,7 @@ final class TransferMutants {
                                 "if (!health.mayVote()) {\n            return; // do not support",
                                 "if (from.equals(memberships.self())) {\n            return; // do not support")
                         .caughtBy(
-                                DISKS + "aLeaderWhoseQuorumHasNoRoomResigns",
+                                DISKS + "leaderResignsWhenItsFollowersHaveFullDisks",
                                 "simulated disks do not run out of segments"),
                 Mutant.of("pause-taken-for-slow-disk", "V6", "a process pause counts as disk latency")
                         .in(
@@ -93,7 +93,7 @@ final class TransferMutants {
                                 "} else if (nowMillis - lastOldMillis >= timeouts.healthyAfterMillis()) {",
                                 "} else {")
                         .caughtBy(
-                                "io.paxos.driver.DiskHealthTest#spikesKeepItSlowAsLongAsTheyComeSooner",
+                                "io.paxos.driver.DiskHealthTest#frequentSpikesKeepTheDiskSlow",
                                 "it causes only unnecessary leader changes"));
     }
 }

@@ -51,7 +51,7 @@ class ControlCodecTest {
     }
 
     @Test
-    void everyKindComesBackAsItWasSent() {
+    void controlFramesSurviveARoundTrip() {
         List<ControlFrame> frames = List.of(
                 new ControlFrame.Hello(GREETING),
                 new ControlFrame.Welcome(GREETING),
@@ -108,7 +108,7 @@ class ControlCodecTest {
     }
 
     @Test
-    void lengthsOutOfRangeAreRefusedBeforeTheyAreBelieved() {
+    void lengthsOutOfRangeAreRefusedInTheHeader() {
         for (int length : new int[] {Integer.MIN_VALUE, -1, 0, 15, 4_097, 1 << 20, Integer.MAX_VALUE}) {
             ByteBuffer header = ByteBuffer.wrap(ControlCodec.encode(new ControlFrame.Receipt()));
             header.putInt(8, length);
@@ -120,7 +120,7 @@ class ControlCodecTest {
     }
 
     @Test
-    void whatALaterVersionAppendsIsSkippedAndItsReasonsAreUnknown() {
+    void extraFieldsAndUnknownReasonsOfLaterVersionsAreTolerated() {
         byte[] hello = ControlCodec.encode(new ControlFrame.Hello(GREETING));
         ByteBuffer longer = ByteBuffer.allocate(hello.length + 20);
         longer.put(hello, 0, hello.length - 4).putInt(8, hello.length + 20);
@@ -133,7 +133,7 @@ class ControlCodecTest {
     }
 
     @Test
-    void anotherSidesTextIsMadeFitForALog() {
+    void refusalTextIsSanitizedAndTruncated() {
         Refusal refusal = new Refusal(Reason.WRONG_NODE, "a\n\u001b[31mb\u00e9" + "x".repeat(1_000));
         Refusal decoded = (Refusal) ControlCodec.decode(ByteBuffer.wrap(ControlCodec.encode(refusal)));
         assertEquals("a??[31mb?" + "x".repeat(503), decoded.text());

@@ -61,7 +61,7 @@ class CopiedDirectoryTest {
     }
 
     @Test
-    void theSecondOfTwoCopiesWithTheSameBootStopsAndTheFirstGoesOn() throws IOException {
+    void secondCopyWithTheSameBootStopsAndTheFirstContinues() throws IOException {
         started.get(2).close();
         copy("n3", "copy");
         PaxosNode first = start(3, ports.get(2), "n3");

@@ -82,14 +82,14 @@ class FramePriorityTest {
     }
 
     @Test
-    void whatOthersWaitForOvertakesValuesAndBulk() {
+    void heartbeatsOvertakeValuesAndBulk() {
         assertEquals(FramePriority.URGENT, of(heartbeat(1, 1, 1)));
         assertEquals(FramePriority.BULK, of(piece(1, 1, 10)));
         assertEquals(FramePriority.VALUES, of(accept(1, 1, 60_000)));
     }
 
     @Test
-    void valuesAndTheWordOfThemStayInOrderHoweverSmall() {
+    void smallValuesAndChosenNoticesShareOnePriority() {
         Frame nine = accept(1, 1, 10);
         assertEquals(FramePriority.VALUES, of(nine));
         assertEquals(FramePriority.VALUES, of(notice(1, 1)));
@@ -101,12 +101,12 @@ class FramePriorityTest {
 
     /** If the commands of a session were reordered, all of them would have to be resent. */
     @Test
-    void commandsStayInOrderHoweverFew() {
+    void smallForwardedCommandsAreNotUrgent() {
         assertEquals(FramePriority.VALUES, FramePriority.of(new Message.Forward(1, List.of(Command.tick())), 60));
     }
 
     @Test
-    void whatIsLargeIsNotUrgentWhateverItIs() {
+    void largeFrameIsNeverUrgent() {
         Message any = heartbeat(1, 1, 1).message();
         assertEquals(FramePriority.URGENT, FramePriority.of(any, TransportLimits.SMALL_FRAME_BYTES_MAX));
         assertEquals(FramePriority.VALUES, FramePriority.of(any, TransportLimits.SMALL_FRAME_BYTES_MAX + 1));

@@ -56,7 +56,7 @@ class InboundConnectionTest {
     }
 
     @Test
-    void aMemberIsWelcomedAndHeardByteByByte() {
+    void helloAndFramesAreDecodedByteByByte() {
         Wire wire = new Wire();
         wire.feedByteByByte(hello(greeting(2, 3)));
         assertEquals(List.of(new ControlFrame.Welcome(wire.local.greetingFor(N2))), wire.answers());
@@ -144,7 +144,7 @@ class InboundConnectionTest {
     }
 
     @Test
-    void whatWasReadIsConfirmedOnceInAWhile() {
+    void oneDelayedReceiptConfirmsManyFrames() {
         Wire wire = new Wire();
         wire.feed(hello(greeting(2, 3)));
         wire.pass(TransportLimits.RECEIPT_DELAY_MILLIS);
@@ -161,7 +161,7 @@ class InboundConnectionTest {
     }
 
     @Test
-    void aHelloThatDoesNotFitIsRefusedWithTheReasonAndNothingIsHeardAfterIt() {
+    void mismatchedHelloIsRefusedWithItsReason() {
         Map<HandshakeInfo, Reason> table = new LinkedHashMap<>();
         table.put(
                 HandshakeInfo.of(new Introduction(new ClusterId("other"), member(2), 3), 1, N1, 1),
@@ -190,7 +190,7 @@ class InboundConnectionTest {
     }
 
     @Test
-    void framesOfSomeoneElseCloseTheConnection() {
+    void frameOfAnotherSenderClosesTheConnection() {
         MemberId wiped = new MemberId(N2, new Incarnation(5));
         Frame genuine = heartbeat(2, 3, 1);
         List<Frame> forged = List.of(
@@ -214,7 +214,7 @@ class InboundConnectionTest {
     }
 
     @Test
-    void framesOfAnotherFoundingAreTheProtocolsBusiness() {
+    void frameOfAnotherFoundingIsDelivered() {
         Wire wire = new Wire();
         Frame other = new Frame(
                 new FoundingId(66, 66), 0, member(2), 3, heartbeat(2, 3, 1).message());
@@ -224,7 +224,7 @@ class InboundConnectionTest {
     }
 
     @Test
-    void aStrangerIsToldApartByItsFirstFourBytes() {
+    void foreignProtocolIsIdentifiedByItsFirstFourBytes() {
         Map<String, String> banners = new LinkedHashMap<>();
         banners.put("SSH-2.0-OpenSSH_9.2p1\r\n", "it looks like SSH: 'SSH-'");
         banners.put("GET / HTTP/1.1\r\nHost: a\r\n\r\n", "it looks like HTTP: 'GET '");
@@ -248,7 +248,7 @@ class InboundConnectionTest {
     }
 
     @Test
-    void aFrameBeforeTheHelloIsAStranger() {
+    void frameBeforeTheHelloClosesTheConnection() {
         Wire wire = new Wire();
         wire.feed(encoded(heartbeat(2, 3, 1)));
         assertStrangerClosed(wire);
@@ -324,7 +324,7 @@ class InboundConnectionTest {
     }
 
     @Test
-    void whoDripsItsHelloIsClosedInTime() {
+    void slowHelloIsClosedAtTheTimeout() {
         Wire wire = new Wire();
         byte[] hello = hello(greeting(2, 3));
         for (int i = 0; i < 5; i++) {
@@ -338,7 +338,7 @@ class InboundConnectionTest {
     }
 
     @Test
-    void ofTooManySilentConnectionsTheOldestGoes() {
+    void oldestSilentConnectionIsClosedAtTheLimit() {
         Wire wire = new Wire();
         EmbeddedChannel second = wire.connect();
         EmbeddedChannel third = wire.connect();
@@ -358,7 +358,7 @@ class InboundConnectionTest {
     }
 
     @Test
-    void whateverTheReceiverThrowsClosesItsConnectionAlone() {
+    void receiverFailureClosesOnlyItsConnection() {
         List<Throwable> kinds = List.of(
                 new IllegalStateException("planted"),
                 new StackOverflowError("planted"),
@@ -386,7 +386,7 @@ class InboundConnectionTest {
     }
 
     @Test
-    void theBetterOfTwoConnectionsOfAMemberStays() {
+    void connectionWithAHigherBootReplacesTheOlderOne() {
         Wire wire = new Wire();
         wire.feed(hello(greeting(2, 3)));
         EmbeddedChannel restarted = wire.connect();

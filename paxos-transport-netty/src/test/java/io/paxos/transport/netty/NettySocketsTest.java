@@ -69,7 +69,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void aCrowdOfStrangersIsClosedWithOneLineThatNamesTheFirst() throws IOException {
+    void manyForeignConnectionsAreClosedWithOneWarning() throws IOException {
         NettyTransport node = start(1, 1, builder().peer(N2, LOOPBACK, Ports.free()), frame -> {});
         String first = "";
         for (int i = 0; i < STRANGERS; i++) {
@@ -86,7 +86,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void idleStrangersDoNotKeepAMemberOut() throws Exception {
+    void idleUnidentifiedConnectionsDoNotKeepAMemberOut() throws Exception {
         int port = Ports.free();
         NettyTransport node = start(
                 1,
@@ -109,7 +109,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void aPeerThatConfirmsNothingIsDialledAnew() throws Exception {
+    void missingReceiptsCauseAReconnect() throws Exception {
         try (FakePeer silent = new FakePeer(hello -> welcome(2, 1, FRAME_BYTES_MAX)).listening()) {
             NettyTransport node =
                     start(1, 1, builder().deadPeerMillis(1_000).peer(N2, LOOPBACK, silent.port()), frame -> {});
@@ -136,7 +136,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void whoeverDoesNotAnswerTheHelloIsDialledAnew() throws Exception {
+    void unansweredHelloCausesAReconnect() throws Exception {
         try (FakePeer mute = new FakePeer(hello -> null).listening()) {
             NettyTransport node =
                     start(1, 1, builder().helloTimeoutMillis(50).peer(N2, LOOPBACK, mute.port()), frame -> {});
@@ -146,7 +146,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void aWrongNodeAtTheAddressIsNotTalkedTo() throws Exception {
+    void wrongNodeAtThePeerAddressIsRefused() throws Exception {
         try (FakePeer other = new FakePeer(hello -> welcome(3, 1, FRAME_BYTES_MAX)).listening()) {
             NettyTransport node =
                     start(1, 1, builder().peer(N2, LOOPBACK, other.port()).peer(N3, LOOPBACK, 1), frame -> {});
@@ -159,7 +159,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void aRefusalIsLoggedInTheOthersWords() throws Exception {
+    void refusalIsLoggedWithThePeersText() throws Exception {
         byte[] refusal = ControlCodec.encode(new Refusal(Reason.OLD_BOOT, "n1 is an older copy"));
         try (FakePeer refusing = new FakePeer(hello -> refusal).listening()) {
             NettyTransport node = start(1, 1, builder().peer(N2, LOOPBACK, refusing.port()), frame -> {});
@@ -172,7 +172,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void aStrangerAtThePeersAddressIsDialledAgainWithoutHarm() throws Exception {
+    void foreignProtocolAtThePeerAddressCausesAReconnect() throws Exception {
         byte[] banner = "SSH-2.0-OpenSSH_9.2p1\r\n".getBytes(StandardCharsets.US_ASCII);
         try (FakePeer stranger = new FakePeer(hello -> banner).listening()) {
             NettyTransport node = start(1, 1, builder().peer(N2, LOOPBACK, stranger.port()), frame -> {});
@@ -201,7 +201,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void smallFramesHaveRoomWhenBulkHasNone() throws Exception {
+    void heartbeatsAreAcceptedWhenTheBulkBudgetIsFull() throws Exception {
         try (FakePeer silent = new FakePeer(hello -> welcome(2, 1, 1 << 20)).listening()) {
             NettyTransport node = start(
                     1,
@@ -310,7 +310,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void nodesThatDialEachOtherAtOnceHaveOneConnectionInEachDirection() throws Exception {
+    void simultaneousConnectsLeaveOneConnectionInEachDirection() throws Exception {
         for (int round = 1; round <= 20; round++) {
             int first = Ports.free();
             int second = Ports.free();
@@ -425,7 +425,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void thePortIsFreeWhenCloseReturnsThoughTheLoopsLiveOn() throws Exception {
+    void closeFreesThePortOnSharedEventLoops() throws Exception {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try {
             int port = Ports.free();
@@ -465,7 +465,7 @@ class NettySocketsTest {
     }
 
     @Test
-    void aProcessWhoseMemberIsConnectedFromElsewhereIsToldSo() throws Exception {
+    void duplicateProcessIsNotifiedThatItIsACopy() throws Exception {
         int port = Ports.free();
         start(1, 1, builder().bind(LOOPBACK, port).peer(N2, LOOPBACK, 1), frame -> {});
         Told first = new Told();

@@ -20,7 +20,7 @@ class NettyTransportBuilderTest {
     private static final NodeId N2 = new NodeId(2);
 
     @Test
-    void whatIsOutOfRangeIsRefusedWithFieldValueAndRange() {
+    void invalidSettingIsRefusedWithFieldValueAndRange() {
         Map<String, UnaryOperator<NettyTransportBuilder>> table = new LinkedHashMap<>();
         table.put("bind host: ' ' must not be blank", b -> b.bind(" ", 1));
         table.put("bind port: -1 is outside the allowed range 0..65535", b -> b.bind("a", -1));
@@ -106,7 +106,7 @@ class NettyTransportBuilderTest {
     }
 
     @Test
-    void everyValueInForceIsPrinted() {
+    void toStringListsTheEffectiveSettings() {
         assertEquals(
                 "Netty transport, bind localhost:7001, peers {n2=example.org:7002}, TransportLimits[frameBytesMax=4194304,"
                         + " peerBudgetBytesMax=16777216, sendBufferBytes=262144, unidentifiedConnectionsMax=64, ioThreads=1,"

@@ -80,7 +80,7 @@ class OutboundLinkTest {
     }
 
     @Test
-    void whatTheLoopItselfSaysLeavesAtOnce() throws Exception {
+    void flushOnTheEventLoopSendsImmediately() throws Exception {
         node.eventLoopGroup()
                 .submit(() -> {
                     print(heartbeat(1, 1, 1));
@@ -112,7 +112,7 @@ class OutboundLinkTest {
     }
 
     @Test
-    void onlyThreadsOfItsOwnAreLent() {
+    void transportLendsOnlyItsOwnThreads() {
         assertTrue(node.lendsThreads());
         EventLoopGroup given = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         NettyTransport guest = NettyTransport.builder()

@@ -58,7 +58,7 @@ class PeerRegistryTest {
     }
 
     @Test
-    void whoeverDoesNotFitIsRefusedWithTheReason() {
+    void mismatchedHelloIsRefusedWithItsReason() {
         HandshakeInfo fits = from(member(2), 1, RUN);
         assertRefused(
                 Reason.OTHER_CLUSTER,
@@ -93,7 +93,7 @@ class PeerRegistryTest {
     }
 
     @Test
-    void theHigherBootWinsAndTheLowerIsRefusedForGood() {
+    void higherBootWinsAndTheLowerIsRefusedPermanently() {
         Connection first = new Connection();
         Connection second = new Connection();
         assertNull(registry.admit(from(member(2), 4, RUN), first));
@@ -110,7 +110,7 @@ class PeerRegistryTest {
     }
 
     @Test
-    void aProcessThatDialsAgainReplacesItsOlderConnection() {
+    void reconnectingProcessReplacesItsOlderConnection() {
         Connection first = new Connection();
         Connection second = new Connection();
         assertNull(registry.admit(from(member(2), 4, RUN), first));
@@ -141,7 +141,7 @@ class PeerRegistryTest {
     }
 
     @Test
-    void anotherIncarnationIsLetInOnceTheOlderConnectionIsDeadOrGone() {
+    void anotherIncarnationIsAdmittedOnceTheOlderConnectionIsDead() {
         MemberId wiped = new MemberId(N2, new Incarnation(0x9999_0000_0000_0001L));
         Connection first = new Connection();
         assertNull(registry.admit(from(member(2), 4, RUN), first));
@@ -155,7 +155,7 @@ class PeerRegistryTest {
     }
 
     @Test
-    void peersDoNotGetInEachOthersWay() {
+    void peersAreRegisteredIndependently() {
         Connection second = new Connection();
         Connection third = new Connection();
         assertNull(registry.admit(from(member(2), 4, RUN), second));
@@ -166,7 +166,7 @@ class PeerRegistryTest {
     }
 
     @Test
-    void theEndThatAnswersADialMustBeWhomWeWanted() {
+    void welcomeMustComeFromTheExpectedPeer() {
         assertNull(registry.verify(from(member(2), 4, RUN), N2, "/10.0.0.9:7001"));
         assertRecognised(
                 Reason.WRONG_NODE,

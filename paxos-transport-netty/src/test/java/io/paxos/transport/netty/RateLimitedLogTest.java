@@ -33,7 +33,7 @@ class RateLimitedLogTest {
     }
 
     @Test
-    void oneLineOfEachKindInTenSecondsAndTheNextSaysHowManyWereKeptBack() {
+    void eachKindIsLoggedOnceInTenSecondsWithTheSuppressedCount() {
         for (int i = 0; i < 1_000; i++) {
             warnings.warn(Kind.UNIDENTIFIED, "stranger " + i);
             warnings.warn(Kind.REFUSED, "refused " + i);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class RuntimeDependenciesTest {
     @Test
-    void theTransportBringsWhatIsCheckedInAndNothingElse() throws IOException {
+    void transportDependenciesMatchTheCheckedInList() throws IOException {
         RuntimeDependencies.assertAsCheckedIn();
     }
 }

@@ -65,7 +65,7 @@ class EndpointCloseTest {
     }
 
     @Test
-    void aConnectionThatIsAcceptedBehindTheCloseIsClosed() throws Exception {
+    void connectionRegisteredAfterCloseIsClosed() throws Exception {
         NettyClientEndpoint endpoint = serve();
         try (Socket client = connectedOnItsWay(endpoint)) {
             endpoint.close();
@@ -75,7 +75,7 @@ class EndpointCloseTest {
     }
 
     @Test
-    void aConnectionThatReachesALoopWhichEndsIsClosed() throws Exception {
+    void connectionOnAStoppingLoopIsClosed() throws Exception {
         NettyClientEndpoint endpoint = serve();
         try (Socket client = connectedOnItsWay(endpoint)) {
             Future<?> unused = group.shutdownGracefully(0, 5, TimeUnit.SECONDS);

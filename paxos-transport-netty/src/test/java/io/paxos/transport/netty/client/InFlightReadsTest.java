@@ -24,7 +24,7 @@ class InFlightReadsTest {
     }
 
     @Test
-    void aNumberIsGivenOnceThoughItsPlaceIsUsedAgain() {
+    void reusedEntryGetsANewNumber() {
         InFlightReads asked = new InFlightReads();
         PendingRead first = read(1);
         PendingRead second = read(2);
@@ -43,7 +43,7 @@ class InFlightReadsTest {
     }
 
     @Test
-    void whateverComesAndGoesEveryNumberLeadsToItsRead() {
+    void numbersMapToTheirReadsAfterRandomAddsAndRemoves() {
         SplittableRandom random = new SplittableRandom(7);
         InFlightReads asked = new InFlightReads();
         Map<Long, PendingRead> open = new TreeMap<>();

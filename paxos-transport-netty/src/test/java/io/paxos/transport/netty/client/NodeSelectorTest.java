@@ -26,7 +26,7 @@ class NodeSelectorTest {
     }
 
     @Test
-    void withoutAConnectionThereIsNone() {
+    void noNodeIsChosenWithoutAConnection() {
         assertEquals(NONE, choice.choose(NONE, 0));
         choice.opened(1, B, NodeId.NONE);
         assertEquals(1, choice.choose(NONE, 0));
@@ -35,7 +35,7 @@ class NodeSelectorTest {
     }
 
     @Test
-    void whoSaysOfItselfThatItLeadsIsChosenAndWhatOthersSayMovesNobody() {
+    void clientMovesOnlyToANodeThatReportsItselfAsLeader() {
         choice.opened(0, A, B);
         assertEquals(0, choice.choose(NONE, 0));
         choice.opened(1, B, C);
@@ -47,7 +47,7 @@ class NodeSelectorTest {
     }
 
     @Test
-    void ofTwoThatSaySoTheLaterOneIsRight() {
+    void latestLeadershipClaimWins() {
         choice.opened(0, A, A);
         choice.opened(1, B, B);
         assertEquals(1, choice.choose(0, 0));
@@ -58,7 +58,7 @@ class NodeSelectorTest {
     }
 
     @Test
-    void theHomeStaysWhileNobodyLeads() {
+    void currentNodeIsKeptWhileThereIsNoLeader() {
         choice.opened(0, A, A);
         choice.opened(1, B, A);
         choice.opened(2, C, A);
@@ -67,7 +67,7 @@ class NodeSelectorTest {
     }
 
     @Test
-    void whoWasLeftIsNotChosenForAWhileEvenIfItSaysThatItLeads() {
+    void avoidedNodeIsSkippedTemporarilyEvenIfItLeads() {
         choice.opened(0, A, A);
         choice.avoid(0, 1_000);
         assertEquals(NONE, choice.choose(NONE, 1_099));
@@ -80,7 +80,7 @@ class NodeSelectorTest {
 
     /** The client left the node while there was no leader. Avoiding the new leader would delay its answers. */
     @Test
-    void whoWasLeftIsChosenAtOnceWhenItBeginsToLead() {
+    void avoidedNodeIsChosenAsSoonAsItBecomesLeader() {
         choice.opened(0, A, NodeId.NONE);
         choice.avoid(0, 1_000);
         assertEquals(NONE, choice.choose(NONE, 1_010));
@@ -95,7 +95,7 @@ class NodeSelectorTest {
     }
 
     @Test
-    void aLeaderThatIsReachedWillSayItselfThatItLeads() {
+    void selectorTracksWhichNodesAreConnected() {
         choice.opened(0, A, B);
         assertFalse(choice.isOpenTo(B));
         choice.opened(1, B, NodeId.NONE);

@@ -125,7 +125,7 @@ class RealNodesTest {
     }
 
     @Test
-    void nodesThatStopAndComeBackCostNoCommandAndRepeatNone() throws Exception {
+    void nodeRestartsNeitherLoseNorRepeatCommands() throws Exception {
         try (PaxosClient client = client();
                 PaxosClient another = client()) {
             List<CompletableFuture<Outcome>> futures = new ArrayList<>();

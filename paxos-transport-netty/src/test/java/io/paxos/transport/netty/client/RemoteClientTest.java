@@ -150,7 +150,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void aLeaderThatTheClientWasNotToldOfIsFoundThroughTheNodes() throws Exception {
+    void unconfiguredLeaderIsDiscoveredThroughOtherNodes() throws Exception {
         cluster.leads(3);
         NettyClientEndpoint knowing = opened(
                 endpoint(1).clientAddress(new NodeId(3), "127.0.0.1", port(3)).start());
@@ -192,7 +192,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void aNodeThatTakesAndNeverAppliesIsLeft() throws Exception {
+    void clientLeavesANodeThatLosesCommands() throws Exception {
         PaxosClient client = client(port(1), port(2), port(3));
         assertAllDone(0, execute(client, 0, 10));
         cluster.node(1).loses = true;
@@ -202,7 +202,7 @@ class RemoteClientTest {
 
     /** The client's node forwards commands to a dead leader. It then becomes leader, so the client stays there. */
     @Test
-    void whatWentToALeaderThatIsGoneIsSentAgainWhenTheHomeBeginsToLead() throws Exception {
+    void lostCommandsAreResentWhenTheCurrentNodeBecomesLeader() throws Exception {
         cluster.leads(3);
         PaxosClient client = opened(builder(port(1)).answerMillis(120_000).connect());
         assertAllDone(0, execute(client, 0, 10));
@@ -245,7 +245,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void whileTheNodeHasNoRoomTheClientWaitsAndItsConnectionStays() throws Exception {
+    void clientWaitsAndStaysConnectedWhileTheNodeIsFull() throws Exception {
         PaxosClient client = opened(builder(port(1))
                 .silenceMillis(6 * EndpointLimits.BUSY_MILLIS)
                 .answerMillis(60_000)
@@ -263,7 +263,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void whatIsTooLargeOrTooMuchIsRefusedAtOnce() throws Exception {
+    void commandsBeyondTheSizeOrInFlightLimitAreRefused() throws Exception {
         PaxosClient client = opened(builder(port(1))
                 .inFlightCommandsMax(3)
                 .inFlightBytesMax(200_000)
@@ -291,7 +291,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void deadlinesAreKeptAndToldHonestly() throws Exception {
+    void timeoutIsRefusedBeforeSendingAndUnknownAfterwards() throws Exception {
         PaxosClient nowhere = client(1);
         Outcome unsent = nowhere.executeAndWait(bytes("x"), Duration.ofMillis(100));
         assertEquals(Outcome.Reason.NO_LEADER, refused(unsent));
@@ -318,7 +318,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void anExpiredSessionIsToldAndReplaced() throws Exception {
+    void expiredSessionIsReportedAndReplaced() throws Exception {
         Proxy proxy = opened(new Proxy(port(1)));
         PaxosClient client = opened(
                 builder(proxy.port()).sessionTimeout(Duration.ofMinutes(1)).connect());
@@ -380,7 +380,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void aReadThatNobodyAnswersFailsAtItsDeadlineAndOneThatThrewAtOnce() throws Exception {
+    void refusedReadFailsAtItsDeadlineAndThrowingQueryFailsAtOnce() throws Exception {
         PaxosClient client = client(port(1));
         assertAllDone(0, execute(client, 0, 1));
         cluster.node(1).refusesReads = ReadRefusal.NO_LEADER;
@@ -396,7 +396,7 @@ class RemoteClientTest {
 
     /** An oversized frame would close the connection for all requests in flight, on every retry. */
     @Test
-    void whatIsLongerThanTheFramesOfANodeFailsAndNothingElseDoes() throws Exception {
+    void onlyRequestsBeyondTheNodesFrameLimitFail() throws Exception {
         NettyClientEndpoint small = opened(endpoint(1).frameBytesMax(8_192).start());
         PaxosClient client = client(small.localAddress().getPort());
         assertAllDone(0, execute(client, 0, 1));
@@ -427,7 +427,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void anErrorFromTheExecutorLosesNoCaller() throws Exception {
+    void futuresCompleteDespiteExecutorErrors() throws Exception {
         AtomicInteger errors = new AtomicInteger(3);
         PaxosClient client = opened(builder(port(1), port(2), port(3))
                 .executor(work -> {
@@ -508,7 +508,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void oneClientTooManyIsRefusedAndComesInWhenAnotherGoes() throws Exception {
+    void clientBeyondTheLimitIsRefusedUntilAnotherDisconnects() throws Exception {
         NettyClientEndpoint small = opened(endpoint(1).connectionsMax(1).start());
         PaxosClient first = client(small.localAddress().getPort());
         assertAllDone(0, execute(first, 0, 1));
@@ -526,7 +526,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void aStrangerIsClosedAndNobodyElseNoticesIt() throws Exception {
+    void foreignConnectionIsClosedWithoutAffectingClients() throws Exception {
         PaxosClient client = client(port(1));
         assertAllDone(0, execute(client, 0, 1));
         try (Socket stranger = new Socket(InetAddress.getLoopbackAddress(), port(1))) {

@@ -75,7 +75,7 @@ class RemoteReadsTest {
     }
 
     @Test
-    void readsAreSpreadAndWaitWhereEveryNodeHasAsManyAsMayBe() {
+    void readsAreSpreadAndWaitWhenAllNodesAreFull() {
         for (int length = 1; length <= 7; length++) {
             give(ReadLevel.LINEARIZABLE, length, 0);
         }
@@ -92,7 +92,7 @@ class RemoteReadsTest {
     }
 
     @Test
-    void whatTheLeaderConfirmsIsAskedOfItWhileItHasRoom() {
+    void leasedAndLinearizableReadsPreferTheLeaderUntilItIsFull() {
         reads.leader(2);
         give(ReadLevel.LEASED, 1, 0);
         give(ReadLevel.LINEARIZABLE, 2, 0);
@@ -138,7 +138,7 @@ class RemoteReadsTest {
     }
 
     @Test
-    void aLeaderThatDoesNotKeepUpIsSpared() {
+    void readsBeyondTheLeadersLimitGoToFollowers() {
         for (int node = 0; node < 3; node++) {
             reads.opened(node, 10_000, QUERY_BYTES_MAX);
         }
@@ -152,7 +152,7 @@ class RemoteReadsTest {
     }
 
     @Test
-    void whatIsSentInOneTurnGoesTogetherAndLargeTurnsAreSplit() {
+    void readsOfOneFlushAreGroupedUpToTheLimit() {
         for (int node = 0; node < 3; node++) {
             reads.opened(node, 100, QUERY_BYTES_MAX);
         }
@@ -168,7 +168,7 @@ class RemoteReadsTest {
     }
 
     @Test
-    void whatIsRefusedIsAskedOfAnotherNodeAfterARest() {
+    void refusedReadIsRetriedOnAnotherNodeAfterAPause() {
         give(ReadLevel.LINEARIZABLE, 1, 0);
         assertSent("1: 1 to 1 in 1000");
         answer(1, ReadStatus.NO_LEADER, 5);
@@ -183,7 +183,7 @@ class RemoteReadsTest {
     }
 
     @Test
-    void whatIsNotAnsweredOrLostIsAskedOfAnotherNodeWithinTheBudget() {
+    void unansweredReadIsRetriedOnOtherNodesWithinTheBudget() {
         give(ReadLevel.LOCAL, 1, 0);
         reads.tick(299);
         reads.flush(299);
@@ -207,7 +207,7 @@ class RemoteReadsTest {
     }
 
     @Test
-    void whoGivesUpTellsEverybody() {
+    void abandonCompletesEveryRead() {
         give(ReadLevel.LOCAL, 1, 0);
         reads.closed(0, 0);
         reads.closed(2, 0);

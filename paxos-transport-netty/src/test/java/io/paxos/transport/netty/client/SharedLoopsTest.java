@@ -103,7 +103,7 @@ class SharedLoopsTest {
     }
 
     @Test
-    void thePortIsFreeWhenCloseReturnsThoughTheLoopsLiveOn() throws Exception {
+    void closeFreesThePortOnSharedEventLoops() throws Exception {
         int port = endpoint.localAddress().getPort();
         for (int i = 0; i < 200; i++) {
             endpoint.close();

@@ -74,7 +74,7 @@ class SocketsTest {
     }
 
     @Test
-    void everyConnectionIsOfTheKindThatWasHandedIn() throws Exception {
+    void everyConnectionUsesTheProvidedSockets() throws Exception {
         Counted members = new Counted();
         Counted serving = new Counted();
         Counted asking = new Counted();
@@ -105,7 +105,7 @@ class SocketsTest {
 
     /** Members and clients retry while the process has too many open files. */
     @Test
-    void whereNoSocketCanBeHadForAWhileItIsDialledAgain() throws Exception {
+    void failedSocketCreationIsRetried() throws Exception {
         AtomicInteger lacking = new AtomicInteger(6);
         Sockets sockets = new Sockets(
                 Sockets.NIO.ioHandlers(),

@@ -207,7 +207,7 @@ class TlsTest {
     }
 
     @Test
-    void aNodeThatIsNotTrustedOrNotOfThatNameGetsNoCommand() throws Exception {
+    void nodeWithAnUntrustedCertificateOrWrongNameGetsNoCommand() throws Exception {
         try (NettyClientEndpoint endpoint =
                 endpoint().tls(file("node.crt"), file("node.key")).start()) {
             assertKeptOut(client(endpoint).tls(file("client.crt")), "TLS handshake failed: .*certificate");

@@ -65,7 +65,7 @@ class ConnectorTest {
     }
 
     @Test
-    void thatNoSocketCanBeHadIsToldOnTheLoop() throws Exception {
+    void failedSocketCreationIsReportedOnTheLoop() throws Exception {
         ChannelException tooMany = new ChannelException("planted: too many open files");
         ChannelFactory<Channel> none = () -> {
             throw tooMany;
@@ -76,7 +76,7 @@ class ConnectorTest {
     }
 
     @Test
-    void thatNobodyListensIsToldOnTheLoop() throws Exception {
+    void refusedConnectionIsReportedOnTheLoop() throws Exception {
         assertNotNull(dial(NioSocketChannel::new, portOfNobody()));
         assertEquals(
                 ConnectException.class,
@@ -85,7 +85,7 @@ class ConnectorTest {
     }
 
     @Test
-    void aConnectionIsReturnedBeforeItIsThere() throws Exception {
+    void connectReturnsTheChannelThatBecomesActive() throws Exception {
         try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Channel channel = dial(NioSocketChannel::new, listening.getLocalPort());
             assertNotNull(channel);

@@ -47,7 +47,7 @@ class EventLoopsTest {
      * begins during a task would skip the closing.
      */
     @Test
-    void loopsThatAreToldToEndAmidTheirTasksCloseTheirSockets() throws Exception {
+    void shutdownDuringATaskClosesTheSockets() throws Exception {
         Channel server = listening();
         loops.execute(() -> EventLoops.shutDown(loops, SECONDS_MAX));
         assertTrue(loops.awaitTermination(SECONDS_MAX, TimeUnit.SECONDS));
@@ -67,7 +67,7 @@ class EventLoopsTest {
 
     /** The loop is so busy that the delay of a scheduled task expires before the loop sees the task. */
     @Test
-    void thePortIsFreeBehindAWaitThatABusyLoopHearsOfLate() throws Exception {
+    void portIsFreeAfterAwaitSelectOnABusyLoop() throws Exception {
         Channel server = listening();
         SingleThreadEventExecutor loop = (SingleThreadEventExecutor) server.eventLoop();
         CountDownLatch closed = new CountDownLatch(1);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ReconnectBackoffTest {
     @Test
-    void itDoublesUpToTheMostAndStartsAnewAfterAReset() {
+    void delayDoublesUpToTheMaximumAndRestartsAfterAReset() {
         ReconnectBackoff longest = new ReconnectBackoff(50, 2_000, bound -> bound - 1);
         List<Long> waits = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
@@ -23,7 +23,7 @@ class ReconnectBackoffTest {
     }
 
     @Test
-    void itNeverOverflowsNorLeavesItsRange() {
+    void delayNeverOverflowsOrLeavesItsRange() {
         SplittableRandom random = new SplittableRandom(1);
         ReconnectBackoff backoff = new ReconnectBackoff(1, 3_600_000, random::nextLong);
         for (int i = 0; i < 1_000_000; i++) {

@@ -94,17 +94,17 @@ class SocketCostTest {
     }
 
     @Test
-    void oneCommandUnderWay() {
+    void costIsBoundedWithOneCommandInFlight() {
         check(200, 1, Bounds.of(1, 1_650, 12_600, 5_700, 6.6, 2.75));
     }
 
     @Test
-    void sixteenCommandsUnderWay() {
+    void costIsBoundedWithSixteenCommandsInFlight() {
         check(1_000, 16, Bounds.of(16, 1_280, 2_500, 1_400, 0.56, 1.4));
     }
 
     @Test
-    void manyCommandsUnderWay() {
+    void costIsBoundedWithManyCommandsInFlight() {
         check(10_000, 256, Bounds.of(256, 1_220, 1_700, 1_060, 0.06, 1.25));
     }
 }

@@ -85,7 +85,7 @@ class BusyNodeTest {
     private static final List<ClientMessage> THERE = List.of(new ClientMessage.Pong(0, 1));
 
     @Test
-    void aNodeThatHasNoRoomSaysThatItIsThere() {
+    void fullNodeSendsUnsolicitedPongs() {
         node.hasRoom = false;
         client.send(commands(1));
         assertEquals(List.of(), client.receivedWithin(EndpointLimits.BUSY_MILLIS - 1));
@@ -97,7 +97,7 @@ class BusyNodeTest {
     }
 
     @Test
-    void itIsOfferedTheSameAgainAfterPausesThatBecomeLonger() {
+    void refusedSubmissionIsRetriedWithBackoff() {
         node.hasRoom = false;
         client.send(commands(1));
         client.receivedWithin(1 + 2 + 4 + 8 + 16);
@@ -114,7 +114,7 @@ class BusyNodeTest {
     }
 
     @Test
-    void whatBelongsToASessionThatLeftIsNotOfferedAgain() {
+    void commandsOfAnEndedSessionAreNotRetried() {
         node.hasRoom = false;
         client.send(commands(1));
         node.attached.ended("the node knows better");
@@ -126,7 +126,7 @@ class BusyNodeTest {
 
     /** Node 1 has forwarded the commands to a dead leader, so no answer will arrive. */
     @Test
-    void aClientWithAllItsCommandsUnderWayIsHeardAndMaySendThemAgain() {
+    void clientAtItsInFlightLimitCanPingAndResend() {
         client.send(commands(1, 2));
         client.send(new ClientMessage.Ping(5));
         assertEquals(List.of(new ClientMessage.Pong(5, 1)), client.received());
@@ -139,7 +139,7 @@ class BusyNodeTest {
     }
 
     @Test
-    void oneThatHasMoreUnderWayThanItMayIsNotReadUntilSomethingIsDone() {
+    void clientAboveItsInFlightLimitIsPausedUntilResultsArrive() {
         client.send(commands(1, 2, 3));
         client.send(commands(4));
         client.send(new ClientMessage.Ping(5));
@@ -153,7 +153,7 @@ class BusyNodeTest {
 
     /** Commands that arrive together can be answered separately. */
     @Test
-    void eachThatIsAnsweredMakesRoomForAnother() {
+    void eachResultFreesCapacityForOneCommand() {
         client.send(commands(1, 2, 3));
         client.send(commands(4));
         assertEquals(List.of(1L, 2L, 3L), node.taken);
@@ -172,7 +172,7 @@ class BusyNodeTest {
 
     /** After a gap, the client resends from the expected sequence number. */
     @Test
-    void behindAGapTheSameCommandsCountAgain() {
+    void commandsResentAfterAGapCountAgain() {
         client.send(commands(1, 2));
         node.attached.gap(1);
         assertInstanceOf(ClientMessage.Gap.class, client.received().get(0));
@@ -182,7 +182,7 @@ class BusyNodeTest {
     }
 
     @Test
-    void theSameGoesForReads() {
+    void clientAboveItsReadLimitIsPausedUntilAnAnswerArrives() {
         client.send(new ClientMessage.Reads(List.of(read(1))));
         client.send(new ClientMessage.Ping(5));
         assertEquals(List.of(new ClientMessage.Pong(5, 1)), client.received());

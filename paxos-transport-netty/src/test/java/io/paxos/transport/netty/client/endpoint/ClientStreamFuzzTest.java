@@ -121,7 +121,7 @@ class ClientStreamFuzzTest {
     }
 
     @Test
-    void mutatedFramesAreRefusedOrReadAsWhatTheySay() {
+    void mutatedFramesAreRefusedOrSurviveARoundTrip() {
         List<byte[]> frames = ClientSamples.goldens().values().stream()
                 .map(ClientCodec::encode)
                 .toList();

@@ -54,7 +54,7 @@ class EndpointReadsTest {
     }
 
     @Test
-    void neighboursOfOneLevelAndAboutOneTimeoutAreOneReadOfTheNode() {
+    void consecutiveReadsWithEqualLevelAndSimilarTimeoutAreGrouped() {
         client.send(new ClientMessage.Reads(List.of(
                 read(1, ReadLevel.LINEARIZABLE, 1_000),
                 read(2, ReadLevel.LINEARIZABLE, 1_010),
@@ -74,7 +74,7 @@ class EndpointReadsTest {
     }
 
     @Test
-    void noMoreAreOneReadThanMayHoldUpTheStateMachine() {
+    void largeReadGroupIsSplit() {
         List<ReadRequest> many = new ArrayList<>();
         for (int id = 1; id <= 300; id++) {
             many.add(read(10L * id, ReadLevel.LOCAL, 1_000));
@@ -85,14 +85,14 @@ class EndpointReadsTest {
 
     /** The node is not notified when the client of a read disconnects. */
     @Test
-    void noReadWaitsAtTheNodeForLongerThanItMay() {
+    void readTimeoutIsCappedAtTheEndpoint() {
         client.send(new ClientMessage.Reads(List.of(read(1, ReadLevel.LOCAL, 86_400_000))));
         assertEquals(List.of("1 of [1] LOCAL in " + EndpointLimits.READ_MILLIS_MAX), asked);
     }
 
     /** After large answers, the node refuses the remaining queries of a group. The endpoint resubmits them. */
     @Test
-    void whatTheNodeDidNotComeToIsAskedAgain() {
+    void remainingQueriesOfAPartlyAnsweredGroupAreResubmitted() {
         client.send(new ClientMessage.Reads(List.of(
                 read(11, ReadLevel.LOCAL, 1_000), read(12, ReadLevel.LOCAL, 1_000), read(13, ReadLevel.LOCAL, 1_000))));
         ReadReceiver receiver = receivers.get(0);
@@ -118,7 +118,7 @@ class EndpointReadsTest {
     }
 
     @Test
-    void whatIsSaidToAGroupIsOneFrame() {
+    void answersOfAGroupShareOneFrame() {
         client.send(new ClientMessage.Reads(List.of(
                 read(11, ReadLevel.LOCAL, 1_000), read(12, ReadLevel.LOCAL, 1_000), read(13, ReadLevel.LOCAL, 1_000))));
         ReadReceiver receiver = receivers.get(0);

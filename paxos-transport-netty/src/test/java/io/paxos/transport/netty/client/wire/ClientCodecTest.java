@@ -35,7 +35,7 @@ public class ClientCodecTest {
      * {@code docs/client-protocol.md} and is independent of the Java code.
      */
     @Test
-    void theGoldenFilesAreWhatIsWrittenAndRead() throws IOException {
+    void encodingAndDecodingMatchTheGoldenFiles() throws IOException {
         Map<String, ClientMessage> expected = ClientSamples.goldens();
         try (Stream<Path> files = Files.list(GOLDEN)) {
             Set<String> names = files.map(file -> file.getFileName().toString())
@@ -102,7 +102,7 @@ public class ClientCodecTest {
     }
 
     @Test
-    void whatCannotBeIsRefusedThoughTheChecksumsFit() {
+    void invalidFieldsAreRefusedDespiteValidChecksums() {
         ClientMessage gap = new ClientMessage.Gap(new SessionId(0, 1), 1);
         assertMalformed(gap, 16, 0L, "due: 0 must be above zero");
         assertMalformed(new ClientMessage.Ping(1), -14, 20L << 48, "kind: 20 is outside the allowed range 1..19");
@@ -144,7 +144,7 @@ public class ClientCodecTest {
     }
 
     @Test
-    void lengthsOutOfRangeAreRefusedBeforeTheyAreBelieved() {
+    void lengthsOutOfRangeAreRefusedInTheHeader() {
         for (int length : new int[] {Integer.MIN_VALUE, -1, 0, 19, 4_097, Integer.MAX_VALUE}) {
             ByteBuffer header = ByteBuffer.wrap(ClientCodec.encode(new ClientMessage.Ping(7)));
             header.putInt(8, length);
@@ -157,7 +157,7 @@ public class ClientCodecTest {
     }
 
     @Test
-    void textIsCutAndMadeFitForALogBeforeItIsSent() {
+    void textIsSanitizedAndTruncatedBeforeSending() {
         ClientMessage.Refusal refusal =
                 new ClientMessage.Refusal(Reason.CLOSING, "a\n\u001b[31mb\u00e9" + "x".repeat(1_000));
         ClientMessage.Refusal decoded =
@@ -167,7 +167,7 @@ public class ClientCodecTest {
     }
 
     @Test
-    void aFrameIsReadWhereItLiesInABuffer() {
+    void frameIsDecodedAtTheBufferPosition() {
         byte[] ping = ClientCodec.encode(new ClientMessage.Ping(9));
         ByteBuffer among = ByteBuffer.allocate(100).position(7);
         among.put(ping).flip().position(7);

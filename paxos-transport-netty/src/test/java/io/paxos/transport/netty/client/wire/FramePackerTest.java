@@ -46,18 +46,18 @@ class FramePackerTest {
     }
 
     @Test
-    void oneThatIsTooLongHasAFrameToItself() {
+    void oversizedCommandGetsItsOwnFrame() {
         assertEquals(List.of(1, 1, 2), packed(0, 10_000, 0, 0));
         assertEquals(List.of(1), packed(10_000));
     }
 
     @Test
-    void nothingIsNoFrame() {
+    void emptyListProducesNoFrame() {
         assertEquals(List.of(), packed());
     }
 
     @Test
-    void readsGoByTheLengthOfTheirQueries() {
+    void readsArePackedByQueryLength() {
         List<ReadRequest> all = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             all.add(new ReadRequest(i, ReadLevel.LOCAL, 1_000, new byte[100]));
