@@ -3,7 +3,7 @@ package io.paxos;
 
 import io.paxos.MembershipOutcome.Reason;
 import io.paxos.driver.ChangeOutcome;
-import io.paxos.driver.ChangeRequest;
+import io.paxos.driver.MembershipEdits;
 import io.paxos.runtime.NodeRuntime;
 import io.paxos.transport.Transport;
 import java.time.Duration;
@@ -16,7 +16,7 @@ record ChangeSubmitter(NodeRuntime runtime, Transport transport) {
     CompletableFuture<MembershipOutcome> submit(MembershipChange change, Duration timeout) {
         long timeoutMillis =
                 NodeConfiguration.requireTimeout("timeout", timeout).toMillis();
-        ChangeRequest request;
+        MembershipEdits request;
         try {
             request = change.toRequest(transport);
         } catch (IllegalArgumentException invalid) {

@@ -2,9 +2,9 @@
 package io.paxos;
 
 import io.paxos.apply.NodeAddress;
-import io.paxos.driver.ChangeRequest;
-import io.paxos.driver.ChangeRequest.Edit;
-import io.paxos.driver.ChangeRequest.EditKind;
+import io.paxos.driver.MembershipEdits;
+import io.paxos.driver.MembershipEdits.Edit;
+import io.paxos.driver.MembershipEdits.EditKind;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.transport.Transport;
@@ -157,7 +157,7 @@ public final class MembershipChange {
     }
 
     /** Returns the driver's form of this change, or throws {@link IllegalArgumentException} if it is malformed. */
-    ChangeRequest toRequest(Transport transport) {
+    MembershipEdits toRequest(Transport transport) {
         if (baseVersion == 0) {
             throw new IllegalArgumentException(
                     "the change is based on version 0, which means that no membership was known;"
@@ -175,7 +175,7 @@ public final class MembershipChange {
         List<Edit> addressed = edits.stream()
                 .map(edit -> new Edit(edit.kind(), edit.node(), addresses.getOrDefault(edit.node(), "")))
                 .toList();
-        return new ChangeRequest(baseVersion, addressed, quorums, force);
+        return new MembershipEdits(baseVersion, addressed, quorums, force);
     }
 
     @Override

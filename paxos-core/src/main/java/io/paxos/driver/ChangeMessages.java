@@ -31,7 +31,7 @@ final class ChangeMessages {
     private ChangeMessages() {}
 
     /** @param addedLearners the learners that the request's learner step has added, and that are still learners */
-    static Refused stale(ChangeRequest request, Membership current, List<NodeId> addedLearners) {
+    static Refused stale(MembershipEdits request, Membership current, List<NodeId> addedLearners) {
         return new Refused(
                 Reason.STALE_VERSION,
                 "the membership is at version " + current.version() + ", but this change is based on version "
@@ -49,14 +49,14 @@ final class ChangeMessages {
                                 : "; " + notComplete(history.current().version())));
     }
 
-    static Open forgotten(ChangeRequest request, Membership current) {
+    static Open forgotten(MembershipEdits request, Membership current) {
         return new Open(
                 Reason.STALE_VERSION,
                 "the membership is at version " + current.version() + ", and the outcome of a change of version "
                         + request.baseVersion() + " is no longer stored; current voters: " + votersOf(current));
     }
 
-    static Open baseUnknown(ChangeRequest request, Membership current) {
+    static Open baseUnknown(MembershipEdits request, Membership current) {
         return new Open(
                 Reason.NOT_CAUGHT_UP,
                 "this node has applied version " + current.version() + ", but this change is based on version "

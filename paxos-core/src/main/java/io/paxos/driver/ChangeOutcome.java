@@ -3,7 +3,7 @@ package io.paxos.driver;
 
 import io.paxos.model.Membership;
 
-/** The outcome of a {@link ChangeRequest}. */
+/** The outcome of a change that is requested as {@link MembershipEdits}. */
 public sealed interface ChangeOutcome {
     /**
      * The change took effect and is complete. Removed members may be stopped.

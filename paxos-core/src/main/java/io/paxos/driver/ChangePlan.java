@@ -14,7 +14,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a {@link ChangeRequest}. They depend only on the request and its base membership.
+ * The steps of a change that is requested as {@link MembershipEdits}. They depend only on the request and its base
+ * membership.
  *
  * <p>If a new voter is not a member yet, a <em>learner step</em> adds it as a learner, so that it can catch up. The
  * <em>final step</em> creates the requested membership. Each step takes one version. The plan leaves the incarnations
@@ -31,7 +32,7 @@ final class ChangePlan {
     private final @Nullable Membership learnerStep;
 
     /** @throws IllegalArgumentException if the edits do not fit the base; the message is for the operator */
-    ChangePlan(ChangeRequest request, Membership base) {
+    ChangePlan(MembershipEdits request, Membership base) {
         this.base = base;
         this.quorums = request.quorums() == null ? base.quorums() : request.quorums();
         base.voters().forEach(voter -> baseVoters.put(voter.node(), voter));
@@ -48,7 +49,7 @@ final class ChangePlan {
                         base.version() + 1, base.voters(), List.copyOf(catchingUp), base.quorums(), base.alpha());
     }
 
-    private void apply(ChangeRequest.Edit edit) {
+    private void apply(MembershipEdits.Edit edit) {
         NodeId node = edit.node();
         switch (edit.kind()) {
             case ADD -> {

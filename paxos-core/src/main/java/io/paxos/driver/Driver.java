@@ -284,7 +284,7 @@ public final class Driver {
      *
      * @param completion called once, within a heartbeat interval after the timeout at the latest; must return at once
      */
-    public void changeMembership(ChangeRequest request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
+    public void changeMembership(MembershipEdits request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
         changes.add(request, timeoutMillis, completion);
     }
 

@@ -40,7 +40,7 @@ final class PendingChanges {
     static final int WAITING_MAX = 64;
 
     private static final class Waiting {
-        private final ChangeRequest request;
+        private final MembershipEdits request;
         private final long startMillis;
         private final long timeoutMillis;
         private final Consumer<ChangeOutcome> completion;
@@ -52,7 +52,7 @@ final class PendingChanges {
         private long nonce;
         private Message.@Nullable ChangeAnswer answer;
 
-        Waiting(ChangeRequest request, long startMillis, long timeoutMillis, Consumer<ChangeOutcome> completion) {
+        Waiting(MembershipEdits request, long startMillis, long timeoutMillis, Consumer<ChangeOutcome> completion) {
             this.request = request;
             this.startMillis = startMillis;
             this.timeoutMillis = timeoutMillis;
@@ -90,7 +90,7 @@ final class PendingChanges {
         this.timing = timing;
     }
 
-    void add(ChangeRequest request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
+    void add(MembershipEdits request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
         if (waiting.size() >= WAITING_MAX) {
             completion.accept(ChangeMessages.TOO_MANY);
             return;
@@ -155,7 +155,7 @@ final class PendingChanges {
         if (table == null) {
             return ChangeMessages.NOT_JOINED;
         }
-        ChangeRequest request = change.request;
+        MembershipEdits request = change.request;
         Membership current = table.history().current();
         if (request.baseVersion() > current.version()) {
             return ChangeMessages.baseUnknown(request, current);

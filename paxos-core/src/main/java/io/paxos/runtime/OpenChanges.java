@@ -2,7 +2,7 @@
 package io.paxos.runtime;
 
 import io.paxos.driver.ChangeOutcome;
-import io.paxos.driver.ChangeRequest;
+import io.paxos.driver.MembershipEdits;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ public final class OpenChanges {
     }
 
     /** Requests a change. The future completes once the status shows the outcome. It is empty if the node stops. */
-    public CompletableFuture<Optional<ChangeOutcome>> request(ChangeRequest request, long timeoutMillis) {
+    public CompletableFuture<Optional<ChangeOutcome>> request(MembershipEdits request, long timeoutMillis) {
         CompletableFuture<Optional<ChangeOutcome>> future = new CompletableFuture<>();
         open.add(future);
         if (stop.isRequested()) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.driver.ChangeRequest;
+import io.paxos.driver.MembershipEdits;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
@@ -22,13 +22,13 @@ final class IntendedChange {
     private final Map<NodeId, MemberId> voters = new TreeMap<>();
     private final Set<NodeId> learners;
     private QuorumSystem quorums;
-    private ChangeRequest request;
+    private MembershipEdits request;
 
     IntendedChange(Membership base) {
         this.base = base;
         this.learners = new TreeSet<>(base.learners());
         this.quorums = base.quorums();
-        this.request = ChangeRequest.basedOn(base.version());
+        this.request = MembershipEdits.basedOn(base.version());
         base.voters().forEach(voter -> voters.put(voter.node(), voter));
     }
 
@@ -95,7 +95,7 @@ final class IntendedChange {
         return base;
     }
 
-    ChangeRequest request() {
+    MembershipEdits request() {
         return request;
     }
 

@@ -2,7 +2,7 @@
 package io.paxos.simulation;
 
 import io.paxos.driver.ChangeOutcome;
-import io.paxos.driver.ChangeRequest;
+import io.paxos.driver.MembershipEdits;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Answer;
@@ -32,7 +32,7 @@ final class OperatorConsole {
         }
         long number = changes.indexOf(change) + 1L;
         EventRecorder recorder = cluster.recorder();
-        ChangeRequest request = change.request();
+        MembershipEdits request = change.request();
         cluster.lossBudget().onRequested(change.wanted());
         recorder.record(new TraceEvent.ChangeRequested(
                 cluster.nowMicros(), number, node.id(), change.base(), change.wanted(), request.force()));

@@ -6,13 +6,13 @@ import io.paxos.apply.NodeAddress;
 import io.paxos.apply.ReadFailure;
 import io.paxos.apply.ReadTask;
 import io.paxos.driver.ChangeOutcome;
-import io.paxos.driver.ChangeRequest;
 import io.paxos.driver.Divergence;
 import io.paxos.driver.Driver;
 import io.paxos.driver.DriverPorts;
 import io.paxos.driver.DriverStatus;
 import io.paxos.driver.DropReason;
 import io.paxos.driver.JournalRead;
+import io.paxos.driver.MembershipEdits;
 import io.paxos.driver.NodeOutcomes;
 import io.paxos.driver.SnapshotPorts;
 import io.paxos.driver.SubmissionLimiter;
@@ -286,7 +286,7 @@ final class SimulatedProcess implements DriverPorts {
     }
 
     /** Requests a membership change. It completes once, even if the process ends. */
-    void changeMembership(ChangeRequest request, long timeoutMillis, Consumer<ChangeOutcome> operator) {
+    void changeMembership(MembershipEdits request, long timeoutMillis, Consumer<ChangeOutcome> operator) {
         operators.add(operator);
         enqueue(target -> target.changeMembership(request, timeoutMillis, outcome -> answer(operator, outcome)));
     }

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 
 /** Membership changes from the request to its outcome, with real drivers and cores in virtual time. */
 class PendingChangesTest {
-    private static final ChangeRequest FIRST = ChangeRequest.basedOn(1);
-    private static final ChangeRequest ADD_N4 = FIRST.add(n(4), "d:1");
+    private static final MembershipEdits FIRST = MembershipEdits.basedOn(1);
+    private static final MembershipEdits ADD_N4 = FIRST.add(n(4), "d:1");
     private static final DriverOptions OPTIONS =
             DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000);
 
@@ -50,7 +50,7 @@ class PendingChangesTest {
         return new NodeId(number);
     }
 
-    private List<ChangeOutcome> begin(int node, ChangeRequest request, long timeoutMillis) {
+    private List<ChangeOutcome> begin(int node, MembershipEdits request, long timeoutMillis) {
         List<ChangeOutcome> outcomes = new ArrayList<>();
         cluster.node(node).driver.changeMembership(request, timeoutMillis, outcomes::add);
         return outcomes;
@@ -62,11 +62,11 @@ class PendingChangesTest {
         return outcomes.get(0);
     }
 
-    private ChangeOutcome ask(int node, ChangeRequest request) {
+    private ChangeOutcome ask(int node, MembershipEdits request) {
         return await(begin(node, request, 5_000));
     }
 
-    private Done done(int node, ChangeRequest request) {
+    private Done done(int node, MembershipEdits request) {
         ChangeOutcome outcome = ask(node, request);
         return assertInstanceOf(Done.class, outcome, outcome::toString);
     }
@@ -111,7 +111,7 @@ class PendingChangesTest {
         assertEquals(
                 new Peer(n(4), added.incarnation(), "d:1", false),
                 cluster.node(1).peers.get(3));
-        done(1, ChangeRequest.basedOn(3).demote(n(1)));
+        done(1, MembershipEdits.basedOn(3).demote(n(1)));
         cluster.restart(3, 2);
         for (int node = 1; node <= 4; node++) {
             assertEquals(done, ask(node, ADD_N4));
@@ -137,7 +137,7 @@ class PendingChangesTest {
 
     @Test
     void wipedVoterReplacesItselfAndItsOldDirectoryStaysOut() {
-        ChangeRequest replace = FIRST.replace(n(3));
+        MembershipEdits replace = FIRST.replace(n(3));
         assertEquals(ChangeMessages.notReplaced(n(3)), ask(1, replace));
         RecordLog old = cluster.node(3).log;
         MemberId fresh = cluster.join(3).self;
@@ -150,7 +150,7 @@ class PendingChangesTest {
         cluster.restart(3, 2, old);
         assertEquals(
                 ChangeMessages.alreadyRemoved(n(3), 2),
-                ask(1, ChangeRequest.basedOn(2).replace(n(3))));
+                ask(1, MembershipEdits.basedOn(2).replace(n(3))));
     }
 
     @Test
@@ -192,7 +192,7 @@ class PendingChangesTest {
                 read(number, ReadTask.Kind.LINEARIZABLE));
         assertEquals(
                 ChangeMessages.NODE_REMOVED,
-                ask(number, ChangeRequest.basedOn(2).addLearner(n(4), "")));
+                ask(number, MembershipEdits.basedOn(2).addLearner(n(4), "")));
     }
 
     @Test
@@ -200,10 +200,10 @@ class PendingChangesTest {
         cluster.join(4);
         done(1, FIRST.addLearner(n(4), "d:1"));
         assertServes(4);
-        done(4, ChangeRequest.basedOn(2).remove(n(4)));
+        done(4, MembershipEdits.basedOn(2).remove(n(4)));
         cluster.run(1_000);
         assertEquals(NodeOutcomes.REMOVED, await(cluster.node(4).submit("x", 1_000)));
-        done(1, ChangeRequest.basedOn(3).add(n(4), "d:1"));
+        done(1, MembershipEdits.basedOn(3).add(n(4), "d:1"));
         assertServes(4);
     }
 
@@ -223,7 +223,7 @@ class PendingChangesTest {
                 new Open(
                         Reason.UNREACHABLE, "n4 is not reachable: was it started with --join, and is d:1 its address?"),
                 ask(1, ADD_N4));
-        done(2, ChangeRequest.basedOn(2).demote(n(3)));
+        done(2, MembershipEdits.basedOn(2).demote(n(3)));
         assertEquals(
                 new Refused(
                         Reason.STALE_VERSION,
@@ -275,17 +275,17 @@ class PendingChangesTest {
     @Test
     void forcedChangeWithoutAQuorumNamesTheMissingVoterAndIsNotDone() {
         cluster.down.add(3);
-        ChangeRequest remove = FIRST.remove(n(2));
+        MembershipEdits remove = FIRST.remove(n(2));
         assertEquals(
                 new Open(Reason.NO_QUORUM, "of the new voters n1 n3 only n1 is reachable: the cluster would stop"),
                 ask(1, remove));
         Open waiting =
                 new Open(Reason.CHANGE_IN_PROGRESS, "the change to version 2 is not complete: n3 is not reachable");
         assertEquals(waiting, ask(1, remove.forced()));
-        assertEquals(waiting, ask(1, ChangeRequest.basedOn(2).addLearner(n(4), "")));
+        assertEquals(waiting, ask(1, MembershipEdits.basedOn(2).addLearner(n(4), "")));
         assertEquals(
                 new Refused(Reason.INVALID, "n2 is not a member; the change to version 2 is not complete"),
-                ask(1, ChangeRequest.basedOn(2).remove(n(2))));
+                ask(1, MembershipEdits.basedOn(2).remove(n(2))));
         cluster.restart(3, 2);
         done(2, remove);
     }
@@ -305,7 +305,7 @@ class PendingChangesTest {
         assertEquals(0, view(1).history().featureLevel());
     }
 
-    private void assertInvalid(String text, ChangeRequest request) {
+    private void assertInvalid(String text, MembershipEdits request) {
         Refused refused = assertInstanceOf(Refused.class, await(begin(1, request, 0)));
         assertEquals(Reason.INVALID, refused.reason());
         assertTrue(refused.detail().contains(text), refused::detail);
@@ -317,7 +317,7 @@ class PendingChangesTest {
         int asked = cluster.followers().get(0).self.node().number();
         NodeId outdated = cluster.followers().get(1).self.node();
         leader.frameVersions = peer -> peer.equals(outdated) ? 2 : 3;
-        ChangeRequest remove = FIRST.remove(outdated).forced();
+        MembershipEdits remove = FIRST.remove(outdated).forced();
         assertEquals(ChangeMessages.upgradeRequired(outdated), ask(asked, remove));
         assertEquals(
                 ChangeMessages.upgradeRequired(outdated), ask(leader.self.node().number(), remove));
@@ -360,17 +360,17 @@ class PendingChangesTest {
     void outcomeOfAForgottenOrFutureVersionIsOpen() {
         cluster = settled(1);
         for (int version = 1; version <= MemberTable.VERSIONS_MAX; version++) {
-            ChangeRequest base = ChangeRequest.basedOn(version);
+            MembershipEdits base = MembershipEdits.basedOn(version);
             done(1, version % 2 == 1 ? base.addLearner(n(2), "") : base.remove(n(2)));
         }
         assertEquals(
-                3, done(1, ChangeRequest.basedOn(2).remove(n(2))).membership().version());
+                3, done(1, MembershipEdits.basedOn(2).remove(n(2))).membership().version());
         assertEquals(
                 Reason.STALE_VERSION,
                 assertInstanceOf(Open.class, ask(1, FIRST.addLearner(n(2), ""))).reason());
         assertEquals(
                 Reason.NOT_CAUGHT_UP,
-                assertInstanceOf(Open.class, ask(1, ChangeRequest.basedOn(99).remove(n(2))))
+                assertInstanceOf(Open.class, ask(1, MembershipEdits.basedOn(99).remove(n(2))))
                         .reason());
     }
 
@@ -413,7 +413,7 @@ class PendingChangesTest {
         // Two remaining voters send heartbeats, and a single one only canvasses.
         for (List<Integer> added : List.of(List.of(2, 3), List.of(2))) {
             cluster = settled(1);
-            ChangeRequest grow = FIRST;
+            MembershipEdits grow = FIRST;
             for (int node : added) {
                 cluster.join(node);
                 grow = grow.add(n(node), "");

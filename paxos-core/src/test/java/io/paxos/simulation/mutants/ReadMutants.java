@@ -43,8 +43,7 @@ final class ReadMutants {
                                 ROUNDS,
                                 "|| !answer.ballot().equals(ballot) || answer.round() != round.number) {",
                                 "|| !answer.ballot().equals(ballot) || answer.round() > round.number) {")
-                        .caughtBy(
-                                READ_STEPS + "answerWithAWrongRoundBallotOrSenderIsIgnored", NARROW),
+                        .caughtBy(READ_STEPS + "answerWithAWrongRoundBallotOrSenderIsIgnored", NARROW),
                 Mutant.of(
                                 "read-confirmed-by-who-promised-others",
                                 "P20",
@@ -135,7 +134,6 @@ final class ReadMutants {
                                 GRANTS,
                                 "granted = ballot;\n        fresh = true;",
                                 "granted = ballot;\n        untilMillis = nowMillis + terms.leaseMillis();")
-                        .caughtBy(
-                                LEASE_STEPS + "grantCountsFromTheNextClockUpdate", NARROW));
+                        .caughtBy(LEASE_STEPS + "grantCountsFromTheNextClockUpdate", NARROW));
     }
 }

@@ -55,7 +55,9 @@ final class TransferMutants {
                                 "protocol/Proposer",
                                 "if (out.nowMillis() >= restartMillis && (draining || !health.canLead())) {",
                                 "if (restartMillis < 0) {")
-                        .caughtBy(STEPS + "higherPromiseOfAPeerCompletesTheTransfer", "competing ballots do not affect safety"),
+                        .caughtBy(
+                                STEPS + "higherPromiseOfAPeerCompletesTheTransfer",
+                                "competing ballots do not affect safety"),
                 Mutant.of("votes-without-room", "S13", "an acceptor votes although its disk is full")
                         .in(
                                 "protocol/Acceptor",

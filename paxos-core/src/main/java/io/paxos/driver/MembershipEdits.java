@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param quorums the new quorum system, or null to keep that of the base version
  * @param force whether the leader skips its checks that new voters have caught up and that a quorum is reachable
  */
-public record ChangeRequest(
+public record MembershipEdits(
         long baseVersion, List<Edit> edits, @Nullable QuorumSystem quorums, boolean force) {
-    /** The kinds of edit. The methods of {@link ChangeRequest} describe them. */
+    /** The kinds of edit. The methods of {@link MembershipEdits} describe them. */
     public enum EditKind {
         ADD,
         ADD_LEARNER,
@@ -44,7 +44,7 @@ public record ChangeRequest(
         }
     }
 
-    public ChangeRequest {
+    public MembershipEdits {
         if (baseVersion < 1) {
             throw new IllegalArgumentException("base version: " + baseVersion + " is below 1");
         }
@@ -52,43 +52,43 @@ public record ChangeRequest(
     }
 
     /** Returns a request without edits. */
-    public static ChangeRequest basedOn(long version) {
-        return new ChangeRequest(version, List.of(), null, false);
+    public static MembershipEdits basedOn(long version) {
+        return new MembershipEdits(version, List.of(), null, false);
     }
 
     /** Adds a voter. A node that is not a member first becomes a learner and catches up. */
-    public ChangeRequest add(NodeId node, String address) {
+    public MembershipEdits add(NodeId node, String address) {
         return with(EditKind.ADD, node, address);
     }
 
     /** Adds a learner. */
-    public ChangeRequest addLearner(NodeId node, String address) {
+    public MembershipEdits addLearner(NodeId node, String address) {
         return with(EditKind.ADD_LEARNER, node, address);
     }
 
     /** Removes a voter or a learner. */
-    public ChangeRequest remove(NodeId node) {
+    public MembershipEdits remove(NodeId node) {
         return with(EditKind.REMOVE, node, "");
     }
 
     /** Makes a learner a voter. */
-    public ChangeRequest promote(NodeId node) {
+    public MembershipEdits promote(NodeId node) {
         return with(EditKind.PROMOTE, node, "");
     }
 
     /** Makes a voter a learner. */
-    public ChangeRequest demote(NodeId node) {
+    public MembershipEdits demote(NodeId node) {
         return with(EditKind.DEMOTE, node, "");
     }
 
     /** Moves a voter's vote to the new directory on which its node runs. */
-    public ChangeRequest replace(NodeId node) {
+    public MembershipEdits replace(NodeId node) {
         return with(EditKind.REPLACE, node, "");
     }
 
     /** Makes exactly these nodes the voters, and removes the other voters. The map's values are the addresses. */
-    public ChangeRequest voters(Map<NodeId, String> voters) {
-        ChangeRequest request = with(EditKind.REMOVE_ALL_VOTERS, NodeId.NONE, "");
+    public MembershipEdits voters(Map<NodeId, String> voters) {
+        MembershipEdits request = with(EditKind.REMOVE_ALL_VOTERS, NodeId.NONE, "");
         for (Map.Entry<NodeId, String> voter : new TreeMap<>(voters).entrySet()) {
             request = request.add(voter.getKey(), voter.getValue());
         }
@@ -96,18 +96,18 @@ public record ChangeRequest(
     }
 
     /** Changes the quorum system. */
-    public ChangeRequest quorums(QuorumSystem system) {
-        return new ChangeRequest(baseVersion, edits, system, force);
+    public MembershipEdits quorums(QuorumSystem system) {
+        return new MembershipEdits(baseVersion, edits, system, force);
     }
 
     /** Returns a copy with {@link #force} set. */
-    public ChangeRequest forced() {
-        return new ChangeRequest(baseVersion, edits, quorums, true);
+    public MembershipEdits forced() {
+        return new MembershipEdits(baseVersion, edits, quorums, true);
     }
 
-    private ChangeRequest with(EditKind kind, NodeId node, String address) {
+    private MembershipEdits with(EditKind kind, NodeId node, String address) {
         List<Edit> all = new ArrayList<>(edits);
         all.add(new Edit(kind, node, address));
-        return new ChangeRequest(baseVersion, all, quorums, force);
+        return new MembershipEdits(baseVersion, all, quorums, force);
     }
 }
