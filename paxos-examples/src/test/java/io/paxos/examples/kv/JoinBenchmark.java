@@ -63,10 +63,11 @@ final class JoinBenchmark {
         run.assertSucceeded();
         System.out.printf(
                 Locale.ROOT,
-                "n4 votes after %.1f s, %.1f MiB of state per second; the leader %s%n",
+                "n4 votes after %.1f s, %.1f MiB of state per second; ballot %s before, %s after%n",
                 seconds,
                 keys / 1_024.0 / seconds,
-                ballot.equals(cluster.info(leader, "leader_ballot")) ? "stayed" : "changed");
+                ballot,
+                cluster.info(leader, "leader_ballot"));
         try (KvClient client = new KvClient()) {
             assertEquals(
                     client.callUntilAnswered(cluster.port(leader), "DBSIZE"),

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Changes the members of real processes while Redis clients count. The cluster starts on data of the first release. */
 class MembershipIT {
 
-    /** The default suits a busy machine. On an idle one, {@code -Dkv.electionMillis=300} tests the product's default. */
+    /** Suits a busy machine. On an idle one, {@code -Dkv.electionMillis=300} tests the product's default. */
     private static final int ELECTION_MILLIS = Integer.getInteger("kv.electionMillis", 1_500);
 
     private static final String TIMING = "--election-timeout=" + ELECTION_MILLIS + "ms";
