@@ -77,8 +77,9 @@ public final class Backup {
      * Creates the directory of a new cluster with one voter. Stop all members of the old cluster first. If the restore
      * fails or is interrupted, no node starts on the files that it wrote, and it can be run again.
      *
-     * <p>Restored commands keep their positions, and new commands get higher ones. To stay above clusters that were
-     * restored earlier, the first new slot derives from the time of day. The clock must therefore be correct.
+     * <p>Restored commands keep their log positions, and new commands get higher ones. Two restores of one backup must
+     * not use the same new positions. The new log therefore continues at a slot (log index) derived from the current
+     * time. The clock must be correct.
      *
      * @param source a backup file, or the directory of a stopped node
      * @param newDirectory a missing or empty directory

@@ -150,7 +150,11 @@ final class NodeStarter {
         }
     }
 
-    /** Marks the directory as having no vote. With {@code join}, a founding voter keeps its vote. */
+    /**
+     * Records in the directory that this node must not vote. The journal refuses this if the directory holds the log of
+     * one of the cluster's initial voters. With {@code rejoin}, the start then fails. With only {@code join}, the node
+     * keeps its vote.
+     */
     private static void renounceVote(FileStorage storage, NodeConfiguration configuration) throws IOException {
         if (MemberChecks.of(configuration).firstStartObstacle(configuration.join(), configuration.rejoin()) != null) {
             return; // A start that checkMembers may refuse must leave the vote untouched.

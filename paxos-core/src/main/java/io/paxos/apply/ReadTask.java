@@ -12,7 +12,7 @@ package io.paxos.apply;
  * @param reader performs the read and receives the outcome
  */
 public record ReadTask(Kind kind, long slot, long ageMillisMax, long timeoutMillis, Reader reader) {
-    /** Creates a read without a bound on its age. */
+    /** Creates a read whose {@code ageMillisMax} is 0, so that its consistency level is not relaxed. */
     public ReadTask(Kind kind, long slot, long timeoutMillis, Reader reader) {
         this(kind, slot, 0, timeoutMillis, reader);
     }
@@ -31,7 +31,7 @@ public record ReadTask(Kind kind, long slot, long ageMillisMax, long timeoutMill
 
     /**
      * The callbacks of a read: {@link #read} once or more, then {@link #answered}. {@link #failed} may be called at any
-     * time.
+     * time. The read is repeated if the leader's lease or the allowed age expires before {@code read} returns.
      */
     public interface Reader {
 

@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Passes commands of the node's session and of attached clients to the core at the end of each iteration. Splits them
- * into chunks that fit into the leader's queue.
+ * Passes commands to the core (the protocol logic) at the end of each {@link Driver} iteration. They come from local
+ * callers, through the {@link NodeSession}, and from remote clients. Splits the commands into chunks that fit into the
+ * leader's queue.
  *
  * <p>Used only by the driver's thread.
  */

@@ -5,10 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The types of records. Their codes never change, and 8 is reserved for a record of the cluster's bootstrap. A reader
- * stops at an unknown code, because the record might be a promise.
+ * stops at an unknown code, because skipping the record might lose a promise to reject lower ballots.
  */
 enum RecordType {
-    /** A promise for a ballot. Payload: the nonce of the election attempt that received it, u64. */
+    /** A promise for a ballot. Payload: the nonce of the prepare message that caused the promise, or 0; u64. */
     PROMISE(1),
     /** A vote of this node for a value. Payload: the value. */
     ACCEPT(2),
@@ -20,7 +20,10 @@ enum RecordType {
     TRIM(5),
     /** The node has started. Payload: the number of this start, u64. */
     BOOT(6),
-    /** No payload and no slot. Its header proves that the previous batch was forced. */
+    /**
+     * Appended when the journal is idle. Its header records that the preceding records were forced (fsync). Recovery
+     * can then distinguish damage in them from a write that a crash interrupted. No payload and no slot.
+     */
     IDLE_MARK(7);
 
     private final byte code;

@@ -125,7 +125,7 @@ public final class SurvivingLog {
         }
     }
 
-    /** Returns the node's last vote in a slot above the known-chosen mark, or null. */
+    /** Returns the proposal that the node last accepted in a slot above its commit index, or null. */
     public @Nullable Proposal voteIn(long slot) {
         return votes.get(slot);
     }

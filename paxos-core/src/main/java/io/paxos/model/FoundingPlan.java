@@ -44,7 +44,7 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
         this(voters, List.of(), quorums, alpha);
     }
 
-    /** Returns the plan that leads to the membership. */
+    /** Returns a plan with the membership's voters, learners, quorums and alpha. */
     public static FoundingPlan of(Membership membership) {
         List<NodeId> voters = membership.voters().stream().map(MemberId::node).toList();
         return new FoundingPlan(voters, membership.learners(), membership.quorums(), membership.alpha());
@@ -64,7 +64,7 @@ public record FoundingPlan(List<NodeId> voters, List<NodeId> learners, QuorumSys
         }
     }
 
-    /** Whether the membership equals this plan, ignoring incarnations. */
+    /** Whether the membership equals this plan, ignoring incarnations (the ids of the voters' data directories). */
     public boolean matches(Membership membership) {
         return membership.voters().stream().map(MemberId::node).toList().equals(voters)
                 && membership.learners().equals(learners)

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Runs the application's callbacks outside the protocol's threads. Thread-safe.
  *
  * <p>Futures complete through a {@link CallbackDispatcher}. The listener has a separate thread, so it may wait for
- * futures. No thread takes over from a blocked listener, because its events must stay in order.
+ * futures. If the listener blocks, later events wait, because they must stay in order.
  */
 final class CallbackExecutor {
 

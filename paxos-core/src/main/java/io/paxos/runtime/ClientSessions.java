@@ -72,7 +72,7 @@ public final class ClientSessions {
         this.waitingBytesMax = waitingBytesMax;
     }
 
-    /** Attaches a receiver to a session and ends the previous one. */
+    /** Subscribes a receiver to a session's results. Any previous receiver gets {@link SessionReceiver#ended}. */
     public void attach(SessionId session, long boot, SessionReceiver receiver) {
         AttachedReceiver attachment = new AttachedReceiver(session, receiver);
         attachLock.lock();
@@ -178,7 +178,7 @@ public final class ClientSessions {
         });
     }
 
-    /** Returns the agreed time of the last applied slot. */
+    /** Returns the agreed time (the cluster's clock, which leaders record in the log) of the last applied slot. */
     public long agreedTimeMillis() {
         return applyWorker.agreedTimeMillis();
     }

@@ -39,12 +39,13 @@ import org.slf4j.LoggerFactory;
  * Assembles a node, starts its threads and accepts the requests of callers. Thread-safe.
  *
  * <pre>
- *   RUNNING ── close() ───────────────────▶ CLOSED   open commands: never sent, or unknown
- *      └────── a thread throws, or the ───▶ FAILED   open commands: failed; the listener is notified once
+ *   RUNNING ── close() ───────────────────▶ CLOSED   pending commands end as "never sent" or "outcome unknown"
+ *      └────── a thread throws, or the ───▶ FAILED   pending commands fail; the listener is notified once
  *              core requests a stop
  * </pre>
  *
- * <p>In both cases the node sends no further frame, and {@link NodeShutdown} ends its threads.
+ * <p>In both cases the node sends no further message, and {@link NodeShutdown} ends its threads. The <em>core</em> is
+ * the protocol logic, which one thread at a time runs under the {@link CoreLock}.
  */
 public final class NodeRuntime {
 
@@ -247,7 +248,7 @@ public final class NodeRuntime {
      * Reads the state machine.
      *
      * @param slot the slot that the read must see, or 0
-     * @param ageMillisMax the age that a linearizable read may have, or 0
+     * @param ageMillisMax how stale the result of an otherwise linearizable read may be; 0 allows no staleness
      * @param onExecutor whether the reader completes a future, and therefore needs the completion executor
      * @param reader receives exactly one answer or failure
      */
@@ -272,7 +273,7 @@ public final class NodeRuntime {
         }
         inbox.put(driver -> driver.read(new ReadTask(kind, slot, ageMillisMax, timeoutMillis, ticket)));
         StopSignal.Stop concurrentStop = stop.reason();
-        if (concurrentStop != null) { // The shutdown may have missed this ticket. One that starts later will fail it.
+        if (concurrentStop != null) { // A shutdown that has already begun may have missed this ticket.
             ticket.failed(concurrentStop.readFailure());
         }
     }
@@ -370,7 +371,7 @@ public final class NodeRuntime {
         return components.journal().damage();
     }
 
-    /** Returns the slots that are currently unknown because of damage, in ascending order. */
+    /** Returns the slots whose contents this node currently lacks because of journal damage, in ascending order. */
     public List<SlotRange> unknownSlots() {
         return components.journal().unknown();
     }

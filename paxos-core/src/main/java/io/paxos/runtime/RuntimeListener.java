@@ -19,13 +19,13 @@ public interface RuntimeListener {
     /** The disk's health has changed. */
     void diskChanged(DiskStatus disk);
 
-    /** The log, digest or results of another member differ from this node's. */
+    /** Another member's log, state machine digest or command results differ from this node's. */
     void diverged(Divergence divergence);
 
     /** The node has stopped permanently. Called once, on a separate thread. */
     void failed(String reason, @Nullable Throwable cause);
 
-    /** The membership in this status is new or has become complete. */
+    /** A membership change was chosen (committed), or is complete: the previous voters are no longer needed. */
     default void membershipChanged(DriverStatus status) {}
 
     /** The node is no longer a member. */

@@ -7,7 +7,10 @@ import io.paxos.model.MembershipHistory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Draws membership changes that are valid, and that leave enough intact voters. */
+/**
+ * Generates random, valid membership changes. After each, the voters whose data is neither lost nor damaged still form
+ * a quorum for both Paxos phases.
+ */
 final class RandomChanges {
 
     private static final int TRIES = 20;
@@ -85,7 +88,7 @@ final class RandomChanges {
         return !node.isLostPermanently() && !wasRemoved(node.member());
     }
 
-    /** Returns whether a change has removed this voter. Its directory cannot get a vote again. */
+    /** Returns whether a change has removed this voter. The node cannot vote again with the same data directory. */
     boolean wasRemoved(MemberId voter) {
         MembershipHistory after = cluster.history();
         while (after.lastChangeSlot() > 0) {

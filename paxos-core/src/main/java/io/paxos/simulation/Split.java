@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
  * that the cluster lacks are ignored.
  *
  * @param fromMillis its start, in virtual time since the start of the run
- * @param untilMillis its end, after {@code fromMillis}; it also ends with the faults
+ * @param untilMillis its end, after {@code fromMillis}. If the run's phase with faults ends earlier, the partition ends
+ *     then
  * @param parts two or more disjoint groups of nodes
  */
 public record Split(long fromMillis, long untilMillis, List<List<NodeId>> parts) {

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   attaching ── the node reports the expected sequence ──▶ attached
  *
- *   an earlier sequence     gets the stored reply, or APPLIED
- *   the next sequence       is sent until it is answered
- *   a higher sequence       gets GAP or EXPIRED, after a linearizable read
+ *   an earlier sequence     gets the stored reply, or the error APPLIED if the reply is no longer stored
+ *   the next sequence       is submitted to the log, repeatedly if needed, until it is answered
+ *   a higher sequence       gets the error GAP, or EXPIRED if no session exists, after a linearizable read
  * </pre>
  *
  * <p>This node may lag behind the node that last answered the client. It therefore catches up with a linearizable read

@@ -8,17 +8,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a hello or welcome that lets other nodes find and admit its sender after a membership change.
+ * The part of a handshake message that lets other nodes find and admit its sender after a membership change.
  *
- * @param status the sender's relation to the cluster, by its own log
+ * @param status the sender's relation to the cluster, according to the sender's log
  * @param address where the sender accepts connections, or null. A wildcard host means the connection's source address
  */
 record Announcement(SenderStatus status, @Nullable Address address) {
 
-    /** The announcement of a release that sends none. */
+    /** Represents a handshake message without an announcement, such as one from an older release. */
     static final Announcement NONE = new Announcement(SenderStatus.UNSTATED, null);
 
-    /** The codes are part of the format. */
+    /** The sender's relation to the cluster. The codes are part of the wire format. */
     enum SenderStatus {
         /** The sender does not know the members yet, or uses a code that this release does not know. */
         UNSTATED(0),
