@@ -4,8 +4,8 @@ package io.paxos;
 import io.paxos.model.SessionId;
 
 /**
- * The command was sent, but no result arrived before the timeout or the end of the node. It may take effect or may
- * already have.
+ * The command was sent, but no result arrived before the timeout or before the node stopped. The command may have taken
+ * effect, or may still do so.
  *
  * <p>It takes effect at most once. The node resends it with the same sequence number, and no replica applies a number
  * twice.
@@ -32,14 +32,14 @@ public final class UnknownOutcomeException extends PaxosException {
         return session;
     }
 
-    /** Returns the boot number that {@link CommandToken} describes, or 0 if it is unknown. */
+    /** Returns how often the submitting node had been started, or 0 if that is unknown. See {@link CommandToken}. */
     public long boot() {
         return boot;
     }
 
     /**
-     * Returns the command's number in its session, which is at least 2. Returns 0 if the number is unknown, for example
-     * because the waiting caller was interrupted.
+     * Returns the command's number in its session. It is at least 2, because command 1 opens the session. Returns 0 if
+     * the number is unknown, for example because the waiting caller was interrupted.
      */
     public long sequence() {
         return sequence;

@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slot the last applied slot
  * @param bytes size of the values applied since the last report
- * @param results results for this boot of the node's session, with consecutive sequence numbers
+ * @param results results of the commands that this node's own session submitted in this boot, with consecutive sequence
+ *     numbers
  * @param gapExpected the expected sequence number if a command of that session arrived out of order; otherwise 0
  * @param superseded whether a later boot of this node has opened its session, so this process must stop
  * @param ownProcessId the process that opened the session of this boot; see {@link NodeProcesses#processOf}
  * @param agreedTimeMillis agreed time at the slot
  * @param nothingExpiresBeforeMillis the earliest agreed time at which a session can expire
  * @param digests the state digests computed since the last report, in slot order
- * @param members the member table at the slot; null at feature level 0
+ * @param members the member table at the slot; null until the cluster's first membership change is requested
  */
 public record AppliedReport(
         long slot,

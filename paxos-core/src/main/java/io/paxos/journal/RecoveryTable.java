@@ -23,6 +23,10 @@ import java.util.stream.Collectors;
 /**
  * The decisions of {@link Recovery}. Every {@link RecoveryCase} matches exactly one row. Users see the names of the
  * rows in messages and in {@code docs/durability.md}.
+ *
+ * <p>The <em>activation</em> is the last step of the cluster's bootstrap (founding) on this node. A <em>proof</em> is
+ * evidence that a record was forced (fsynced). It comes from a later record, a segment header or the identity file. A
+ * slot is <em>open</em> until the node knows it as chosen, and <em>unknown</em> if its vote or value may be lost.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the sets are never modified
 enum RecoveryTable {
@@ -210,7 +214,8 @@ enum RecoveryTable {
     /**
      * The situations that a row matches.
      *
-     * @param requiresForced whether the record must have been forced. An explicit proof or a later segment shows that
+     * @param requiresForced whether the row matches only forced records. A record counts as forced if it has a proof,
+     *     or if another segment follows its own
      */
     private record Condition(
             Set<DirectoryState> directories,

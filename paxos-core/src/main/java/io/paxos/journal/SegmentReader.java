@@ -49,7 +49,8 @@ final class SegmentReader implements Closeable {
      * @param state its classification
      * @param header the header, if it is intact and has a known format
      * @param payload the encoded record, if its payload is intact too
-     * @param record the decoded record; null if it is invalid or an idle mark
+     * @param record the decoded record; null if it is invalid or an idle mark, which only proves that the earlier
+     *     records were forced
      * @param detail a description for operators
      */
     record InspectedRecord(
@@ -129,7 +130,8 @@ final class SegmentReader implements Closeable {
         }
         if (!hasCurrentGeneration(window.position())) {
             // The checksum matches, but the record remains from an earlier use of the file. An earlier start wrote a
-            // segment with the same number, and thus the same salt, and a power loss kept it from being published.
+            // segment with the same number, and thus the same salt. The power failed before the file got its
+            // final name.
             return InspectedRecord.defect(RecordState.OLD_BYTES, "there is a record of another generation");
         }
         byte typeCode = RecordHeader.typeCode(window);

@@ -64,7 +64,10 @@ final class Memberships {
                 .toList();
     }
 
-    /** Evaluates a value that the known-chosen prefix passes. */
+    /**
+     * Applies the value's membership command, if any. Called when the known-chosen prefix (commit index) reaches the
+     * value's slot.
+     */
     void onChosen(Proposal chosen, EffectsBuilder out) {
         Command command = MembershipCommands.find(chosen.value());
         if (command != null) {
@@ -72,7 +75,10 @@ final class Memberships {
         }
     }
 
-    /** Compares by slot, because a completion and a new feature level do not change the version. */
+    /**
+     * Adopts the history if its last change has a higher slot. Comparing membership versions would miss two updates:
+     * completing a change of voters, and enabling membership changes.
+     */
     void adoptIfNewer(MembershipHistory next, EffectsBuilder out) {
         if (next.lastChangeSlot() > history().lastChangeSlot()) {
             set(next);
@@ -97,7 +103,7 @@ final class Memberships {
         return history != null;
     }
 
-    /** Whether the feature level allows membership changes. If not, this replica knows only the founding members. */
+    /** Whether the cluster has enabled membership changes. If not, this replica knows only the founding members. */
     boolean allowsChanges() {
         return history != null && history.allowsChanges();
     }

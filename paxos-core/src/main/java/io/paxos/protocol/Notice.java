@@ -13,7 +13,12 @@ import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
 import org.jspecify.annotations.Nullable;
 
-/** Output of a step other than writes, messages and chosen slots. */
+/**
+ * Output of a protocol step other than writes, messages and chosen slots.
+ *
+ * <p>A <em>founding</em> is the result of a cluster's bootstrap: its unique id and its initial membership. The
+ * <em>known-chosen prefix</em> is the log up to the commit index.
+ */
 public sealed interface Notice {
 
     /**
@@ -34,7 +39,8 @@ public sealed interface Notice {
     /**
      * A leadership transfer has ended or could not start.
      *
-     * @param target the node that received the offer or was requested; otherwise {@link NodeId#NONE}
+     * @param target the node that was offered the leadership, or that the caller named as successor; otherwise
+     *     {@link NodeId#NONE}
      * @param result the outcome
      */
     record TransferFinished(NodeId target, Result result) implements Notice {
@@ -98,7 +104,7 @@ public sealed interface Notice {
     record ValueRepaired(long slot, MemberId from) implements Notice {}
 
     /**
-     * The founding was activated: this replica votes from now on.
+     * The bootstrap is complete: this replica votes from now on.
      *
      * @param id the founding
      */
@@ -112,7 +118,7 @@ public sealed interface Notice {
     record FollowsWithoutVote(FoundingId id) implements Notice {}
 
     /**
-     * This replica has joined a founding as a learner.
+     * This replica has joined a cluster as a learner.
      *
      * @param id the founding
      */
@@ -133,11 +139,12 @@ public sealed interface Notice {
     }
 
     /**
-     * A member refuses this replica, because it is not part of the founding. The replica keeps waiting, without a vote.
+     * A member refuses this replica, because that member's founding does not include the replica. The replica keeps
+     * waiting, without a vote.
      *
      * @param by the member that refuses
      * @param founding the founding of that member
-     * @param membership that member's membership, if it differs from this replica's plan. Otherwise null, and this
+     * @param membership that member's membership, if it differs from the configured one. Otherwise null, and this
      *     replica's directory was probably wiped
      */
     record Refused(

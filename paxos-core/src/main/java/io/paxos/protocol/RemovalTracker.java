@@ -7,15 +7,16 @@ import io.paxos.model.MembershipHistory;
 /**
  * Decides whether a replica without a vote is removed from the cluster.
  *
- * <p>A membership that lacks the node is no proof. A new directory reads the log from its start, and passes memberships
- * from the time before its node was added. So it must first reach a prefix that another node has reported.
+ * <p>A membership without this node does not prove a removal. A node with a new data directory replays the log,
+ * including memberships from before it was added. It must therefore first catch up to a slot that another node has
+ * reported as chosen.
  */
 final class RemovalTracker {
     private final SharedState shared;
     private long checkedChangeSlot;
     private boolean excluded;
 
-    /** The prefix that confirms the removal, or 0 if no node has reported one. */
+    /** The slot that this replica must catch up to before it counts as removed; 0 if no node has reported one. */
     private long confirmingPrefix;
 
     private boolean removed;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that the state machine or the core hangs. A thread that hangs cannot report that itself. So each publishes a
- * timestamp, and the reader compares it with the clock. Thread-safe.
+ * Detects that the state machine or the core hangs. A thread that hangs cannot report that itself. So the threads that
+ * run them publish timestamps, which other threads compare with the clock. Thread-safe.
  */
 final class StallDetector {
 
@@ -84,7 +84,7 @@ final class StallDetector {
         long coreMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - statusNanos);
         boolean coreHangs = coreMillis >= coreMillisMax;
         List<String> reasons = new ArrayList<>();
-        // With appliesQuickly, the core thread calls the state machine, which is then the likely cause of its stall.
+        // If the core hangs, report a shorter state machine stall too: with appliesQuickly, they can share a thread.
         if (applyMillis >= (coreHangs ? RECORDED_MILLIS_MIN : APPLY_MILLIS_MAX)) {
             reasons.add("the state machine has not returned for " + applyMillis / 1_000 + " s, " + activity());
         }

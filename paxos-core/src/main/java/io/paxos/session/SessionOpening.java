@@ -4,16 +4,18 @@ package io.paxos.session;
 import java.nio.ByteBuffer;
 
 /**
- * The payload of a client's {@code SESSION_OPEN} command, which has sequence 1 and boot 1. The client resends the same
- * bytes if the answer is lost, and as a keepalive while it is idle.
+ * The payload of a client's {@code SESSION_OPEN} command, which is command 1 of its session. Its boot number (a node's
+ * count of starts) is always 1 for a client. The client resends the same bytes if the answer is lost, and as a
+ * keepalive while it is idle.
  *
- * <p>An opening has a deadline in agreed time. Suppose A's session expires, so the table forgets its commands. If a
- * late duplicate of the opening could reopen it, late duplicates of the commands would take effect again. A client
- * without an answer by the deadline picks a new session id. It never creates a second opening for the same id.
+ * <p>An opening has a deadline in <em>agreed time</em>, the highest timestamp in the log. Suppose a session expires, so
+ * the replicas forget which of its commands they have applied. Without the deadline, a late duplicate of the opening
+ * could reopen the session. Late duplicates of its commands would then take effect again. A client without an answer by
+ * the deadline picks a new session id. It never creates a second opening for the same id.
  *
  * @param nonceHigh the upper half of 128 random bits that distinguish clients which picked the same session id
  * @param nonceLow the lower half
- * @param timeoutMillis the session expires after a longer inactivity, in agreed time; from {@link #TIMEOUT_MILLIS_MIN}
+ * @param timeoutMillis the session expires if it is idle for longer, in agreed time; from {@link #TIMEOUT_MILLIS_MIN}
  *     to {@link #TIMEOUT_MILLIS_MAX}
  * @param notAfterAgreedMillis the deadline: the agreed time known at creation, plus {@code timeoutMillis}
  */

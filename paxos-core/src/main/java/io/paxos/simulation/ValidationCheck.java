@@ -26,9 +26,10 @@ final class ValidationCheck {
     }
 
     /**
-     * Runs the check. A machine without {@code validate} can be correct if only trusted code submits commands.
+     * Runs the check. A state machine without {@code validate} can be correct if only trusted code submits commands.
      *
-     * @param isRequired whether a malformed command fails the check for such a machine too, instead of warning
+     * @param isRequired matters only if a malformed command breaks a state machine without {@code validate}: true fails
+     *     the check, and false reports a warning
      */
     void run(boolean isRequired) {
         applyScript();

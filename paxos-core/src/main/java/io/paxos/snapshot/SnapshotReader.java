@@ -117,7 +117,8 @@ public final class SnapshotReader implements Closeable {
     }
 
     /**
-     * Verifies the remainder of the state. Only in a restored snapshot, more follows: see {@link #readLog}.
+     * Verifies the remainder of the state. In the first snapshot of a cluster that was restored from a backup, log
+     * entries follow the state: see {@link #readLog}.
      *
      * @return the number of state bytes that the application left unread
      * @throws SnapshotException if the file is damaged or unreadable
@@ -133,7 +134,7 @@ public final class SnapshotReader implements Closeable {
 
     /**
      * Passes the log of a {@linkplain SnapshotMeta#isRestored restored} snapshot to the consumer, in slot order. The
-     * ballots have no meaning. Call {@link #readToEnd} first.
+     * file stores no ballots, so each proposal carries a placeholder ballot. Call {@link #readToEnd} first.
      */
     public void readLog(Consumer<Proposal> consumer) throws IOException {
         Ballot ballot = new Ballot(1, meta.membership().voters().get(0));

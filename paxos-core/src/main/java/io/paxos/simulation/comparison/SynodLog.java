@@ -24,8 +24,8 @@ import java.util.TreeMap;
  * A log without a leader. Each slot is one instance of Basic or Fast Paxos, and slots count from 0.
  *
  * <p>A node proposes its waiting commands as one batch, in the slot after the highest that it has seen. If another
- * value wins the slot, the commands wait for the next one. An outbid proposer lets its rival finish. After a random
- * timeout without activity, any node completes a slot with a classic ballot.
+ * value wins the slot, the commands wait for the next one. A proposer that meets a higher ballot lets that ballot
+ * finish. After a random timeout without activity, any node completes a slot with a classic (two-phase) ballot.
  */
 public final class SynodLog {
 
@@ -48,7 +48,10 @@ public final class SynodLog {
     private int nextSlot;
     private long fetchMicros;
 
-    /** An undecided slot. Basic Paxos never uses the fast ballot, and the member then behaves like a classic one. */
+    /**
+     * An undecided slot. Both variants use a {@link FastMember}, which runs Basic Paxos if no node proposes at the fast
+     * ballot.
+     */
     private static final class SlotInstance {
         FastMember member;
         long deadlineMicros;

@@ -42,7 +42,10 @@ final class ClusterTable {
         return answers.stream().allMatch(answer -> answer.info().isYes("ready")) ? 0 : SOME_NOT_READY;
     }
 
-    /** Returns whether the nodes differ in the cluster's name, or are ready with different foundings. */
+    /**
+     * Returns whether the nodes differ in the cluster's name, or ready nodes differ in the id that their cluster
+     * received at its bootstrap (founding).
+     */
     boolean mixesClusters() {
         Stream<String> names = nodes.stream().map(node -> node.text("cluster"));
         Stream<String> foundings =

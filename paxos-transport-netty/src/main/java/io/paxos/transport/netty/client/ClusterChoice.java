@@ -23,7 +23,7 @@ final class ClusterChoice {
     private boolean hadLeader;
     private long leaderSeenMillis;
 
-    /** Returns the cluster's name, or the empty string before the first welcome. */
+    /** Returns the cluster's name, or the empty string until the first node has answered a handshake. */
     String current() {
         return current;
     }
