@@ -6,7 +6,8 @@ import org.slf4j.LoggerFactory;
 /** Observes an operation of {@link Backup}, on the calling thread. An exception aborts the operation. */
 public interface BackupListener {
     /**
-     * Reports progress, up to thousands of times a second. It moves back if a snapshot turns out to be damaged.
+     * Reports progress, up to thousands of times a second. If a snapshot is damaged, the operation starts again with an
+     * older one, and {@code bytesRead} decreases.
      *
      * @param bytesRead the number of bytes read so far
      * @param bytesTotal an upper bound of the bytes to read

@@ -60,7 +60,10 @@ final class BackupWriter {
         });
     }
 
-    /** Returns the real directory of the target. Refuses a target that a backup must not replace. */
+    /**
+     * Returns the target's parent directory, with symbolic links resolved. Refuses a target that a backup must not
+     * replace.
+     */
     private Path parentOf(Path target) throws IOException {
         Path parent = target.toAbsolutePath().getParent();
         if (parent == null || Files.isSymbolicLink(target) || (Files.exists(target) && !Files.isRegularFile(target))) {

@@ -39,7 +39,7 @@ record ChangeSubmitter(NodeRuntime runtime, Transport transport) {
             return new MembershipOutcome.Unknown(
                     change, Reason.valueOf(open.reason().name()), open.detail());
         }
-        // This is no refusal, because an earlier attempt may still take effect.
+        // The node has stopped. Report Unknown instead of Refused, because an earlier attempt may still take effect.
         return new MembershipOutcome.Unknown(
                 change, Reason.CLOSED, "this node has stopped; submit the same change through another member");
     }

@@ -16,8 +16,8 @@ import java.util.function.LongConsumer;
  * {@link PaxosNode#submit} instead.
  *
  * <p>Each client has its own session, which numbers its commands so that each takes effect at most once. The client's
- * {@link SessionId} has a random tag and the owner 0, which means that no node owns the session. Its boot number, which
- * for a node counts the starts, is always 1.
+ * {@link SessionId} has a random tag and the owner 0, which means that no node owns the session. A <em>boot</em> number
+ * counts the starts of a session's owner. For a client, it is always 1.
  *
  * <p>A client's first command is a {@code SESSION_OPEN} with sequence 1 and a {@link io.paxos.session.SessionOpening}.
  * After the answer, further commands start at sequence 2. A session may attach to several nodes and move between them.

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-/** {@link StateMachine#validate} refused the command. On a node, the cause is the exception that it threw. */
+/**
+ * {@link StateMachine#validate} refused the command. For a local caller, {@link #getCause()} returns the exception that
+ * {@code validate} threw.
+ */
 public final class InvalidCommandException extends PaxosException {
 
     private static final long serialVersionUID = 1L;

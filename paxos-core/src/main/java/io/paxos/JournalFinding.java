@@ -8,11 +8,11 @@ import java.util.List;
 
 /**
  * A damaged location in a node's log, such as a flipped bit, a lost sector or a missing file. Startup or a later read
- * found it. Immutable; the slots reflect the moment of its {@link NodeStatus}.
+ * found it. Immutable; it shows the progress of the repair at the time of the {@link NodeStatus} that contains it.
  *
  * <p>The node never serves damaged data, and never treats it as absent. It fetches the affected values from other
- * members automatically. The finding stays listed until a restart. Each start reports it again as long as the
- * damaged file exists.
+ * members automatically. The finding stays listed until a restart. Each start reports it again as long as the damaged
+ * file exists.
  *
  * @param file name of the file in the node's directory
  * @param offset offset of the first wrong byte, or of its record
@@ -20,8 +20,8 @@ import java.util.List;
  *     {@code docs/durability.md}; or {@code read failed} after an I/O error
  * @param reason a description for operators
  * @param slots the slots that may have lost data, in ascending order
- * @param unknown those slots that are not repaired yet, in ascending order. The node neither serves them nor reports
- *     them as free
+ * @param unknown those slots that are not repaired yet, in ascending order. The node neither serves them nor claims
+ *     that it has never voted in them
  */
 public record JournalFinding(
         String file, long offset, String kind, String reason, List<SlotRange> slots, List<SlotRange> unknown) {

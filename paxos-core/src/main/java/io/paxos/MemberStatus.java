@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  * One member, as the reporting node sees it. The leader knows the progress of every member, and other nodes may not.
  *
  * @param node the member's id
- * @param incarnation the directory that holds the vote; empty for a learner
+ * @param incarnation the random id of the data directory with which the member may vote; empty for a learner
  * @param role the member's role
  * @param address the address for other members as {@code host:port}, if the log contains one
  * @param clientAddress the address for clients, if the log contains one

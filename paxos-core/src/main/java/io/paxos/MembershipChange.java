@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of edits to one version of the membership. Immutable: each method returns a new change.
- *
+ * A list of edits to one version of the membership, the <em>base version</em>. Immutable: each method returns a new
+ * change.
  * <pre>{@code
  * MembershipChange change = MembershipChange.from(node.status().membership())
  *         .remove(NodeId.parse("n3"))
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * MembershipOutcome outcome = node.changeMembership(change, Duration.ofMinutes(10)).join();
  * }</pre>
  *
- * <p>All edits take effect together. It is safe to submit the same change again, through any member. If the edits do
- * not fit the base version, the node refuses them as {@link MembershipOutcome.Reason#INVALID}.
+ * <p>All edits take effect together. It is safe to submit the same change again, through any member. If the edits
+ * cannot be applied to the base version, the node refuses them as {@link MembershipOutcome.Reason#INVALID}.
  */
 public final class MembershipChange {
 
@@ -66,7 +66,7 @@ public final class MembershipChange {
         return baseVersion;
     }
 
-    /** Adds a voter. A new node first catches up as a learner, which takes a version of its own. */
+    /** Adds a voter. A new node is first added as a learner to catch up, so the membership version rises by two. */
     public MembershipChange add(NodeId node) {
         return with(EditKind.ADD, node);
     }
@@ -91,7 +91,10 @@ public final class MembershipChange {
         return with(EditKind.REMOVE, node);
     }
 
-    /** Gives the vote of a lost directory to the node's new one. Start the node with {@link NodeBuilder#rejoin}. */
+    /**
+     * Lets a voter that lost its data directory vote again with a new directory. Start the node with
+     * {@link NodeBuilder#rejoin}.
+     */
     public MembershipChange replace(NodeId node) {
         return with(EditKind.REPLACE, node);
     }
@@ -137,14 +140,14 @@ public final class MembershipChange {
         return new MembershipChange(baseVersion, edits, all, quorums, force);
     }
 
-    /** Sets the quorum system, which must fit the new number of voters. */
+    /** Sets the quorum system, which must be valid for the new number of voters. */
     public MembershipChange quorums(QuorumSystem system) {
         return new MembershipChange(baseVersion, edits, addresses, Objects.requireNonNull(system, "quorums"), force);
     }
 
     /**
-     * Skips the checks that new voters have caught up and that a quorum of them is reachable. The cluster then stops
-     * until such a quorum runs. The current voters must still choose the change.
+     * Skips the checks that new voters have caught up and that a quorum of them is reachable. Without such a quorum,
+     * the cluster is unavailable after the change. The current voters must still choose the change.
      */
     public MembershipChange force() {
         return new MembershipChange(baseVersion, edits, addresses, quorums, true);

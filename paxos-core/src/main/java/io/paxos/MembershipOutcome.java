@@ -23,15 +23,15 @@ public sealed interface MembershipOutcome {
     /**
      * The timeout expired or the node stopped. The change may still take effect, or may already have.
      *
-     * @param change submit it again through any member, to continue it and to learn its outcome
+     * @param change the requested change. Submit it again through any member, to continue it and to learn its outcome
      * @param reason the last known obstacle
      * @param detail a human-readable description of the obstacle or the progress
      */
     record Unknown(MembershipChange change, Reason reason, String detail) implements MembershipOutcome {}
 
-    /** Why a change is refused or still open. */
+    /** Why a change is refused, or why its outcome is still unknown. */
     enum Reason {
-        /** Another change has replaced the base version. */
+        /** Another change took effect first, so {@link MembershipChange#baseVersion()} is no longer current. */
         STALE_VERSION,
         /** This change or an earlier one is not complete. */
         CHANGE_IN_PROGRESS,
@@ -43,9 +43,9 @@ public sealed interface MembershipOutcome {
         NO_QUORUM,
         /** A new voter runs on a directory that an earlier change removed. */
         ALREADY_REMOVED,
-        /** The change does not fit its base version, or an address is malformed. */
+        /** The edits cannot be applied to the membership that they are based on, or an address is malformed. */
         INVALID,
-        /** A member runs a release without membership changes. */
+        /** A member runs a library version that does not support membership changes. */
         UPGRADE_REQUIRED,
         /** No leader has answered. */
         NO_LEADER,

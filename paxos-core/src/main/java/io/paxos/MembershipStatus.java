@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The newest membership that a node knows as chosen.
  *
- * @param version 1 after the founding, and one more with each change; 0 while the node knows no membership
+ * @param version 1 after the cluster's first start, and one more with each change; 0 while the node knows no membership
  * @param effectiveFrom the first slot that this membership decides
  * @param complete false while the cluster still needs the voters of the previous membership
  * @param quorums the quorum system

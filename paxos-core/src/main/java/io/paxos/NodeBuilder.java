@@ -105,7 +105,10 @@ public final class NodeBuilder {
         return cluster(new ClusterId(name));
     }
 
-    /** Sets this node's id. A founding member must be among the {@link #voters(List)} or {@link #learners(List)}. */
+    /**
+     * Sets this node's id. At the cluster's first start, it must be among the {@link #voters(List)} or
+     * {@link #learners(List)}.
+     */
     public NodeBuilder node(NodeId node) {
         this.node = node;
         return this;
@@ -219,7 +222,7 @@ public final class NodeBuilder {
      * the vote to the new directory.
      * <ul>
      *   <li>If the directory is missing or has no journal, the node formats it.
-     *   <li>If the directory was formatted by mistake and has never voted, it loses its vote.
+     *   <li>If the directory was formatted by mistake and has never voted, the node marks it as non-voting.
      *   <li>If the directory has received its vote through a membership change, the setting has no effect.
      *   <li>If the directory holds a founding voter's log, the start fails.
      * </ul>
@@ -232,8 +235,8 @@ public final class NodeBuilder {
     /**
      * Lets a new node wait until {@link PaxosNode#changeMembership} adds it to a running cluster. Default: false.
      *
-     * <p>The node formats an empty directory, and never founds a cluster. {@link #voters(List)} only names the members
-     * to ask. The setting has no effect once the node is a member, so it may stay.
+     * <p>The node formats an empty directory, and never bootstraps a cluster. {@link #voters(List)} only names the
+     * members to ask. The setting has no effect once the node is a member, so it may stay.
      */
     public NodeBuilder join(boolean join) {
         this.join = join;
@@ -242,8 +245,8 @@ public final class NodeBuilder {
 
     /**
      * Sets the address at which this node serves remote clients, such as {@code 10.0.0.4:7001}. From the first
-     * membership change on, the log carries it to the other members for their redirects. Default: the address that the
-     * server passes to {@link ClientGateway#advertiseClientAddress}.
+     * membership change on, the log carries it to the other members so that they can redirect clients to this node.
+     * Default: the address that the server passes to {@link ClientGateway#advertiseClientAddress}.
      */
     public NodeBuilder clientAddress(String address) {
         this.clientAddress = address;
@@ -500,7 +503,7 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Limits the total size of received frames that wait for the core. The node drops more. Default: 64 MiB. */
+    /** Limits the total size of received frames that wait to be processed. The node drops more. Default: 64 MiB. */
     public NodeBuilder inboxBytesMax(long bytes) {
         this.inboxBytesMax = bytes;
         return this;
@@ -534,8 +537,8 @@ public final class NodeBuilder {
     }
 
     /**
-     * Starts the node. It opens the directory, recovers the log, increments the boot number and opens the transport.
-     * The node may still be replaying its log when this method returns. See {@link PaxosNode#awaitReady}.
+     * Starts the node. It opens the directory, recovers the log, records this start and opens the transport. The node
+     * may still be replaying its log when this method returns. See {@link PaxosNode#awaitReady}.
      *
      * @throws IllegalArgumentException if a value is missing or out of range
      * @throws NodeStartException if the transport cannot be opened, or the directory cannot be used. The directory may

@@ -16,7 +16,10 @@ import java.util.function.LongConsumer;
 /** Implements {@link PaxosNode#clients()}. Checks the requests of remote clients and passes them to the runtime. */
 final class NodeClientGateway implements ClientGateway {
 
-    /** The boot number of every client. A client that restarts uses a new session instead of a higher number. */
+    /**
+     * The boot number (count of starts) of every client. A client that restarts uses a new session instead of a higher
+     * number.
+     */
     private static final long CLIENT_BOOT = 1;
 
     private final NodeConfiguration configuration;

@@ -66,7 +66,7 @@ public final class NodeConfiguration {
         cluster = requirePresent("cluster", builder.cluster);
         node = requirePresent("node", builder.node);
         join = builder.join;
-        // A joining node may list only some of the voters, so the cluster's quorums need not fit its list.
+        // A joining node may list only some of the voters, so the cluster's quorums may be invalid for its list.
         QuorumSystem quorums = join ? new QuorumSystem.Majority() : builder.quorums;
         plan = new FoundingPlan(requirePresent("voters", builder.voters), builder.learners, quorums, builder.alpha);
         directory = requirePresent("directory", builder.directory);
@@ -75,7 +75,7 @@ public final class NodeConfiguration {
         rejoin = builder.rejoin;
         transport = requirePresent("transport", builder.transport);
         String obstacle = new MemberChecks(node, plan, transport).firstStartObstacle(join, rejoin);
-        if (obstacle != null && !DirectoryProbes.isFormatted(directory)) { // Otherwise the start decides.
+        if (obstacle != null && !DirectoryProbes.isFormatted(directory)) { // start() checks a formatted one
             throw new IllegalArgumentException(obstacle);
         }
         clientAddress = builder.clientAddress;

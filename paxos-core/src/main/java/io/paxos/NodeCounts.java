@@ -10,7 +10,7 @@ package io.paxos;
  * @param commandsDone commands that took effect
  * @param commandsRefused commands that certainly had no effect
  * @param commandsUnknown commands that ended without a known outcome, for example after a timeout or a disconnect
- * @param commandsWaiting commands that currently wait for their outcome. This value also falls
+ * @param commandsWaiting commands that currently wait for their outcome. Unlike the totals, this value can decrease
  * @param proposals {@code Prepare} and {@code Accept} messages, sent or received
  * @param rejections {@code Rejected} messages, sent or received
  * @param commandsApplied calls of {@link StateMachine#apply}, for the commands of all nodes and including replay

@@ -36,9 +36,9 @@ public interface NodeListener {
     default void diskChanged(boolean fitToLead, List<String> reasons) {}
 
     /**
-     * Reports that the log, the digest or the results of another member differ, and that this node continues. Called
-     * once while the difference lasts. If the node stops because of a difference, it calls {@link #failed}. See
-     * {@link StateMachine#release}.
+     * Reports that another member has a different log, {@link StateMachine#digest} or command results. This node
+     * continues to run. Called once while the difference lasts. If the node stops because of a difference, it calls
+     * {@link #failed}. See {@link StateMachine#release}.
      *
      * @param reason the slot, both hashes, the other member and the possible causes
      */
@@ -54,7 +54,7 @@ public interface NodeListener {
     default void failed(String reason, @Nullable Throwable cause) {}
 
     /**
-     * Reports that a membership change was chosen or has become complete. If several follow each other quickly, the
+     * Reports that a membership change was chosen or has become complete. If several occur within a short time, the
      * node may report only the last. A node that catches up may report memberships of the past.
      */
     default void membershipChanged(MembershipStatus membership) {}

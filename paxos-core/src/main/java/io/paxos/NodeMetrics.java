@@ -42,8 +42,8 @@ public final class NodeMetrics {
     }
 
     /**
-     * Returns latency, rejection rate, throughput and availability, by the rules of the simulator. They cover the
-     * commands that were submitted through this node in the last minute.
+     * Returns latency, rejection rate, throughput and availability, computed in the same way as in this project's
+     * simulator. They cover the commands that were submitted through this node in the last minute.
      */
     public List<Metric> figures() {
         String latency = "Milliseconds from submission to success, in the last minute";

@@ -34,13 +34,15 @@ public final class NodeStatus {
         CANVASSING,
         /** Has started an election and waits for promises. */
         PREPARING,
-        /** Has won the election and completes the open slots of earlier leaders. */
+        /** Has won the election and completes the slots that earlier leaders left undecided. */
         RECOVERING,
         /** Leads and accepts commands. */
         LEADING,
         /** Transfers leadership. Accepts no commands while it waits for its successor. */
         HANDING_OVER,
-        /** Applies the log without voting, because its directory replaces a lost one or waits to be added. */
+        /**
+         * Applies the log without voting. The node has lost its data directory, or waits to be added to the cluster.
+         */
         FOLLOWER_WITHOUT_VOTE,
         /** Applies the log without voting, because the membership lists it as a learner. */
         LEARNER,
@@ -114,8 +116,8 @@ public final class NodeStatus {
     }
 
     /**
-     * Returns the nodes that have not answered or adopted the founding yet. A node without a vote lists the voters that
-     * it asks, until one answers.
+     * Returns the nodes for which the cluster's first start still waits. A node without a vote instead lists the voters
+     * that it tries to contact, until one answers.
      */
     public List<NodeId> waitingFor() {
         return status.replica().waitingFor();
@@ -298,7 +300,10 @@ public final class NodeStatus {
         return slot == 0 ? OptionalLong.empty() : OptionalLong.of(slot);
     }
 
-    /** Describes a difference from another member in log, digest or results that has not stopped this node. */
+    /**
+     * Describes how the log, {@link StateMachine#digest} or command results differ from another member's. Covers only
+     * differences that have not stopped this node.
+     */
     public Optional<String> divergence() {
         return Optional.ofNullable(status.divergence()).map(Object::toString);
     }

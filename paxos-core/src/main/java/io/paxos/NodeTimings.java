@@ -15,7 +15,7 @@ public interface NodeTimings {
     /** Reports the time from the proposal of a slot until it and all earlier slots are chosen. Leader only. */
     default void chosen(long nanos, int commands) {}
 
-    /** Reports the time to apply up to 64 slots. The count is that of the calls of the state machine. */
+    /** Reports the time to apply up to 64 slots. {@code commands} counts the calls of {@link StateMachine#apply}. */
     default void applied(long nanos, int commands) {}
 
     /** Reports the time to write and verify a snapshot. */

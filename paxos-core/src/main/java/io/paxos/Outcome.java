@@ -77,7 +77,7 @@ public sealed interface Outcome {
     record Refused(Reason reason, String detail) implements Outcome {}
 
     /**
-     * The command may have been sent, and no result has arrived. It may take effect or may already have.
+     * The command may have been sent, and no result has arrived. The command may have taken effect, or may still do so.
      *
      * @param token the argument for {@link PaxosNode#ask}. Empty if the node failed before it could provide one
      * @param detail a human-readable explanation

@@ -3,7 +3,7 @@ package io.paxos;
 
 /**
  * Too many commands, reads or callbacks are in progress. Try again later. {@link PaxosNode#submit(byte[],
- * java.time.Duration)} shows how to limit a loop.
+ * java.time.Duration)} shows how to limit the commands in flight.
  */
 public final class OverloadedException extends PaxosException {
 

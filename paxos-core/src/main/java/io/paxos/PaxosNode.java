@@ -96,7 +96,7 @@ public final class PaxosNode implements AutoCloseable {
 
     /**
      * Calls {@link #submit(byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. That method shows
-     * how to limit a loop with a semaphore.
+     * how to limit the commands in flight with a semaphore.
      */
     public CompletableFuture<byte[]> submit(byte[] command) {
         return submit(command, configuration.submitTimeout());
@@ -111,8 +111,7 @@ public final class PaxosNode implements AutoCloseable {
      * already complete when this method returns. Cancelling it does not withdraw the command.
      *
      * <p>The node refuses commands beyond {@link NodeBuilder#submittedCommandsMax} or
-     * {@link NodeBuilder#submittedBytesMax}. A plain loop reaches these limits quickly, so limit it with a semaphore:
-     *
+     * {@link NodeBuilder#submittedBytesMax}. A loop that never waits soon reaches these limits, so use a semaphore:
      * <pre>{@code
      * Semaphore permits = new Semaphore(1_000); // Use fewer for commands above 16 kB.
      * for (byte[] command : commands) {
@@ -144,8 +143,8 @@ public final class PaxosNode implements AutoCloseable {
      * Submits a command like {@link #submit(byte[], Duration)}, but returns the outcome as a value. The future never
      * fails. The outcome includes the command's position in the log.
      *
-     * <p>Limit a loop with a semaphore, or the node refuses most commands as {@link Outcome.Reason#OVERLOADED}:
-     *
+     * <p>In a loop, limit the commands in flight with a semaphore, or the node refuses most commands as
+     * {@link Outcome.Reason#OVERLOADED}:
      * <pre>{@code
      * Semaphore permits = new Semaphore(1_000);
      * for (byte[] command : commands) {
@@ -162,9 +161,9 @@ public final class PaxosNode implements AutoCloseable {
     }
 
     /**
-     * Looks up a command whose outcome was unknown. If this node is still sending the command, it waits until the
-     * timeout. Otherwise it answers from the session table, as far as it has applied the log. After a restart, a node's
-     * unapplied commands count as lost once its new session is open.
+     * Looks up a command whose outcome was unknown. If this node is still sending the command, the lookup waits for the
+     * outcome, at most until the timeout. Otherwise the node answers from the part of the log that it has applied. Once
+     * the log records a restart of the submitting node, that node's earlier unapplied commands count as lost.
      *
      * @param token the token of a command that was submitted through any node
      * @return a future that never fails. It holds {@link Outcome.Unknown} if the outcome is still unknown
@@ -289,8 +288,9 @@ public final class PaxosNode implements AutoCloseable {
     // ---- lifecycle and administration -------------------------------------------------------------------------------
 
     /**
-     * Waits until the node is ready. A ready node knows a leader and has opened its session. It has also passed all
-     * known chosen slots to the state machine. The first start of a cluster needs all voters.
+     * Waits until the node is ready. A ready node knows a leader and has opened the session through which it submits
+     * commands. The node has also passed all known chosen slots to the state machine. The first start of a cluster
+     * needs all voters.
      *
      * @throws NoLeaderException after the timeout or an interrupt. The message states what is missing
      * @throws NodeClosedException if the node was closed
@@ -336,7 +336,7 @@ public final class PaxosNode implements AutoCloseable {
      *
      * @return the snapshot's slot, once the snapshot is durable and verified, and {@link #status()} shows it. The
      *     future can fail with an exception of the state machine, or an {@link IOException} of the disk. The node
-     *     continues in both cases. An {@link IllegalStateException} means that it has applied nothing yet or has
+     *     continues in both cases. An {@link IllegalStateException} means that the node has applied nothing yet or has
      *     stopped
      */
     public CompletableFuture<Long> snapshot() {
@@ -471,7 +471,7 @@ public final class PaxosNode implements AutoCloseable {
      * Stops the node within a few seconds and closes its transport. Further calls have no effect.
      *
      * <p>A leader first transfers leadership, for at most one election timeout. Commands that were never sent fail with
-     * {@link NodeClosedException}. Other open commands fail with {@link UnknownOutcomeException}.
+     * {@link NodeClosedException}. Other pending commands fail with {@link UnknownOutcomeException}.
      */
     @Override
     public void close() {

@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The consistency that a read guarantees. No level writes to the log.
- *
  * <table>
  * <caption>Read levels</caption>
  * <tr><th>Level</th><th>Sees at least</th><th>Cost</th></tr>
@@ -17,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * <tr><td>{@link #LEASED}</td><td>the same, if all clocks stay within the declared drift</td>
  * <td>no messages on a leader with a lease, otherwise as above</td></tr>
  * <tr><td>{@link #notOlderThan}</td><td>every write that was acknowledged longer ago than a bound</td>
- * <td>no wait while a recent confirmation exists, otherwise as above</td></tr>
+ * <td>no wait while a recent confirmation by the leader exists, otherwise as above</td></tr>
  * <tr><td>{@link #atLeast}</td><td>all writes up to a position</td><td>no messages, but it may wait</td></tr>
  * <tr><td>{@link #LOCAL}</td><td>this node's state, which may be stale</td><td>no messages</td></tr>
  * </table>
@@ -40,7 +39,7 @@ public record ReadLevel(Kind kind, long slot, long ageMillisMax) {
         LOCAL
     }
 
-    /** Never returns stale data, on any node and with any clocks. Use this level when in doubt. */
+    /** Never returns stale data, on any node and with any clocks. Use this level if you are unsure. */
     public static final ReadLevel LINEARIZABLE = new ReadLevel(Kind.LINEARIZABLE, 0);
 
     /**
@@ -72,8 +71,8 @@ public record ReadLevel(Kind kind, long slot, long ageMillisMax) {
 
     /**
      * Returns a level that sees every write that was acknowledged at least {@code age} before the read began. It works
-     * on any member, and the clocks of the nodes need not agree. One confirmation by the leader serves all reads until
-     * it is too old. A node without a recent confirmation reads linearizably.
+     * on any member, and the clocks of the nodes need not agree. The node asks the leader to confirm the commit index,
+     * and reuses that confirmation until it is too old. A node without a recent confirmation reads linearizably.
      *
      * @param age 0 to 1 day, rounded down to milliseconds. An age of 0 gives {@link #LINEARIZABLE}
      */

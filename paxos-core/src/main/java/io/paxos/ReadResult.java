@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a read.
  *
- * @param value the value that the reader returned
- * @param slot the last slot that was applied when the reader ran. A read at {@link ReadLevel#atLeast(long)} with this
+ * @param value the value that the read function or query returned
+ * @param slot the last slot that was applied when the read ran. A read at {@link ReadLevel#atLeast(long)} with this
  *     slot sees the same or a newer state, on any node
  * @param age an <em>estimate</em> of staleness: the time since a leader with a quorum last reported no newer slot. It
  *     ignores network delay, and a leader may have been replaced without knowing it. Zero for {@code LINEARIZABLE} and

@@ -64,12 +64,15 @@ final class RecentFigures implements CommandMeter.AnswerListener {
         previous = counts;
     }
 
-    /** Returns the figures, which it computes at most once per window. It needs the counts in case the core hangs. */
+    /**
+     * Returns the figures, computed at most once per time window. Also records {@code counts} as a sample, because a
+     * stalled node delivers no periodic samples.
+     */
     FigureValues values(NodeCounts counts) {
         long window = micros(counts.uptimeNanos()) / 1_000 / FigureWindows.WINDOW_MILLIS;
         ComputedFigures computed = cached;
         if (computed == null || computed.window() != window) {
-            // Compute on a copy, so that the core does not wait for the percentiles.
+            // Compute on a copy, so that the node's threads do not wait for this object's lock meanwhile.
             computed = new ComputedFigures(window, sampleAndCopy(counts).whole());
             cached = computed;
         }

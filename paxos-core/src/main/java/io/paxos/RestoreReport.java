@@ -5,8 +5,9 @@ package io.paxos;
  * The result of {@link Backup#restore}. All slots but {@code firstNewSlot} are those of the old cluster.
  *
  * @param certainSlot up to this slot, the new cluster has exactly the commands and results of the old one
- * @param uncertainSlots the number of further slots that rest on the survivor's votes. They may hold commands that were
- *     never acknowledged. If the survivor had missed an election, they may also lack acknowledged commands
+ * @param uncertainSlots the number of further slots that the surviving node had voted for, but did not know as chosen
+ *     (committed). These slots may hold commands that were never acknowledged. If that node had missed an election,
+ *     they may also lack acknowledged commands
  * @param lastSlot the last restored slot. Commands in later slots are lost
  * @param firstNewSlot the first slot that the new cluster uses
  */

@@ -34,10 +34,13 @@ import org.jspecify.annotations.Nullable;
  * continues at the snapshot's own, much higher slot.
  *
  * <p>The old commands must keep their positions. Suppose one command acquires a lock, and a later one releases it with
- * the first one's position as its token. At other positions the release would fail, although it was acknowledged.
+ * the first one's position as a fencing token. At other positions the release would fail, although it was acknowledged.
  */
 final class RestoreWriter {
-    /** The gap to the old slots if the clock is unusable. At 20,000 slots per second, it covers 21 months. */
+    /**
+     * The number of slots to skip after the old log if the clock is unusable. At 20,000 slots per second, it covers 21
+     * months.
+     */
     private static final long FALLBACK_GAP_SLOTS = 1L << 40;
 
     private final Storage target;
@@ -50,7 +53,7 @@ final class RestoreWriter {
     /**
      * Prepares one restore.
      *
-     * @param random the source of the new incarnation and founding id
+     * @param random the source of the new ids of the directory and the cluster
      * @param epochMicros the time of day
      */
     RestoreWriter(
@@ -171,7 +174,8 @@ final class RestoreWriter {
 
     /**
      * Returns a slot above all slots that the old cluster, or a cluster restored from it, can have used. A fixed gap
-     * would give two restores of one backup the same slots. The time in microseconds grows faster than any log.
+     * would give two restores of one backup the same slots. So the slot is the time of day in microseconds, which grows
+     * faster than any log.
      */
     private long slotAbove(long highestKnown) {
         if (epochMicros > Math.max(highestKnown, FALLBACK_GAP_SLOTS)) {
@@ -182,7 +186,10 @@ final class RestoreWriter {
         return highestKnown + FALLBACK_GAP_SLOTS;
     }
 
-    /** Copies chosen values and votes up to the first gap. Every slot from the first vote on is uncertain. */
+    /**
+     * Copies the log up to the first missing slot. If no value is known as chosen in a slot, copies the value that the
+     * old node voted for. That slot and all later ones count as uncertain.
+     */
     private static RestoreReport appendLog(
             SurvivingLog log, RestoreReport before, SnapshotCopy copy, LongConsumer progress) throws IOException {
         long last = before.lastSlot();

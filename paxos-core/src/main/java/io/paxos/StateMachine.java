@@ -16,14 +16,13 @@ import java.util.OptionalLong;
  * random numbers, hash order or the environment.
  *
  * <p><b>Time.</b> {@link Entry#agreedTimeMillis()} measures durations, such as the term of a lease. It is not a time of
- * day. If the state needs a date, the client puts the date into the command. The state machine sees agreed time advance
+ * day. If the state needs a date, the client puts the date into the command. The state machine sees this clock advance
  * only with commands, so a {@link #query} can show a lease that has expired.
  *
  * <p><b>Restart.</b> The state lives in memory. After a restart, the node restores its newest snapshot and applies the
- * rest of the log. Without a snapshot, it applies the whole log to a new instance. See {@link #release} for upgrades.
+ * remaining log. Without a snapshot, it applies the whole log to a new instance. See {@link #release} for upgrades.
  *
  * <p><b>Exceptions.</b> {@link #apply} must not throw. Return a business failure as data in the result.
- *
  * <table>
  *   <caption>Effect of an exception</caption>
  *   <tr><th>Thrown by</th><th>Effect</th></tr>
@@ -58,14 +57,14 @@ public interface StateMachine {
     default void validate(byte[] command) {}
 
     /**
-     * Returns the release of this state machine. Raise it when results or digests change, because members compare them
-     * only within one release. The node asks once, at its start.
+     * Returns the version number of this state machine's behaviour. Raise it when results or digests change, because
+     * members compare them only within one release. The node asks once, at its start.
      *
-     * <p>A state machine without a {@link #digest} is compared by its results. If a majority of the voters has other
-     * results, a node with a release above 0 stops. With release 0, it reports the difference and continues.
+     * <p>If the state machine has no {@link #digest}, members compare the results of {@link #apply} instead. If a
+     * majority of the voters has other results, a node with a release above 0 stops. With release 0, it reports the
+     * difference and continues.
      *
      * <p>A new release must follow these rules:
-     *
      * <ol>
      *   <li>Old commands lead to the same state, because a restart applies them again. Their results may change.
      *   <li>A new effect needs a new command, or a switch in the state that a command sets. Send that command when all
@@ -85,9 +84,9 @@ public interface StateMachine {
      * state. They must not wait for a lock, a disk or the network, or scan the whole state. The node asks once, at its
      * start.
      *
-     * <p>If true, the node may call them on the thread that learns of the chosen command, usually a transport's event
-     * loop. This saves two thread switches per command. Stages that are chained to results without an executor can then
-     * run there too. Queries, snapshot captures and restores stay on the node's apply thread.
+     * <p>If true, the node may call both methods on the thread that learns of the chosen command, usually a transport's
+     * event loop. This saves two thread switches per command. Stages that are chained to results without an executor
+     * can then run there too. Queries, snapshot captures and restores stay on the node's apply thread.
      *
      * <p>A slow call on that thread delays heartbeats and can cost the node its leadership. If calls take many
      * milliseconds, the node logs a warning and uses its apply thread until they are consistently fast again.

@@ -24,7 +24,7 @@ public sealed interface ApplyTask {
     /**
      * Captures the state for a snapshot.
      *
-     * @param founding the founding that the log belongs to
+     * @param founding the id and initial membership of the cluster
      */
     record Take(Founding founding) implements ApplyTask {}
 
@@ -36,10 +36,10 @@ public sealed interface ApplyTask {
     record Install(SnapshotId id) implements ApplyTask {}
 
     /**
-     * Attaches a client session.
+     * Starts delivering the results of a client session through this node.
      *
      * @param session the session
-     * @param boot the boot number of the session's owner
+     * @param boot how often the session's owner has started; always 1 for a client
      * @param receiver receives the outcomes of its commands
      */
     record Attach(SessionId session, long boot, SessionReceiver receiver) implements ApplyTask {}
@@ -56,7 +56,7 @@ public sealed interface ApplyTask {
      * Looks up the status of a command.
      *
      * @param session the command's session
-     * @param boot the boot number of the session's owner
+     * @param boot how often the session's owner had started when it submitted the command
      * @param sequence the command's sequence number
      * @param answer receives the status on the applying thread
      */
@@ -74,8 +74,8 @@ public sealed interface ApplyTask {
          * A read that is ready to run.
          *
          * @param read the read
-         * @param leaseEndMillis when the lease or the reused read point that permits the read expires, by the driver's
-         *     clock; 0 if the read relies on neither
+         * @param leaseEndMillis when the permission to read expires, by the driver's clock. It comes from a leader
+         *     lease or a reused read index. 0 if the read relies on neither
          * @param freshMillis when the state was last known to be current, by the same clock; -1 if unknown
          */
         public record Ready(ReadTask read, long leaseEndMillis, long freshMillis) {}

@@ -77,7 +77,7 @@ final class AttachedSessions {
         }
     }
 
-    /** Delivers new results and gaps to the receivers of client sessions. */
+    /** Delivers new results to the receivers of client sessions, and reports missing sequence numbers. */
     void notifyReceivers() {
         if (withUpdates.isEmpty()) {
             return;

@@ -32,15 +32,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies chosen slots in order. Checks each command against the session table, calls the state machine, and reports
- * outcomes to the sessions attached to this node.
+ * Applies chosen slots in order. Checks each command against the session table to skip duplicates, calls the state
+ * machine, and reports outcomes to the sessions attached to this node.
  *
  * <p>Every node applies the same log, so a session may attach to any node and results never travel between nodes. The
  * node's own session is always attached, and its results go to the driver. Client results go directly to their
  * receivers.
  *
- * <p>Only one thread may use it at a time. Any exception stops the node and leaves the failed slot unapplied. Nothing
- * may be applied afterwards.
+ * <p>Only one thread may use this object at a time. Any exception stops the node and leaves the failed slot unapplied.
+ * Nothing may be applied afterwards.
  */
 public final class LogApplier {
 
@@ -57,7 +57,9 @@ public final class LogApplier {
     private NodeProcesses processes = new NodeProcesses();
     private StateHashChain chain = new StateHashChain(0, true);
 
-    /** Null until the log raises the feature level, so that earlier snapshots keep their format. */
+    /**
+     * Null until the log enables membership changes. Until then, snapshots omit the table and keep their old format.
+     */
     private @Nullable MemberTable members;
 
     private volatile @Nullable Membership founding;
@@ -75,7 +77,7 @@ public final class LogApplier {
 
     /**
      * @param ownSession the session of this node
-     * @param ownBoot the boot number of this process
+     * @param ownBoot this node's boot number, which counts its starts
      * @param digestEverySlots the number of slots between regular digests
      */
     public LogApplier(Application application, SessionId ownSession, long ownBoot, long digestEverySlots) {
@@ -88,7 +90,7 @@ public final class LogApplier {
         this.attached = new AttachedSessions(own);
     }
 
-    /** Sets the membership from which the log's changes start. Any thread may call this, before the first slot. */
+    /** Sets the cluster's initial membership. Any thread may call this, before the first slot. */
     public void founded(Membership membership) {
         founding = membership;
     }
@@ -147,7 +149,7 @@ public final class LogApplier {
         }
         // Timestamps in the log can decrease. Leader A proposes time 400 in slot 12 and crashes. B, elected without A,
         // proposes time 500 in slot 11 and crashes. C finds both votes and must propose them unchanged. Every replica
-        // takes the same maximum, so agreed time never decreases.
+        // takes the same maximum, so the cluster's clock (agreed time) never decreases.
         agreedTimeMillis = Math.max(agreedTimeMillis, batch.agreedTimeMillis());
         sessions.timeIs(agreedTimeMillis);
         List<Command> commands = batch.commands();
@@ -366,8 +368,9 @@ public final class LogApplier {
     }
 
     /**
-     * Like {@link #restore}, for the first snapshot of a restored cluster. Loads the old cluster's state, applies its
-     * log at the old positions, and continues after the snapshot's slot. The old cluster's members are left out.
+     * Like {@link #restore}, for the first snapshot of a cluster that was restored from another cluster's data. Loads
+     * the old cluster's state, applies its log at the old positions, and continues after the snapshot's slot. The old
+     * cluster's members are left out.
      */
     InstallResult restoreOldCluster(SnapshotReader reader) throws IOException {
         if (broken) {
@@ -393,7 +396,7 @@ public final class LogApplier {
     }
 
     private void applyOldSlot(Proposal old) {
-        applied = old.slot() - 1; // the slots jump at each earlier restore
+        applied = old.slot() - 1; // if the old cluster was itself restored, its slot numbers have gaps
         Value value = MembershipCommands.find(old.value()) == null
                 ? old.value()
                 : Batch.noOp(Batch.agreedTimeMillisOf(old.value())).encode();
@@ -420,7 +423,7 @@ public final class LogApplier {
                 processes.processOf(ownSession, ownBoot));
     }
 
-    /** Agreed time as of the last slot applied. */
+    /** Returns the cluster's clock, which is the highest timestamp in the applied slots. */
     public long agreedTimeMillis() {
         return agreedTimeMillis;
     }

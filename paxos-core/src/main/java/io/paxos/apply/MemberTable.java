@@ -33,7 +33,7 @@ public record MemberTable(
     /**
      * A membership that took effect.
      *
-     * @param chosenSlot the slot of its command; 0 for the founding membership
+     * @param chosenSlot the slot of its command; 0 for the cluster's initial membership
      * @param firstSlot the first slot that it governs
      */
     public record ChosenMembership(long chosenSlot, long firstSlot, Membership membership) {}

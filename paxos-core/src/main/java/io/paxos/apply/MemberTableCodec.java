@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * entry    node u32 | length u16 | member address, UTF-8 | length u16 | client address, UTF-8
  * </pre>
  *
- * <p>From feature level 1 on, the section precedes the session table. A library version without membership changes
- * reads the -3 as an unknown level of the session table, and refuses the snapshot.
+ * <p>Once the cluster has enabled membership changes, the section precedes the session table in each snapshot. A
+ * library version without membership changes reads the -3 as an unknown format version of the session table, and
+ * refuses the snapshot.
  */
 public final class MemberTableCodec {
     private static final int MARKER = -3;
@@ -93,7 +94,8 @@ public final class MemberTableCodec {
     }
 
     /**
-     * Returns the table in a snapshot's session data, or null if the snapshot is of feature level 0.
+     * Returns the table in a snapshot's session data, or null if the snapshot was taken before membership changes were
+     * enabled.
      *
      * @throws IOException if the section is malformed
      */

@@ -76,7 +76,10 @@ public final class NodeProcesses {
         }
     }
 
-    /** Reads the output of {@link #writeTo}. If the section is missing or has another level, all ids are unknown. */
+    /**
+     * Reads the output of {@link #writeTo}. If the section is missing or has another format version, all ids are
+     * unknown.
+     */
     static NodeProcesses readFrom(DataInputStream in) throws IOException {
         NodeProcesses processes = new NodeProcesses();
         int count = in.read() == FORMAT_LEVEL ? in.readInt() : 0;

@@ -15,7 +15,7 @@ public record ReadFailure(
 
     /** The ways in which a read can fail. */
     public enum Kind {
-        /** No leader confirmed a read point before the deadline. */
+        /** No leader confirmed the read before the deadline. */
         NO_LEADER,
         /** The deadline passed before the required slot was applied or before the read ran. */
         TIMED_OUT,

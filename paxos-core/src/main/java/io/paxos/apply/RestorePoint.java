@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
  * The point in the log to which a state machine was restored.
  *
  * @param slot the last slot in the snapshot; 0 without a snapshot
- * @param agreedTimeMillis agreed time at that slot
+ * @param agreedTimeMillis the cluster's clock at that slot, as recorded in the log
  * @param bytes size of the snapshot
- * @param members the member table at the slot; null at feature level 0
+ * @param members the member table at the slot; null until the cluster enables membership changes
  */
 public record RestorePoint(
         long slot,
@@ -20,7 +20,7 @@ public record RestorePoint(
     /** A fresh state machine. */
     public static final RestorePoint NOTHING = new RestorePoint(0, 0, 0);
 
-    /** Creates a point at feature level 0. */
+    /** Creates a point without a member table. */
     public RestorePoint(long slot, long agreedTimeMillis, long bytes) {
         this(slot, agreedTimeMillis, bytes, null);
     }

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * The content of a snapshot.
  *
  * @param slot the last slot that the snapshot includes
- * @param agreedTimeMillis agreed time at that slot
+ * @param agreedTimeMillis the cluster's clock at that slot, as recorded in the log
  * @param chain the hash chain over all slots up to that one
  * @param sessions the encoded session table and member table
  * @param state the application's state
- * @param history the memberships at that slot; null at feature level 0
+ * @param history the memberships at that slot; null until the cluster enables membership changes
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record SnapshotContent(

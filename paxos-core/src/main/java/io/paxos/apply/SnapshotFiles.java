@@ -98,8 +98,9 @@ public final class SnapshotFiles {
     /**
      * Restores the state machine if the snapshot is newer than the applied state. Runs on the apply thread.
      *
-     * @param founding the expected founding, or null if a member of this node's founding has just sent the snapshot
-     * @throws IOException if the snapshot is unreadable, belongs to another founding, or is not read to its end. The
+     * @param founding the id of this node's cluster, or null to skip that check because a member has just sent the
+     *     snapshot
+     * @throws IOException if the snapshot is unreadable, belongs to another cluster, or is not read to its end. The
      *     state may be incomplete, so the node must apply nothing afterwards
      */
     public InstallResult restore(SnapshotId id, @Nullable FoundingId founding, LogApplier logApplier)

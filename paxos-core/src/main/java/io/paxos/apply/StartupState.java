@@ -13,12 +13,12 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Selects the state to restore at startup: the newest intact snapshot that reaches the start of the log. If a snapshot
- * is damaged, the node uses an older one and replays more log. If none reaches the log, the node fetches the state from
- * another member. It never replaces a lost state with an empty one.
+ * Selects the state to restore at startup: the newest intact snapshot that covers all slots trimmed from the log. If a
+ * snapshot is damaged, the node uses an older one and replays more log. If no snapshot qualifies, the node fetches the
+ * state from another member. It never replaces a lost state with an empty one.
  *
  * @param snapshot the snapshot to restore, or {@link SnapshotId#NONE} for a fresh state machine
- * @param isLost whether no local snapshot reaches the log's floor
+ * @param isLost whether no local snapshot covers all trimmed slots
  * @param damaged the snapshots that were skipped as damaged
  * @param partly a partly received snapshot, or {@link SnapshotId#NONE}
  */

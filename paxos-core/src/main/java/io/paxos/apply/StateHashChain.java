@@ -11,8 +11,8 @@ import java.util.zip.CRC32C;
  *
  * <p>Members compare the hashes of the current <em>interval</em>: the slots since the last regular comparison.
  *
- * <p>The <em>chain</em> is one more hash, which covers all slots. This version only stores it in snapshots. Library
- * versions that use frame version 1 read it from there, extend it and compare it. So its computation must not change.
+ * <p>The <em>chain</em> is one more hash, which covers all slots. This version only stores it in snapshots. Older
+ * library versions (wire format 1) read it from there, extend it and compare it. So its computation must not change.
  */
 final class StateHashChain {
 

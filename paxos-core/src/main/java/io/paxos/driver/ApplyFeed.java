@@ -37,7 +37,7 @@ final class ApplyFeed {
 
     /**
      * @param restored the last slot that the restored state includes
-     * @param knownChosen the known-chosen prefix recovered from the journal
+     * @param knownChosen the commit index recovered from the journal
      */
     ApplyFeed(long restored, long knownChosen, long backlogBytesMax, int pageBytesMax, int pageSlotsMax) {
         this.next = restored + 1;

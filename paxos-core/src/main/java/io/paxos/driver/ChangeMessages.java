@@ -30,7 +30,10 @@ final class ChangeMessages {
 
     private ChangeMessages() {}
 
-    /** @param addedLearners the learners that the request's learner step has added, and that are still learners */
+    /**
+     * @param addedLearners the intended voters that the request has added as learners to catch up, and that are still
+     *     learners
+     */
     static Refused stale(MembershipEdits request, Membership current, List<NodeId> addedLearners) {
         return new Refused(
                 Reason.STALE_VERSION,

@@ -29,7 +29,10 @@ public sealed interface ChangeOutcome {
 
     /** Why a change is refused or still open. */
     enum Reason {
-        /** Another change has replaced the base version. If the change is open, its outcome is no longer stored. */
+        /**
+         * Another change has replaced {@link MembershipEdits#baseVersion}. With {@link Open}, that version is too old
+         * for the node to know whether this change took effect.
+         */
         STALE_VERSION,
         /** This change or an earlier one is not complete. */
         CHANGE_IN_PROGRESS,
@@ -41,9 +44,9 @@ public sealed interface ChangeOutcome {
         NO_QUORUM,
         /** A new voter runs on a directory that an earlier change removed. */
         ALREADY_REMOVED,
-        /** The edits do not fit the base version. */
+        /** The edits cannot be applied to the base version. */
         INVALID,
-        /** A member runs a version without membership changes. */
+        /** A member runs a library version that does not support membership changes. */
         UPGRADE_REQUIRED,
         /** No leader has answered. */
         NO_LEADER

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * membership.
  *
  * <p>If a new voter is not a member yet, a <em>learner step</em> adds it as a learner, so that it can catch up. The
- * <em>final step</em> creates the requested membership. Each step takes one version. The plan leaves the incarnations
- * of new voters open, because a node may lose its directory between two attempts.
+ * <em>final step</em> creates the requested membership. Each step raises the membership version by one. The plan does
+ * not specify the data directories of new voters, because a node may lose its directory between two attempts.
  */
 final class ChangePlan {
     private final Membership base;
@@ -31,7 +31,7 @@ final class ChangePlan {
     private final Map<NodeId, String> addresses = new TreeMap<>();
     private final @Nullable Membership learnerStep;
 
-    /** @throws IllegalArgumentException if the edits do not fit the base; the message is for the operator */
+    /** @throws IllegalArgumentException if the edits are invalid for the base; the message is for the operator */
     ChangePlan(MembershipEdits request, Membership base) {
         this.base = base;
         this.quorums = request.quorums() == null ? base.quorums() : request.quorums();
@@ -111,7 +111,7 @@ final class ChangePlan {
         return addresses;
     }
 
-    /** Returns the nodes on which a directory gains a vote. */
+    /** Returns the nodes that become voters, including voters that replace a lost data directory. */
     List<NodeId> newVoters() {
         return voters.stream().filter(this::isNewVoter).toList();
     }

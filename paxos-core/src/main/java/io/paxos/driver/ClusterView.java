@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node knows about the members, for health reports.
  *
- * @param membership the latest chosen membership; null until the founding is durable
+ * @param membership the latest chosen membership; null until this node has stored the cluster's initial membership
  * @param refusingMembership the membership of a cluster that refuses this node's configuration, or null
- * @param replacedVoters while no leader is known: voters whose node runs on another directory and has no vote
+ * @param replacedVoters the voters that cannot vote because they run on a new data directory; empty while a leader is
+ *     known
  * @param members the members' addresses and progress; null in the same case as {@code membership}
  */
 public record ClusterView(

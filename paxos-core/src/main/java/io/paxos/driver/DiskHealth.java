@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rates the disk by the age of the oldest unforced write, and by the journal's space.
+ * Rates the disk by the age of the oldest write that is not yet forced (fsynced), and by the journal's space.
  * <pre>
  * healthy ── a write is older than resignAfterMillis ──▶ slow
  * slow ── for healthyAfterMillis, no write is older than half of resignAfterMillis ──▶ healthy
  * </pre>
  *
- * <p>Ages use the core's time, which hardly advances while the process is paused. A pause therefore does not look like
- * a slow disk.
+ * <p>Ages use the core's time from {@link PauseAwareClock}, which hardly advances while the process is paused. A pause
+ * therefore does not look like a slow disk.
  */
 final class DiskHealth {
 

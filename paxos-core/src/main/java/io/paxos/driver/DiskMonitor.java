@@ -93,7 +93,7 @@ final class DiskMonitor {
         return health.mayVote();
     }
 
-    /** Returns the age of the oldest unforced write in the core's time, or 0. */
+    /** Returns the age of the oldest unforced write by {@link PauseAwareClock#coreMillis}, or 0. */
     long oldestMillis() {
         return unforced.oldestMillis(clock.coreMillis());
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * its log and computes the wrong hashes again. No member answers them, so the node keeps running until it has fetched a
  * healthy snapshot.
  *
- * <p>Members that read only frame version 1 get no hashes. Used only by the driver's thread.
+ * <p>Members that support only version 1 of the wire format get no hashes. Used only by the driver's thread.
  */
 final class DivergenceDetector {
 
@@ -66,7 +66,7 @@ final class DivergenceDetector {
         this.comparison = comparison;
     }
 
-    /** Sets the applied member table, and ends the reports about former voters. */
+    /** Sets the applied member table, and stops reporting differences from former voters. */
     void setMembers(MemberTable table) {
         members = table;
         for (MemberId sender : List.copyOf(received.keySet())) {
@@ -88,7 +88,7 @@ final class DivergenceDetector {
         received.keySet().forEach(member -> comparison.forget(member.node()));
     }
 
-    /** Discards the hashes of a peer that has started a new process. If it is a voter, they are requested again. */
+    /** Discards the hashes of a peer that has started a new process. A voter's hashes are requested again. */
     void onPeerStarted(MemberId peer) {
         received.keySet().removeIf(member -> member.node().equals(peer.node()));
         comparison.forget(peer.node());

@@ -39,8 +39,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives one {@link Replica}: delivers events to it and executes its effects in a safe order. One thread at a time runs
- * the driver, in iterations:
+ * Drives one {@link Replica}, called the <em>core</em>: delivers events to it and executes its effects in a safe order.
+ * One thread at a time runs the driver, in iterations:
  * <pre>{@code
  * driver.beginIteration(now);
  * driver.receive(…); driver.forced(…); driver.applied(…); driver.chosenRead(…); driver.submit(…);   // the input
@@ -93,8 +93,8 @@ public final class Driver {
 
     /**
      * @param replica a replica created from {@code remembered}
-     * @param restored the position of the state machine; if it is below the journal's floor, the driver fetches a
-     *     snapshot from another member
+     * @param restored the position of the state machine; if later slots are already trimmed from the journal, the
+     *     driver fetches a snapshot from another member
      * @param limiter limits the submitted commands in flight
      * @param seed for the jitter of retries and for the process id; must differ between processes
      */
@@ -422,7 +422,7 @@ public final class Driver {
     }
 
     private void advanceMembership() {
-        // Callers get the results of all slots that precede the removal.
+        // Wait until all chosen slots are applied, so that callers get the results that precede the removal.
         removed = members.isOutsideMembership()
                 && feed.applied() == feed.knownChosen()
                 && replica.status().role() == ReplicaStatus.Role.REMOVED;

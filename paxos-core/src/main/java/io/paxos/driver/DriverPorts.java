@@ -39,7 +39,10 @@ public interface DriverPorts {
         return true;
     }
 
-    /** Passes the membership to {@link io.paxos.apply.LogApplier#founded}. Precedes the first {@link #apply}. */
+    /**
+     * Passes the cluster's initial membership to {@link io.paxos.apply.LogApplier#founded}. Precedes the first
+     * {@link #apply}.
+     */
     default void founded(Membership membership) {}
 
     /** Passes the peers to {@link io.paxos.transport.Transport#members}, once they are known and at each change. */

@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replica the core's status
  * @param self this member
- * @param boot the boot number of this process
+ * @param boot how often this node has started on its data directory
  * @param applied the last applied slot
- * @param sessionOpen whether this node has applied the opening of its own session
+ * @param sessionOpen whether this node has applied the command that opens its own session
  * @param ready see {@link Driver#isReady}
  * @param oldestUnforcedMillis age of the oldest unforced write, or 0
  * @param disk the disk's health
  * @param submittedCommands locally submitted commands that are neither applied nor discarded
  * @param submittedBytes their total size
- * @param refusedBy the last member that refused this one as not part of its founding, or null
+ * @param refusedBy the last member that refused this one as not part of its cluster, or null
  * @param floor the slot up to which snapshots replace the log
  * @param snapshots the snapshot status
  * @param divergence the currently reported difference from another member, or null

@@ -9,7 +9,7 @@ public enum DropReason {
     OTHER_FOUNDING,
     /** The sender tries to lead, but its version does not support the membership changes that the cluster uses. */
     NO_VOTE,
-    /** The frame belongs to a log other than group 0, the only one that a node hosts. */
+    /** The frame belongs to another consensus group. A node hosts only group 0. */
     OTHER_GROUP,
     /** The frame comes from an earlier process of a sender that has since restarted. */
     OLDER_BOOT,

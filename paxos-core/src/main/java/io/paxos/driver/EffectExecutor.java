@@ -19,9 +19,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steps the core and executes its effects in a safe order. A message that reveals a write waits until that write and
- * all earlier ones are forced. The core's messages to itself follow the same rule and return as events. So a leader's
- * own vote counts only when it is durable.
+ * Passes events to the core, a {@link Replica}, and executes the resulting effects in a safe order. A message that
+ * depends on a write, such as a vote, waits until that write and all earlier ones are forced. The core's messages to
+ * itself follow the same rule and return as events. So a leader's own vote counts only when it is durable.
  *
  * <p>Used only by the driver's thread.
  */
@@ -29,7 +29,7 @@ final class EffectExecutor {
 
     /** Callbacks to the driver. They must not step the core, but {@link #noticed} may stop it. */
     interface Host {
-        /** Called before the adoption of a founding is written. */
+        /** Called before this node stores the {@link Founding}: the id and initial membership of its cluster. */
         void adopts(Founding founding);
 
         /** Called for each heartbeat that this node sends as leader. */

@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which frames reach the core, and counts the dropped ones.
  * <ul>
- *   <li>The sender must belong to this node's founding. Messages that establish the founding are exempt.
- *   <li>The core decides whose votes count. A node that missed a membership change needs data from unknown members.
- *   <li>From feature level 1 on, a version without membership changes must not lead. It would count the wrong voters.
- *   <li>Frames from an earlier boot of a member are dropped, because they come from a previous process.
+ *   <li>The sender must belong to this node's cluster, which a {@link Founding} identifies. Messages for bootstrapping
+ *       (founding) or joining a cluster are exempt.
+ *   <li>The sender need not be a known member, because this node may have missed a membership change. The core decides
+ *       whose votes count.
+ *   <li>Once membership changes are enabled, a node whose library version lacks them must not lead. That node would
+ *       count the wrong voters.
+ *   <li>Once a member has restarted, frames from its previous process are dropped.
  * </ul>
  */
 final class FrameFilter {
@@ -86,7 +89,7 @@ final class FrameFilter {
                 + " member replace. Otherwise give the two clusters different names";
     }
 
-    /** Applies the history's feature level, and forgets the boots of removed members. */
+    /** Records whether membership changes are enabled, and stops tracking removed members. */
     void onHistory(MembershipHistory history) {
         changesEnabled = history.allowsChanges();
         if (changesEnabled && history.isComplete()) {

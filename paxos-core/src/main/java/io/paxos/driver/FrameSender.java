@@ -68,13 +68,13 @@ final class FrameSender {
         return message;
     }
 
-    /** Records the write that adopts a founding. */
+    /** Records the write that stores the founding on disk. */
     void adopts(Founding adopted, long writeSequence) {
         pendingFounding = adopted;
         foundingWrite = writeSequence;
     }
 
-    /** Starts using the adopted founding once its write is durable. */
+    /** Starts using the founding once its write is durable. */
     void forced(long writeSequence) {
         if (pendingFounding != null && writeSequence >= foundingWrite) {
             founding = pendingFounding;

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  *   results    members of the same release   stop if the release is above 0, otherwise report
  * </pre>
  *
- * <p>The release is the version that the application declares. At release 0, different results do not stop the node,
- * because the application may have been upgraded without declaring it. Results never decide which commands take effect.
+ * <p>{@link StateDigest} describes the three values. The release is the version that the application declares. At
+ * release 0, different results do not stop the node, because the application may have been upgraded without declaring
+ * it. Results never decide which commands take effect.
  *
  * <p>A report about digests or results ends when later slots agree. Later slots do not repair a log. A report about the
  * log therefore lasts until one of the two members restarts, even if this member belongs to the majority.

@@ -74,7 +74,7 @@ final class KnownMembers {
         onApplied(MemberTable.founded(founding));
     }
 
-    /** Takes the core's history. Null stands for the founding membership, and changes nothing. */
+    /** Records the core's history. Ignores null, which means that the initial membership still applies. */
     void onChosen(@Nullable MembershipHistory chosen) {
         if (chosen == null) {
             return;
@@ -92,7 +92,7 @@ final class KnownMembers {
         peersOutdated = true;
     }
 
-    /** Takes the table of the applying thread. Null stands for the founding membership, and changes nothing. */
+    /** Records the applying thread's table. Ignores null, which means that the initial membership still applies. */
     @SuppressWarnings("ReferenceEquality") // every report carries the table, which is the same object until it changes
     void onApplied(@Nullable MemberTable applied) {
         if (applied != null && applied != table) {
@@ -158,11 +158,12 @@ final class KnownMembers {
     }
 
     /**
-     * Submits this node's address if the log has another one. It does so at most once per version, because two
-     * processes with the same node id would otherwise overwrite each other indefinitely.
+     * Submits this node's address if the log has another one. This happens at most once per membership version, because
+     * two processes with the same node id would otherwise overwrite each other indefinitely.
      */
     void announceAddress(NodeSession session) {
-        // An open session shows that the table includes everything that was chosen before this process started.
+        // This process opens its session through the log. Once the session is open, the table therefore includes
+        // everything that was chosen before this process started.
         if (table == null
                 || !table.history().allowsChanges()
                 || !session.isOpen()
@@ -178,14 +179,17 @@ final class KnownMembers {
         }
     }
 
-    /** Whether the node is reachable and runs a version without membership changes. */
+    /** Whether the node is reachable and runs a library version without membership changes. */
     boolean isOutdated(NodeId node) {
         return !node.equals(self.node())
                 && ports.isReachable(node)
                 && ports.frameVersion(node) < FrameCodec.MEMBERSHIP_VERSION;
     }
 
-    /** Returns a member that the first change would stop, or null. Later changes may remove such a member. */
+    /**
+     * Returns a member that must be upgraded before membership changes are enabled, or null. Once they are enabled,
+     * returns null, so that a change can remove an outdated member.
+     */
     @Nullable
     NodeId blockingUpgrade() {
         return history == null || history.allowsChanges()
@@ -199,7 +203,10 @@ final class KnownMembers {
                 && history.forSlot(slot).isVoter(self);
     }
 
-    /** Whether this directory may have been removed. Unlike the core's status, this check allocates nothing. */
+    /**
+     * Whether this member may have been removed from the cluster. Unlike the core's status, this check allocates
+     * nothing.
+     */
     boolean isOutsideMembership() {
         return history != null && history.allowsChanges() && !history.current().contains(self);
     }

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A membership change, expressed as edits of one version. Every node derives the same steps from it. So a caller may
- * repeat it through any member at any time, and it takes effect at most once.
+ * A membership change, expressed as edits of one membership version. Every node derives the same {@link ChangePlan}
+ * from the edits. So a caller may repeat the change through any member at any time, and it takes effect at most once.
  *
  * @param baseVersion the version of the membership to edit
  * @param edits the edits, in the order in which they apply
@@ -81,7 +81,7 @@ public record MembershipEdits(
         return with(EditKind.DEMOTE, node, "");
     }
 
-    /** Moves a voter's vote to the new directory on which its node runs. */
+    /** Lets a voter that lost its data directory vote again with a new directory. */
     public MembershipEdits replace(NodeId node) {
         return with(EditKind.REPLACE, node, "");
     }

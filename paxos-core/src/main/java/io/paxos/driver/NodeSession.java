@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  *      └── deadline ──▶ NoLeader or Overloaded           because later commands cannot be applied before it
  * </pre>
  *
- * <p>After a leader change, a gap or a refusal, the session resends all commands from the first that may be lost. After
- * a mere timeout it resends only the oldest chunk, as a <em>probe</em>. This keeps retries from overloading a slow
- * cluster.
+ * <p>After a leader change, a gap in the applied sequence numbers or a refusal, the session resends all commands from
+ * the first that may be lost. After a mere timeout it resends only the oldest chunk of commands, as a <em>probe</em>.
+ * This keeps retries from overloading a slow cluster.
  */
 final class NodeSession {
 
@@ -412,7 +412,7 @@ final class NodeSession {
     // ---- outcome queries ------------------------------------------------------------------------------------
 
     /**
-     * Requests the final outcome of a command of this boot that was reported as unknown.
+     * Requests the final outcome of a command that this process submitted and reported as unknown.
      *
      * @return whether the completion is called, at the deadline at the latest; false if the command is not tracked or
      *     another caller waits for it
@@ -444,7 +444,7 @@ final class NodeSession {
         return id;
     }
 
-    /** Whether the session's opening was applied here. */
+    /** Whether this node has applied the {@code SESSION_OPEN} command. */
     boolean isOpen() {
         return open;
     }

@@ -22,16 +22,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives the membership changes that callers have requested through this node.
+ * Drives the membership changes that callers have requested through this node. {@link ChangePlan} defines the learner
+ * step and the final step.
  * <pre>
  *   base version ──▶ learner step ──▶ addresses ──▶ new voters ──▶ final step ──▶ complete: Done
  *   applied          chosen           stored        answer         chosen
  *        └────────────────┴───────────────┴─────────────┴──▶ another change takes a version: Refused
  * </pre>
  *
- * <p>A request stores no stage. Each attempt derives the next step from the applied {@link MemberTable}, so another
- * node can continue the same request. Only that table decides a final outcome. A leader's objection is never final,
- * because an earlier leader may have left a vote for the change.
+ * <p>A request does not record which step it has reached. Each attempt derives the next step from the applied
+ * {@link MemberTable}, so another node can continue the same request. Only that table decides a final outcome. A
+ * leader's objection is never final, because an earlier leader may have proposed the change, and that proposal can
+ * still be chosen.
  *
  * <p>Used only by the driver's thread.
  */
@@ -133,7 +135,7 @@ final class PendingChanges {
         attemptAtMillis = nowMillis + timing.heartbeatMillis();
         for (Waiting each : List.copyOf(waiting)) {
             ChangeOutcome outcome = advance(each);
-            // An open outcome with a stale version is forgotten, so waiting would not help.
+            // Open with STALE_VERSION means that the outcome is no longer stored, so waiting would not help.
             if (outcome instanceof Open open && open.reason() != Reason.STALE_VERSION) {
                 each.progress = open;
                 if (removed) {
@@ -239,7 +241,7 @@ final class PendingChanges {
             if (members.isOutdated(node)) {
                 return ChangeMessages.upgradeRequired(node);
             }
-            // An earlier answer may come from a directory that the operator has wiped since.
+            // Ignore answers from before this request, because the operator may have wiped the node's directory since.
             MemberId voter = reports.answeredSince(node, change.startMillis);
             if (voter == null) {
                 return ChangeMessages.unreachable(node, table);

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers the last {@link DurableProgress} of each node, to find its directory and to describe its progress. */
+/**
+ * Remembers the last {@link DurableProgress} of each node. A report shows the node's progress, and the sender's
+ * {@link MemberId} shows which data directory the node runs on.
+ */
 final class ProgressReports {
     /** @param lag the number of slots that the sender lacked, compared with this node */
     private record Received(MemberId sender, DurableProgress progress, long lag, long atMillis) {}
@@ -69,7 +72,10 @@ final class ProgressReports {
                 + (percent == null ? "" : ", snapshot " + percent + " %");
     }
 
-    /** Completes the core's view with recent reports, because voters report to a follower only when it asks. */
+    /**
+     * Merges recent reports into the progress that the core knows. A follower's core lacks the progress of voters,
+     * because they report to a follower only on request.
+     */
     List<MemberProgress> addTo(List<MemberProgress> known) {
         if (reports.isEmpty()) {
             return known;

@@ -18,19 +18,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds this node's reads until they may run, and dispatches them to the applying thread.
+ * Holds this node's reads until they may run, and dispatches them to the applying thread. A <em>read point</em> (Raft:
+ * read index) is the slot that must be applied before a read may run. A slot is <em>fed</em> once it is queued for the
+ * state machine.
  * <pre>
  *   LINEARIZABLE ──▶ arrived ── no request in flight ──▶ asking ── the leader's read point ──▶ parked at that slot
  *                       ▲                                                                         │
  *                       │ no lease                                                                │ slot is fed
- *   LEASED ──▶ by lease ┴── this node leads and holds a lease ──▶ parked at its prefix ───────────┤
+ *   LEASED ──▶ by lease ┴── this node leads and holds a lease ──▶ parked at its commit index ─────┤
  *   AT_LEAST ──▶ parked at its slot ──────────────────────────────────────────────────────────────┤
  *   LOCAL ────────────────────────────────────────────────────────────────────────────────────────▼
  *                                                                   dispatched: runs after the slot is applied
  * </pre>
  *
- * <p>Reads that arrive while a request is in flight share the next request. A request is retried with a new nonce until
- * one attempt is answered. Any attempt's answer is valid, because every attempt was sent after its reads arrived.
+ * <p>Reads that arrive while a request for a read point is in flight share the next request. A request is retried with
+ * a new nonce until one attempt is answered. Any attempt's answer is valid, because every attempt was sent after its
+ * reads arrived.
  *
  * <p>A read with a bound on its age reuses one of the {@link RecentReadPoints}, or runs as a linearizable read. The
  * applying thread checks the age again, because the process may have paused since the iteration began. Once half of the
@@ -84,7 +87,7 @@ final class ReadScheduler {
 
     /**
      * @param retryMillis delay before an unanswered request is retried
-     * @param nonce the start of the nonce sequence, which must not overlap that of another boot
+     * @param nonce the start of the nonce sequence, which must not overlap that of an earlier process of this node
      */
     ReadScheduler(
             Consumer<Event.ReadPointWanted> step, Consumer<ApplyTask.Reads> execute, long retryMillis, long nonce) {

@@ -4,10 +4,11 @@ package io.paxos.driver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the latest read points for reads with a bound on their age. A read point that this node requested at time
- * <i>t</i> covers every command that completed before <i>t</i>. So only this node's clock matters.
+ * Remembers the latest read points, for reads that tolerate bounded staleness. A <em>read point</em> (Raft: read index)
+ * is the slot that must be applied before a read may run. A read point that this node requested at time <i>t</i> covers
+ * every command that completed before <i>t</i>. So only this node's clock matters.
  *
- * <p>All times include pauses of the process, unlike the core's time.
+ * <p>All times include pauses of the process, unlike {@link PauseAwareClock#coreMillis}.
  */
 final class RecentReadPoints {
     /** Larger bounds are reduced to this one, which prevents an overflow. */
@@ -35,7 +36,10 @@ final class RecentReadPoints {
         }
     }
 
-    /** Returns a point that satisfies the bound, or null. Prefers one that needs no further slots. */
+    /**
+     * Returns a point that satisfies the bound, or null. Prefers one whose slot is already queued for the state
+     * machine.
+     */
     @Nullable
     ConfirmedPoint within(long ageMillisMax, long nowMillis) {
         if (fed != null && nowMillis < fed.expiryMillis(ageMillisMax)) {

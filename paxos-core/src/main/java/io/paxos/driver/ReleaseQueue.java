@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds messages that wait for the disk, and releases them in order. A step's messages are released when the writes of
- * that step <em>and of all earlier steps</em> are forced.
+ * Holds messages that wait for the disk, and releases them in order. A <em>step</em> is the protocol's handling of one
+ * event. Its messages are released when the writes of that step <em>and of all earlier steps</em> are forced.
  *
  * <p>This also holds for a step that writes nothing. Suppose B receives {@code Prepare(7)} from A and queues the write
  * of its promise. A duplicate prepare needs no write. If B answered it at once and crashed, A would count a promise

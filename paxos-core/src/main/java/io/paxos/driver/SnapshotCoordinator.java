@@ -140,7 +140,10 @@ public final class SnapshotCoordinator {
         updateSources();
     }
 
-    /** A node that lags may know only members that no longer exist. So it also asks the nodes that it hears from. */
+    /**
+     * Updates the nodes to fetch from. Includes the leader and {@link #trimmedBy}, because a lagging node may know only
+     * members that no longer exist.
+     */
     private void updateSources() {
         fetch.members(Stream.concat(members.stream(), Stream.of(trimmedBy, leader))
                 .filter(node -> !node.isNone() && !node.equals(self.node()))
@@ -173,7 +176,7 @@ public final class SnapshotCoordinator {
     /**
      * Begins a snapshot on request, unless one is in progress.
      *
-     * @return false if the founding is incomplete or snapshots are disabled
+     * @return false if this node belongs to no cluster yet or snapshots are disabled
      */
     public boolean takeNow() {
         if (founding != null && schedule.beginNow()) {

@@ -16,7 +16,7 @@ public interface SnapshotPorts {
      * Captures the state after all slots queued so far, and writes it durably. Then calls
      * {@link SnapshotCoordinator#taken} or {@link SnapshotCoordinator#notTaken}.
      *
-     * @param founding the founding that the log belongs to
+     * @param founding the id and initial membership of the cluster
      */
     void take(Founding founding);
 
