@@ -7,7 +7,7 @@ import io.paxos.session.client.CommandOutcome;
  * A locally submitted command, with capacity reserved in the {@link SubmissionLimiter}.
  *
  * @param payload the command; the driver takes ownership of the array
- * @param timeoutMillis how long the caller waits, from the iteration that accepts the command
+ * @param timeoutMillis how long the caller waits, counted from the moment when the driver accepts the command
  * @param completion receives the outcome once
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared

@@ -6,7 +6,7 @@ import io.paxos.model.Proposal;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** Tracks the size and age of unforced writes, from which the driver judges the disk's health. */
+/** Tracks the size and age of writes that are not yet forced (fsynced). The driver judges the disk's health by them. */
 final class UnforcedWrites {
 
     /** Rough size of a record without its value. */

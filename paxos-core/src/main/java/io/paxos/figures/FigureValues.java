@@ -2,13 +2,13 @@
 package io.paxos.figures;
 
 /**
- * The figures of one period. A figure without data is {@link Double#NaN}.
+ * The performance figures of one period. A figure without data is {@link Double#NaN}.
  *
  * @param consensusLatencyMillisP50 the median time from request to answer, for successful operations
  * @param consensusLatencyMillisP99 the 99th percentile of that time
  * @param proposalRejectionRate rejections per proposal
  * @param throughputPerSecond successful operations per second
- * @param availabilityPercent the share of available windows, as {@link FigureWindows} defines them
+ * @param availabilityPercent the share of time windows that {@link FigureWindows} counts as available
  */
 public record FigureValues(
         double consensusLatencyMillisP50,

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Counts operations and proposals in windows of equal length, and computes {@link FigureValues}.
+ * Counts operations and proposals in time windows of equal length, and computes {@link FigureValues}.
  *
  * <p>Only windows with an operation in progress count for availability. A window is unavailable if no operation
  * succeeded in it, and at least one failed or waited for the whole window.
@@ -41,7 +41,7 @@ public final class FigureWindows {
      * Creates an instance with bounded memory, and windows of the default length.
      *
      * @param windowsMax how many of the newest windows it keeps
-     * @param samplesMax how many latencies it keeps per window; of more latencies it keeps a uniform sample
+     * @param samplesMax how many latencies it keeps per window; above this number, it keeps a uniform sample
      */
     public static FigureWindows bounded(int windowsMax, int samplesMax) {
         if (windowsMax < 1 || samplesMax < 1) {

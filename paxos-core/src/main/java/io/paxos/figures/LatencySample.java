@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The latencies of one window. Above its size limit, it keeps a uniform sample of them (reservoir sampling). */
+/**
+ * The latencies of one time window. Above the size limit, this class keeps a uniform sample of them (reservoir
+ * sampling).
+ */
 final class LatencySample {
     private final int sizeMax;
     private final SplittableRandom random;
@@ -54,7 +57,8 @@ final class LatencySample {
                 high = Math.max(high, sample.micros[i]);
             }
         }
-        // The samples have different weights. A binary search over the values needs no merging and no sorting.
+        // A kept latency represents more operations in a busy window than in a quiet one. A binary search over the
+        // values needs no merging and no sorting.
         long low = 0;
         while (low < high) {
             long middle = (low + high) >>> 1;

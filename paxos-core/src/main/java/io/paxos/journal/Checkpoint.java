@@ -6,11 +6,11 @@ import io.paxos.model.Slots;
 import java.nio.ByteBuffer;
 
 /**
- * The state that results from all records before some point, without their values. The header of each log file
+ * The state that results from all journal records before some point, without their values. The header of each log file
  * (segment) holds one, so earlier files can be deleted.
  *
  * @param promised the highest ballot that the node has promised
- * @param attempt nonce of the election attempt that received the promise, or 0
+ * @param attempt the random id of the election attempt to which the node made that promise, or 0
  * @param floor the highest slot that was trimmed from the log
  * @param knownChosen the slot up to which all slots are known to be chosen (the commit index)
  * @param highestSlot the highest slot of any vote or chosen value

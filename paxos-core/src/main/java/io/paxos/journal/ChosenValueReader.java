@@ -73,10 +73,10 @@ final class ChosenValueReader {
     /**
      * Reads the values of consecutive slots, and stops before the first unreadable one.
      *
-     * @param first the first slot, above the floor
-     * @param last the last slot, known chosen
+     * @param first the first slot, which must not have been trimmed from the log
+     * @param last the last slot, at most the commit index
      * @param bytesMax bound on the total length of the values; the first value may exceed it
-     * @throws UnknownSlotsException if the first slot is already unknown
+     * @throws UnknownSlotsException if the first slot is already listed as damaged in {@code unknownSlots}
      * @throws DamagedValueException if this read finds the first slot damaged
      */
     List<Proposal> read(long first, long last, int bytesMax, UnknownSlots unknownSlots) throws IOException {

@@ -24,8 +24,9 @@ final class CopyMarker {
     private CopyMarker() {}
 
     /**
-     * Creates the marker, unless another process has started on this same directory in the meantime. In that case only
-     * this process is outdated. The directory still holds all promises, so it must stay usable.
+     * Creates the marker, unless another process has started on this same directory since this process did. In that
+     * case this process has an outdated boot number, but the directory is not a copy. The directory still holds all
+     * promises, so it must stay usable.
      */
     static void create(Storage storage, MemberId self, long boot) {
         try {

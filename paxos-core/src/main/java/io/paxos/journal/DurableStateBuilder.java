@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link DurableState} from records and reports of damage. Damage can make slots {@linkplain UnknownSlots
- * unknown}. The builder keeps only values above the known-chosen mark (the commit index), so its memory does not grow
- * with the log.
+ * Builds the {@link DurableState} from journal records and reports of damage. Damage can make slots
+ * {@linkplain UnknownSlots unknown}. The builder keeps only values above the known-chosen mark (the commit index), so
+ * its memory does not grow with the log.
  */
 final class DurableStateBuilder {
 
@@ -70,8 +70,8 @@ final class DurableStateBuilder {
     /**
      * Handles lost records. They may have concerned any slot from above the known-chosen mark up to the highest slot.
      *
-     * @param promised the promise in force after the lost records
-     * @param highestSlot the highest slot of any vote or chosen value after them
+     * @param promised the highest promised ballot after the lost records
+     * @param highestSlot the highest slot of any vote or chosen value, including those in the lost records
      * @return the range that contains all newly unknown slots, or null
      */
     @Nullable

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  * The last record that was known to be forced to disk at some moment. {@link SegmentHeader} and {@link Identity} each
  * store one. Recovery can therefore see that a record was durable even if the record itself is damaged.
  *
- * @param record sequence of that record, or 0
+ * @param record sequence number of that record, or 0
  * @param promised the highest promised ballot as of that record
  * @param highestSlot the highest slot of any vote or chosen value up to that record
  */

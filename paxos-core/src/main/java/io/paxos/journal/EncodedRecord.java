@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link DurableRecord} as the fields of the segment format.
+ * A {@link DurableRecord} in the form in which a log file (segment) stores it.
  *
  * @param type the record type
  * @param slot 0 if the type has none
@@ -24,7 +24,8 @@ record EncodedRecord(RecordType type, long slot, Ballot ballot, Value payload) {
     static final EncodedRecord IDLE_MARK = new EncodedRecord(RecordType.IDLE_MARK, 0, Ballot.NONE, EMPTY_PAYLOAD);
 
     /**
-     * Encodes any record except those about founding and membership, which go into the {@link Identity} file.
+     * Encodes any record except those about the cluster's bootstrap and membership, which go into the {@link Identity}
+     * file.
      */
     static EncodedRecord of(DurableRecord record) {
         if (record instanceof DurableRecord.Promised promised) {
@@ -67,7 +68,7 @@ record EncodedRecord(RecordType type, long slot, Ballot ballot, Value payload) {
     }
 
     /**
-     * Returns the decoded record, or null for an idle mark.
+     * Returns the decoded record, or null for an {@link #IDLE_MARK}.
      *
      * @throws IllegalArgumentException if slot, ballot or payload do not match the type
      */

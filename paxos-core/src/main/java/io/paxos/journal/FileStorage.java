@@ -4,7 +4,7 @@ package io.paxos.journal;
 import java.nio.file.Path;
 
 /**
- * Names a directory for an inspection.
+ * The data directory that a {@link JournalInspection} reads.
  *
  * @deprecated pass the path to {@link JournalInspection#of(Path)} or {@code SnapshotInspection.of(Path)}
  */

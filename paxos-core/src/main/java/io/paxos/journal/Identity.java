@@ -34,12 +34,13 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param cluster the name of the cluster
- * @param self the node id, and the incarnation that formatting assigned
- * @param boot number of the last start; 0 before the first
- * @param lastSegment sequence of the newest segment, or 0. Recovery uses it to detect the loss of that segment
+ * @param self the node id, and the random id (incarnation) that the directory got when it was formatted
+ * @param boot how often a node has been started on this directory
+ * @param lastSegment number of the newest log file (segment), or 0. Recovery uses it to detect the loss of that segment
  * @param keptFrom sequence of the first record that is still needed; earlier segments were trimmed
- * @param forced the last record known to be forced when this file was written
- * @param founding the id and membership from the cluster's bootstrap; null until this node has adopted them
+ * @param forced the last record known to be forced (fsynced) when this file was written
+ * @param founding the id and membership from the cluster's bootstrap (founding); null until this node has stored
+ *     (adopted) them
  * @param activated whether the bootstrap is complete on this node, which implies that segments exist
  * @param voteless whether this directory was formatted to join a running cluster, and has never had a vote
  * @param history the latest membership history; null until the first membership change is requested
@@ -86,7 +87,7 @@ record Identity(
         return new Identity(cluster, self, 0, 0, 1, DurableWatermark.NOTHING, null, false, false, null);
     }
 
-    /** Returns a copy without a vote. Allowed only before a founding is adopted. */
+    /** Returns a copy that is {@code voteless}. Allowed only before a founding is adopted. */
     Identity withoutVote() {
         if (founding != null) {
             throw new IllegalStateException("identity: adopted founding " + founding.id() + " with a vote");
@@ -115,7 +116,9 @@ record Identity(
         return new Identity(cluster, self, boot, segment, keptFrom, forced, founding, true, voteless, history);
     }
 
-    /** Returns a copy with this history. The copy has a vote if the history names it as a voter. */
+    /**
+     * Returns a copy with this history. If the history names this member as a voter, the copy is not {@code voteless}.
+     */
     Identity withHistory(MembershipHistory updated) {
         boolean staysVoteless = voteless && !updated.hasVoter(self);
         return new Identity(
@@ -155,7 +158,8 @@ record Identity(
             encode(founding, out);
         }
         if (history != null) {
-            // A history can shrink. With a fixed length, it always fits the file that was reserved for it.
+            // The next file is reserved in advance, and a shorter history would leave stray bytes at its end. So pad
+            // the content to a fixed length.
             out.put(history.encode()).position(BYTES_MAX - Integer.BYTES);
         }
         out.putInt(LENGTH_OFFSET, out.position() + Integer.BYTES);

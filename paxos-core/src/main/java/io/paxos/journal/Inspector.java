@@ -54,7 +54,7 @@ final class Inspector implements RecoveryObserver {
     private @Nullable RecoveryTable refusingRow;
     private @Nullable Refusal refusal;
 
-    /** The facts collected about one segment. */
+    /** The facts collected about one log file (segment). */
     private static final class SegmentNotes {
         private final long sequence;
         private long bytes;

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The durable acceptor log of one member. Internal: applications must not depend on this interface. The test
- * {@code JournalContract} checks implementations.
+ * The write-ahead log that holds one member's promises, votes and chosen values. Internal: applications must not depend
+ * on this interface. The test {@code JournalContract} checks implementations.
  *
  * <p>Any thread may call {@link #readChosen}, {@link #damage}, {@link #unknown} and {@link #space}, even during an
  * append. Only one thread at a time may call the other methods.
@@ -39,8 +39,8 @@ public interface Journal extends AutoCloseable {
     List<SlotRange> unknown();
 
     /**
-     * Writes the records in order, and returns when they are forced. They share one force, so a caller gets group
-     * commit by passing all queued records.
+     * Writes the records in order, and returns when they are forced (fsynced). They share one force, so a caller gets
+     * group commit by passing all queued records.
      *
      * @throws IOException if a write or force fails, or a resource is missing. The journal then rejects all calls, and
      *     the caller must not acknowledge any record of the batch
@@ -48,9 +48,9 @@ public interface Journal extends AutoCloseable {
     void append(List<DurableRecord> records) throws IOException;
 
     /**
-     * Like {@link #append}, but stops before the first record that lacks space, an inode or a file descriptor. {@link
-     * #space} is short then. The caller offers the remaining records again, before any newer ones, when
-     * {@link #prepare} has ended the shortage.
+     * Like {@link #append}, but stops before the first record that lacks space, an inode or a file descriptor.
+     * {@link #space} then reports a shortage. The caller offers the remaining records again, before any newer ones,
+     * when {@link #prepare} has ended the shortage.
      *
      * @return the number of leading records that are forced
      */
@@ -62,16 +62,21 @@ public interface Journal extends AutoCloseable {
     /**
      * Renews the directory's lock, and checks that no other process has used the directory.
      *
-     * @throws IOException if the directory is lost or the journal has failed. All later writes fail too
+     * @throws IOException if this process no longer owns the directory, or the journal has failed. All later writes
+     *     fail too
      */
     default void checkOwnership() throws IOException {}
 
-    /** Durably marks the directory as a copy, so that it cannot be opened again. Logs a failure. Thread-safe. */
+    /**
+     * Durably marks the directory as an outdated copy, such as a restored backup, so that it cannot be opened again. If
+     * that fails, only logs the error. Thread-safe.
+     */
     default void markAsCopy() {}
 
     /**
-     * Appends a record that proves that the last batch was forced, unless a proof exists or space is short. Without it,
-     * recovery would mistake damage to that batch for a write that a crash interrupted, and discard the batch.
+     * Appends a record which confirms that the last batch was forced. Without a confirmation on disk, recovery would
+     * mistake damage to that batch for a write that a crash interrupted, and discard the batch. Does nothing if the
+     * batch is already confirmed or space is short.
      *
      * @throws IOException if the write or force fails, as in {@link #append}
      */
@@ -88,7 +93,7 @@ public interface Journal extends AutoCloseable {
 
     /**
      * Reads the chosen values of consecutive slots from the start of the range. Returns none above the last forced
-     * {@link DurableRecord.KnownChosen} mark, and never returns bytes with a wrong checksum.
+     * commit index ({@link DurableRecord.KnownChosen}), and never returns bytes with a wrong checksum.
      *
      * @param slots the requested slots
      * @param bytesMax bound on the total length of the values; the first value may exceed it

@@ -5,11 +5,11 @@ import io.paxos.model.SlotRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A location where the disk no longer holds the bytes that were forced.
+ * A location where the disk no longer holds the bytes that were written and fsynced.
  *
  * @param file name of the file in the journal's directory
  * @param offset offset of the first wrong byte, or of its record
- * @param kind the label in the recovery table, such as {@code value damaged}
+ * @param kind the name of the damage in the recovery table of {@code docs/durability.md}, such as {@code value damaged}
  * @param slots the affected slots, or null if no slot was lost
  * @param reason a description for operators
  */

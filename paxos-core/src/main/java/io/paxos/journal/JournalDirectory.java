@@ -19,8 +19,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locked directory of one journal. It publishes files atomically: write under a temporary name, force, rename,
- * force the directory. A crash leaves the old file or the new one.
+ * The locked directory of one journal. It publishes files atomically: write under a temporary name, force (fsync),
+ * rename, force the directory. A crash leaves the old file or the new one.
  * <pre>
  * lock                          empty; locked while the journal is open
  * identity                      the owner of the journal
@@ -127,9 +127,10 @@ final class JournalDirectory implements Closeable {
     }
 
     /**
-     * Records that this directory has no vote until a membership change grants one. Idempotent, also after that change.
+     * Records that this directory has no vote until a membership change grants one. Does nothing if that is already
+     * recorded, or if a change has since granted the vote.
      *
-     * @throws JournalException if {@link #open} fails, or the node is a founding voter
+     * @throws JournalException if {@link #open} fails, or the node is one of the cluster's initial voters
      */
     static void renounceVote(Storage storage, ClusterId cluster, NodeId node) throws IOException {
         try (JournalDirectory directory = open(storage, cluster, node)) {
@@ -253,7 +254,10 @@ final class JournalDirectory implements Closeable {
         }
     }
 
-    /** Like {@link #reserveIdentity}, for the longest identity. The next identity must have a membership history. */
+    /**
+     * Like {@link #reserveIdentity}, for an identity of the maximum length. The next identity must have a membership
+     * history, because only then is it padded to that length.
+     */
     void reserveLongestIdentity() throws IOException {
         reserveIdentity();
         if (nextIdentity != null && nextIdentityBytes < Identity.BYTES_MAX) {
@@ -308,7 +312,9 @@ final class JournalDirectory implements Closeable {
         return sequences;
     }
 
-    /** Deletes superseded segments. No force is needed, because the next start would delete them again. */
+    /**
+     * Deletes log files that are no longer needed. No force is needed, because the next start would delete them again.
+     */
     void deleteSegments(List<Long> sequences) throws IOException {
         for (long sequence : sequences) {
             storage.delete(SegmentHeader.fileName(sequence));

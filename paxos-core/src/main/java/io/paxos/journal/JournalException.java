@@ -14,17 +14,19 @@ public final class JournalException extends IOException {
         NOT_FORMATTED,
         /** The directory already holds a journal or its remains. */
         ALREADY_FORMATTED,
-        /** Another node has the directory open, or this node has lost it. */
+        /** Another node has the directory open, or this node no longer owns the directory. */
         LOCKED,
-        /** The journal belongs to another cluster, node, incarnation or founding. */
+        /** The journal belongs to another cluster, node or data directory, or to another bootstrap of this cluster. */
         FOREIGN,
-        /** Forced bytes are missing or changed. */
+        /** Bytes that were written and fsynced are missing or changed. */
         DAMAGED,
-        /** The node's last promise is lost. This incarnation must never vote again, as if its disk had been wiped. */
+        /**
+         * The highest promised ballot (Raft: current term) is lost. The node must never vote with this directory again.
+         */
         PROMISE_LOST,
         /** A newer release wrote the journal in a format that this release cannot read. */
         UNSUPPORTED,
-        /** A write or force failed. The journal rejects all calls until the next start. */
+        /** A write or fsync failed. The journal rejects all calls until the next start. */
         FAILED,
         /** The journal was closed. */
         CLOSED

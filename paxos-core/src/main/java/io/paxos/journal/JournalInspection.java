@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
  * and decisions come from the table in {@code docs/durability.md}. If a node has the directory open, the report lists
  * only the owner and the files.
  *
- * <p>The inspection needs memory for the values above the known-chosen mark, and 32 bytes per 64 KiB of log.
+ * <p>The inspection needs memory for the values above the commit index, and 32 bytes per 64 KiB of log.
+ *
+ * <p>A <em>segment</em> is one file of the log. To <em>force</em> is to fsync. The <em>promise</em> is the highest
+ * ballot (Raft: term) that the node has promised. A slot is <em>unknown</em> if damage may have destroyed its vote or
+ * value.
  *
  * @param directory the path of the directory
  * @param isRunning whether a node had the directory open during the inspection
@@ -53,7 +57,10 @@ public record JournalInspection(
 
     /** The overall result. */
     public enum Verdict {
-        /** All forced records are intact. A torn tail is no damage, because the node never acknowledged it. */
+        /**
+         * All forced records are intact. An incomplete last write is not damage, because the node never acknowledged
+         * it.
+         */
         SOUND,
         /** The node can start. It fetches any unknown slots from other members. */
         DAMAGED,
@@ -69,8 +76,8 @@ public record JournalInspection(
      * The content of the identity file.
      *
      * @param cluster the name of the cluster
-     * @param member the node id and incarnation
-     * @param boot number of the last start; 0 before the first
+     * @param member the node id and the random id of its directory
+     * @param boot how often the node has been started on this directory
      * @param founding the id and membership from the cluster's bootstrap; null until the node has stored them
      * @param isActivated whether the bootstrap is complete on this node
      * @param isVoteless whether the node follows without a vote
@@ -157,7 +164,7 @@ public record JournalInspection(
      * @param sequence its number, from 1
      * @param bytes its length
      * @param header the state of its header, such as {@code whole} or {@code header damaged}
-     * @param generation number of segments that the file has held, including this one; 0 if unknown
+     * @param generation number of segments that the reusable file has held, including this one; 0 if unknown
      * @param firstRecord sequence of the first record; 0 if unknown
      * @param lastRecord sequence of the last intact record, or 0
      * @param records number of intact records
@@ -178,7 +185,8 @@ public record JournalInspection(
      * The state that results from the records.
      *
      * @param state the state that the node would start with, including its next boot number
-     * @param knownChosenMark the recorded mark. The mark in {@code state} is lower if the last chosen slots are unknown
+     * @param knownChosenMark the recorded commit index. The one in {@code state} is lower if the last chosen slots are
+     *     unknown
      * @param highestSlot the highest slot of any vote or chosen value
      * @param lastRecord sequence of the last record
      * @param provenRecord the last record known to be forced; startup writes later ones again

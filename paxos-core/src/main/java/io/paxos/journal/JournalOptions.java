@@ -5,7 +5,7 @@ package io.paxos.journal;
  * Settings of a journal. Internal: applications must not depend on this class.
  *
  * @param segmentBytesMax size at which the next log file (segment) begins, 8 KiB to 1 GiB. A larger record gets its own
- *     segment. The records that startup writes again all go into one segment, even beyond this size
+ *     segment. At startup, the journal copies its last records into one new segment, which may also exceed this size
  * @param obtainsAhead whether the journal reserves disk space and files in advance, and reuses the files of trimmed
  *     segments. If false, a lack of space or files makes the write fail
  */

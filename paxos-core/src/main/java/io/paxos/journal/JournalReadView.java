@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The view that other threads have of the journal: the readable slots and the known damage. The readable range grows
- * only after a force.
+ * The view that reading threads have of the journal: the readable slots and the known damage. The readable range grows
+ * only after a force (fsync).
  */
 final class JournalReadView {
 
@@ -76,7 +76,9 @@ final class JournalReadView {
         }
     }
 
-    /** Returns the agreed time of the last known-chosen slot, or 0 if the log does not hold it. */
+    /**
+     * Returns the leader's timestamp in {@code slot}, which is the commit index. Returns 0 if the log lacks that slot.
+     */
     static long lastAgreedTime(Storage storage, ChosenValueReader reader, long slot, DurableStateBuilder stateBuilder)
             throws IOException {
         if (slot <= stateBuilder.summary().floor()) {

@@ -25,7 +25,7 @@ final class LogSummary {
                 attempt = promise.attempt();
             }
         } else if (record instanceof DurableRecord.Accepted accepted) {
-            // A vote raises the promise without a separate record.
+            // A vote also counts as a promise of its ballot, without a separate record.
             raiseTo(accepted.proposal().ballot(), accepted.proposal().slot());
         } else if (record instanceof DurableRecord.Chosen chosen) {
             highestSlot = Math.max(highestSlot, chosen.proposal().slot());
@@ -39,15 +39,18 @@ final class LogSummary {
     }
 
     /**
-     * Raises the floor and, if necessary, {@code knownChosen}. Trimmed slots are in a snapshot, so they are chosen even
-     * if no record states that.
+     * Raises the last trimmed slot (the floor) and, if necessary, {@code knownChosen}. Trimmed slots are in a snapshot,
+     * so they are chosen even if no record states that.
      */
     private void raiseFloorTo(long slot) {
         floor = Math.max(floor, slot);
         knownChosen = Math.max(knownChosen, floor);
     }
 
-    /** Raises the promise and the highest slot. The election attempt of a promise raised in this way is unknown. */
+    /**
+     * Raises the promise and the highest slot. A higher promise resets {@code attempt} to 0, because the election
+     * attempt that asked for it is unknown.
+     */
     void raiseTo(Ballot ballot, long slot) {
         if (ballot.isAbove(promised)) {
             promised = ballot;
@@ -71,7 +74,7 @@ final class LogSummary {
         return new Checkpoint(promised, attempt, floor, knownChosen, highestSlot);
     }
 
-    /** Returns the current state as a watermark for the given record. */
+    /** Returns the current state together with the number of the last record that was forced to disk. */
     DurableWatermark forcedUpTo(long record) {
         return new DurableWatermark(record, promised, highestSlot);
     }

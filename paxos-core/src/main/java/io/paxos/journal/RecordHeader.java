@@ -21,17 +21,19 @@ import org.jspecify.annotations.Nullable;
  * | CRC32C of the salt and the above u32
  * </pre>
  *
- * <p>{@link SegmentHeader#salt()} explains the salt.
+ * <p>The {@linkplain SegmentHeader#salt() salt} makes the checksum valid in only one log file (segment).
  *
- * @param generation the number of segments that the file has held, including this one
+ * @param generation the number of segments that the file has held, including this one. The journal reuses the files of
+ *     trimmed segments
  * @param sequence number of the record in the journal, consecutive from 1
  * @param type the record type
  * @param slot 0 if the type has none
  * @param ballot {@link Ballot#NONE} if the type has none
- * @param promised the promise in force once this record is durable
- * @param forcedUpTo the last record that was forced before this one was written. A defect up to that record is damage,
- *     and cannot be a write that a crash interrupted
- * @param highestSlot the highest slot of any vote or chosen value so far. It bounds the slots of lost earlier records
+ * @param promised the highest promised ballot once this record is durable
+ * @param forcedUpTo the last record that was forced (fsynced) before this one was written. A defect up to that record
+ *     is damage, and cannot be a write that a crash interrupted
+ * @param highestSlot the highest slot of any vote or chosen value so far. If earlier records are lost, recovery knows
+ *     that they concerned no higher slot
  * @param payloadLength length of the payload in bytes
  * @param payloadChecksum CRC32C of the payload; a value keeps its original checksum
  */

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * The part of the log that {@link Recovery} has read: its state, its index and its tail. The tail consists of the last
- * records, which startup writes again because they may not be forced. Not thread-safe.
+ * records, which startup writes again because they may not have been forced (fsynced). Not thread-safe.
  */
 final class RecoveredLog {
 
@@ -69,7 +69,7 @@ final class RecoveredLog {
         provenRecord = Math.max(provenRecord, record);
     }
 
-    /** Moves the records that are proven forced from the tail to the index. */
+    /** Moves the records that are known to be forced from the tail to the index. */
     void indexProven() {
         while (!tail.isEmpty() && tail.getFirst().sequence() <= provenRecord) {
             RecordLocation record = tail.removeFirst();

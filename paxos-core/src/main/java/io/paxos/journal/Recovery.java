@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>The tail.</b> After a failed force (fsync), intact records may exist only in the page cache. Reading cannot
  * detect this. A record is <i>proven</i> if a later header or the identity file states that it was forced. The
- * remaining records at the end of the log are the tail. {@link SegmentedJournal} writes them again, into a new segment
- * that supersedes their old copies. It copies a small last segment completely, so repeated starts do not fill the
- * directory with files.
+ * remaining records at the end of the log are the tail. {@link SegmentedJournal} writes them again, into a new log file
+ * (segment) that supersedes their old copies. It copies a small last segment completely, so repeated starts do not fill
+ * the directory with files.
  *
  * <p><b>Damage.</b> A defect counts as damage only in a record that was forced. All earlier records were then forced
  * too, so the tail begins after the last damaged record.
@@ -164,7 +164,7 @@ final class Recovery {
     // ---- the directory --------------------------------------------------------------------------------------
 
     /**
-     * Checks a directory whose cluster bootstrap (founding) is not activated yet. A crash during the activation can
+     * Checks a directory whose cluster bootstrap is not complete yet. A crash during its last step, the activation, can
      * leave an empty segment, but no records.
      */
     private void requireNoRecords(List<Long> segmentSequences) throws IOException {
@@ -244,7 +244,7 @@ final class Recovery {
         return SegmentReader.open(directory.storage(), identity.self().incarnation(), segment, Long.MAX_VALUE, window);
     }
 
-    /** A single voter cannot fetch unknown slots from another member, so it refuses to start. */
+    /** A single voter cannot fetch damaged slots from another member, so it refuses to start. */
     private void refuseUnknownSlotsOfSingleVoter() throws JournalException {
         if (!identity.isOnlyVoter() || log.stateBuilder().unknownSlots().isEmpty()) {
             return;

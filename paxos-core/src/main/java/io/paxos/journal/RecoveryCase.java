@@ -2,14 +2,14 @@
 package io.paxos.journal;
 
 /**
- * The input of the {@link RecoveryTable}. The segment matters only in a usable directory, and the record only in a
- * usable segment.
+ * A situation that recovery finds at startup and looks up in the {@link RecoveryTable}. The log file (segment) matters
+ * only in a usable directory, and the record only in a usable segment.
  *
  * @param directory the state of the directory
  * @param segment the state of the segment file
  * @param place whether the segment is the last one
  * @param record the content where a record is expected
- * @param proof whether that record is known to have been forced
+ * @param proof whether that record is known to have been forced (fsynced)
  */
 record RecoveryCase(DirectoryState directory, SegmentState segment, Place place, RecordState record, Proof proof) {
 
@@ -18,7 +18,10 @@ record RecoveryCase(DirectoryState directory, SegmentState segment, Place place,
         return new RecoveryCase(DirectoryState.ACTIVATED, state, place, RecordState.WHOLE, Proof.NONE);
     }
 
-    /** The state of the directory. */
+    /**
+     * The state of the directory. It is <em>activated</em> once the cluster's bootstrap (founding) is complete on this
+     * node.
+     */
     enum DirectoryState {
         EMPTY("no identity, no segment"),
         IDENTITY_MISSING("segments, but no identity"),
@@ -94,7 +97,7 @@ record RecoveryCase(DirectoryState directory, SegmentState segment, Place place,
         }
     }
 
-    /** Whether a later record, a segment header or the identity proves that the record was forced. */
+    /** Whether a later record, a segment header or the {@link Identity} file proves that the record was forced. */
     enum Proof {
         NONE("unproven"),
         FORCED("proven forced");

@@ -4,7 +4,7 @@ package io.paxos.journal;
 /** Receives the findings and decisions of a {@link Recovery}, in log order. */
 interface RecoveryObserver {
 
-    /** Reports that the scan of a segment begins. */
+    /** Reports that the scan of a log file (segment) begins. */
     default void segment(long segment) {}
 
     /** Reports an intact record and its offset in the segment. */
@@ -23,6 +23,6 @@ interface RecoveryObserver {
      */
     default void end(String file, long offset, long trailingBytes, long lastRecord, RecoveryTable row, String detail) {}
 
-    /** Reports the row that refuses the start. An exception follows. */
+    /** Reports the row of the {@link RecoveryTable} that forbids the node to start. An exception follows. */
     default void refused(RecoveryTable row) {}
 }

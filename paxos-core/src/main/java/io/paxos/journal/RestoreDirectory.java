@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The locked directory that a restore fills. Internal: applications must not depend on this class.
+ * The locked directory into which a backup is restored. Internal: applications must not depend on this class.
  *
  * <p>A marker file is durable before any other file is created, and is deleted after all others are durable. No node
  * opens or formats a directory with the marker. A crash therefore never leaves a part of the data that looks complete.
@@ -70,9 +70,10 @@ public final class RestoreDirectory implements Closeable {
     }
 
     /**
-     * Writes an empty log for the only voter of the founding, and makes the directory usable.
+     * Writes an empty log for the only voter of the new cluster that {@code founding} describes, and makes the
+     * directory usable.
      *
-     * @param floor the slot of the snapshot that the caller has written and forced
+     * @param floor the slot of the snapshot that the caller has written and fsynced
      */
     public void complete(ClusterId cluster, Founding founding, long floor) throws IOException {
         Identity fresh = Identity.fresh(cluster, founding.membership().voters().get(0));

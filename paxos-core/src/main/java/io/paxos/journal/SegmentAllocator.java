@@ -26,12 +26,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class reserves space by filling files with zeros. On a copy-on-write file system that reserves nothing, so it
  * checks the free space there instead.
+ *
+ * <p>A <em>segment</em> is one file of the log. Beginning a segment also replaces the {@link Identity} file.
  */
 final class SegmentAllocator implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentAllocator.class);
 
-    /** Space beyond a segment's maximum size, for promises and trims while no next segment is available. */
+    /**
+     * Space beyond a segment's maximum size, for small records, such as promises, while no next segment is available.
+     */
     static final int RESERVE_BYTES = 4096;
 
     /** With this much free space, a write may extend its file directly. Writing zeros first would double the I/O. */
@@ -118,8 +122,8 @@ final class SegmentAllocator implements Closeable {
     }
 
     /**
-     * Does one step of preparing a spare file, or all steps during a shortage. Only a complete file may end a shortage,
-     * because a single step also succeeds on a nearly full disk.
+     * Does one step of preparing a spare file for the next segment, or all steps during a shortage. Only a complete
+     * file may end a shortage, because a single step also succeeds on a nearly full disk.
      */
     private void prepareSpare() throws IOException {
         while (!spares.isReady()) {

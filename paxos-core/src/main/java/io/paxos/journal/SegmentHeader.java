@@ -17,8 +17,8 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first {@link #BYTES} bytes of a segment. The header fills a page, so appends never rewrite it. The layout is
- * big-endian and fixed; see {@code docs/log-format.md}.
+ * The first {@link #BYTES} bytes of a log file (segment). The header fills a disk page, so appends never rewrite it.
+ * The layout is big-endian and fixed; see {@code docs/log-format.md}.
  * <pre>
  * magic u64 | formatVersion u16 | 0 u16 | generation u32 | sequence u64 | firstRecord u64
  * | published (record u64, promise u160, highestSlot u64)
@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the owning cluster
  * @param member the owning member
  * @param sequence number of the segment, from 1; also part of the file name
- * @param generation number of segments that the file has held, including this one
+ * @param generation number of segments that the file has held, including this one. The journal reuses the files of
+ *     trimmed segments
  * @param firstRecord sequence of the first record. The segment supersedes earlier copies of this and all later records
- * @param published the last record that was forced when the file got its final name
+ * @param published the last record that was fsynced when the file was renamed from its temporary name
  * @param before the state that results from all records before the first one
  */
 record SegmentHeader(

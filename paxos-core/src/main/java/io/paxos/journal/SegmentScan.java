@@ -12,18 +12,22 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one segment during {@link Recovery}, up to the record at which a later segment continues the log. Used once, by
- * one thread.
+ * Reads one log file (segment) during {@link Recovery}, up to the record at which a later segment continues the log.
+ * Used once, by one thread.
  * <pre>
  * header ──▶ record ──▶ record ──▶ … ──▶ end
  *              │  ▲
  *              ▼  │ next intact header
  *            damage: one or more slots become unknown
  * </pre>
+ *
+ * <p>A slot is <em>unknown</em> if its vote or chosen value may be lost.
  */
 final class SegmentScan {
 
-    /** Maximum size of a last segment that startup copies completely. */
+    /**
+     * Maximum size of a last segment that startup copies completely into the new segment, to avoid many small files.
+     */
     private static final long COPIED_BYTES_MAX = 64 << 10;
 
     private final Identity identity;
@@ -222,7 +226,7 @@ final class SegmentScan {
             return Proof.FORCED;
         }
         if (state == SegmentState.HEADER_DAMAGED && offset == SegmentHeader.BYTES) {
-            return Proof.FORCED; // startup forces its records before it publishes the segment
+            return Proof.FORCED; // startup forces a segment's first records before giving it its final name
         }
         // Search for a later header that confirms the force. A null header is intact but has a newer format. It counts
         // as evidence too, so that recovery does not discard a newer release's records as an incomplete write.
@@ -236,8 +240,8 @@ final class SegmentScan {
         if (header.type().holdsValue()) {
             lost = log.stateBuilder().valueLost(header);
         } else {
-            // Only an election nonce or a boot number is lost. The record header still holds the promise, and the
-            // identity file holds the boot number.
+            // Only the id of an election attempt or the node's count of starts (boot number) is lost. The record header
+            // still holds the promise, and the identity file holds the boot number.
             log.stateBuilder().summary().raiseTo(header.promised(), header.highestSlot());
         }
         findings.report(row, reader.name(), offset, lost, detail);

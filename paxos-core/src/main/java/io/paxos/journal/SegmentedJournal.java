@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A thread may append while its interrupt status is set. An interrupt that arrives during a write closes the
  * channel, and counts as a failed write.
+ *
+ * <p>The cluster's bootstrap has two steps. A node first <em>adopts</em> (stores) the {@link Founding}, and
+ * <em>activates</em> it once all voters have adopted it. To <em>force</em> is to fsync.
  */
 public final class SegmentedJournal implements Journal {
 
@@ -121,9 +124,9 @@ public final class SegmentedJournal implements Journal {
     }
 
     /**
-     * Creates an empty journal for a new incarnation, which has never promised or voted.
+     * Creates an empty journal for a member that has never promised or voted.
      *
-     * @param incarnation random, and never used before
+     * @param incarnation the random id of this directory; must never have been used before
      * @throws JournalException if the directory is locked, or holds a journal or its remains
      */
     public static void format(Storage storage, ClusterId cluster, NodeId node, Incarnation incarnation)
@@ -147,7 +150,8 @@ public final class SegmentedJournal implements Journal {
     }
 
     /**
-     * Marks a journal as voteless. Does nothing if it is, or if it joined later and has been given a vote.
+     * Records that the node has no vote until a membership change grants one. Does nothing if that is already recorded,
+     * or if a change has since granted the vote.
      *
      * @throws JournalException if it cannot be opened, or the node has adopted a founding as a voter
      */
@@ -156,8 +160,8 @@ public final class SegmentedJournal implements Journal {
     }
 
     /**
-     * Opens a journal, recovers its state and increments its boot number. On return, all of {@link #recovered} is
-     * durable.
+     * Opens a journal, recovers its state and increments its boot number, which counts the starts. On return, all of
+     * {@link #recovered} is durable.
      *
      * @throws JournalException if the directory is unformatted, locked, foreign or damaged
      */
@@ -254,7 +258,7 @@ public final class SegmentedJournal implements Journal {
             if (current != null && provenRecord < forcedRecord && allocator.tryReserve(current, RecordHeader.BYTES)) {
                 add(current, EncodedRecord.IDLE_MARK, summary.promised(), summary.highestSlot());
                 commit();
-                provenRecord = lastRecord; // the mark holds no state, so it needs no proof itself
+                provenRecord = lastRecord; // this record holds no state, so it needs no confirmation itself
             }
         });
     }

@@ -14,11 +14,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the membership commands that a release without membership changes has marked as chosen.
+ * Finds the membership commands that an older release has committed without applying them. Such a release does not
+ * support membership changes.
  *
  * <p>Suppose C runs such a release, and is down while A and B change the members. C returns, fetches the log, and
- * writes a known-chosen mark above the change before it stops. After its upgrade, C's core evaluates only slots above
- * that mark. C would count the founding voters indefinitely, so startup derives the missing history from the log.
+ * stores a commit index above the change before it stops. After its upgrade, C looks for changes only above that index.
+ * C would count the initial voters indefinitely, so startup derives the missing history from the log.
  */
 final class SkippedChanges {
     /** The slots in which any vote or chosen value holds a membership command. */
@@ -40,7 +41,7 @@ final class SkippedChanges {
     }
 
     /**
-     * Returns the history that the identity lacks, or null if it lacks none.
+     * Returns the history that is missing from the {@link Identity} file, or null if none is missing.
      *
      * @throws JournalException if damaged slots may hide a part of that history
      */

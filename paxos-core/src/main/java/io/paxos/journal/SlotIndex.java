@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A sparse index from slots to file regions. It divides each segment into blocks of about {@link #BLOCK_BYTES}, and
- * stores each block's lowest and highest slot. That takes 32 bytes per block. Thread-safe.
+ * A sparse index from slots to file regions. It divides each log file (segment) into blocks of about
+ * {@link #BLOCK_BYTES}, and stores each block's lowest and highest slot. That takes 32 bytes per block. Thread-safe.
  */
 final class SlotIndex {
 

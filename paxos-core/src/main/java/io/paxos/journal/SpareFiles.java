@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of future segments: new ones filled with zeros, and trimmed segments. Old records in a reused file do no
- * harm, because a record's checksum is valid only in its own segment. Used by the appending thread only.
+ * Keeps files ready for future segments of the log. Each is either new and filled with zeros, or the file of a trimmed
+ * segment. A file is <em>complete</em> once it has the full size of a segment. Old records in a reused file do no harm,
+ * because a record's checksum is valid only in its own segment. Used by the appending thread only.
  */
 final class SpareFiles implements Closeable {
 

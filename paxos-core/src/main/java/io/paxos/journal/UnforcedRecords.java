@@ -25,7 +25,7 @@ final class UnforcedRecords {
     /**
      * Creates an empty batch.
      *
-     * @param knownChosen the known-chosen mark after the last forced record
+     * @param knownChosen the commit index after the last forced record
      */
     UnforcedRecords(SlotIndex index, UnknownSlots unknownSlots, long knownChosen) {
         this.index = index;

@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * The slots whose vote or chosen value is unknown because of damage. Callers report records in log order, during
  * recovery and afterwards. Thread-safe.
  *
- * <p>In this diagram, the known-chosen mark is the commit index, and the floor is the last trimmed slot.
+ * <p>In this diagram, the known-chosen mark is the commit index, and the floor is the last trimmed slot. The damaged
+ * ballot is the ballot of the record whose value was lost.
  * <pre>
  * unknown ── a chosen record of the slot ──▶ known
  *         ── a vote above the known-chosen mark, at or above the damaged ballot ──▶ known

@@ -3,19 +3,22 @@ package io.paxos.message;
 
 /** Why a leader has not proposed a requested membership change. The same request may succeed later. */
 public enum ChangeObstacle {
-    /** No leader is known, or the leader is still recovering or is transferring leadership. */
+    /** No leader is known, or the leader is still completing its predecessors' slots or is transferring leadership. */
     NO_LEADER(1),
-    /** The requested membership is not the successor of the leader's. The request itself may be the cause. */
+    /**
+     * The requested membership does not directly follow the leader's current one. An earlier copy of the same request
+     * may already have taken effect.
+     */
     OTHER_VERSION(2),
     /** The last change is not complete. */
     CHANGE_IN_PROGRESS(3),
     /** A new voter does not answer. */
     UNREACHABLE(4),
-    /** A new voter lacks slots that the leader knew an election timeout ago. */
+    /** A new voter lacks slots that the leader knew as committed one election timeout ago. */
     NOT_CAUGHT_UP(5),
-    /** The voters of the requested membership that answer are too few for a quorum. */
+    /** Too few voters of the requested membership answer to form a quorum. */
     NO_QUORUM(6),
-    /** A member runs a release without membership changes. */
+    /** A member runs a release that does not support membership changes. */
     UPGRADE_REQUIRED(7);
 
     private final int code;

@@ -37,8 +37,8 @@ public sealed interface Message {
      * Announces a voter and its founding state. Sent repeatedly to the other founding voters until activation.
      *
      * @param adopted the founding that the sender adopted, or {@link FoundingId#NONE}
-     * @param configuration checksum of the sender's founding plan; a receiver that is not yet activated stops if its
-     *     own differs
+     * @param configuration checksum of the sender's configuration of the initial membership; a receiver that is not yet
+     *     activated stops if its own differs
      */
     record FoundingGreeting(FoundingId adopted, long configuration) implements Message {}
 
@@ -60,7 +60,7 @@ public sealed interface Message {
     }
 
     /**
-     * An activated member's answer to a node outside its founding, such as a wiped member with a new incarnation.
+     * An activated member's answer to a node outside its founding, such as a member whose disk was wiped.
      *
      * @param id the sender's founding
      */
@@ -130,7 +130,7 @@ public sealed interface Message {
      *
      * @param ballot the ballot to promise
      * @param attempt the nonce of this leadership attempt
-     * @param from the first slot of the requested page
+     * @param from the first slot that the {@link Promise} should report
      */
     record Prepare(Ballot ballot, long attempt, long from) implements Message {
         public Prepare {
@@ -140,8 +140,9 @@ public sealed interface Message {
     }
 
     /**
-     * Phase 1b: one page of a promise. The page counts towards a quorum only for slots in {@code covered} that are not
-     * in {@code unknown}. Slots up to {@code knownChosen} are chosen, and the proposer must fetch their values.
+     * Phase 1b: one part (page) of a promise, which may list too many votes for one message. The page counts towards a
+     * quorum only for slots in {@code covered} that are not in {@code unknown}. Slots up to {@code knownChosen} are
+     * chosen, and the proposer must fetch their values.
      *
      * @param ballot the ballot of the prepare
      * @param attempt the nonce of the prepare
@@ -306,7 +307,7 @@ public sealed interface Message {
 
     /**
      * Confirms that the sender had promised no higher ballot when it received the {@link ReadRound}. A member with a
-     * higher promise does not answer. The answer reveals no promise.
+     * higher promise does not answer. The answer does not state the sender's promise, so it need not wait for an fsync.
      *
      * @param ballot the ballot of the round
      * @param round the number of the round
@@ -524,7 +525,7 @@ public sealed interface Message {
      * are not affected.
      *
      * @param reason the reason for the refusal
-     * @param session the client session, whose owner is 0
+     * @param session the session of a remote client
      * @param firstSequence sequence number of the first refused command
      * @param leader the ballot of the sender's leader, or {@link Ballot#NONE}
      * @param knownChosen the sender's known-chosen prefix
@@ -539,8 +540,8 @@ public sealed interface Message {
     // ---- membership changes: frame version 3 -----------------------------------------------------------------
 
     /**
-     * Answers the {@link FollowRequest} of a member's empty directory, in a cluster whose members have changed. The
-     * receiver adopts the founding, whatever members it is configured with.
+     * Answers the {@link FollowRequest} of a member that has started with an empty directory, in a cluster whose
+     * members have changed. The receiver adopts the founding, whatever members it is configured with.
      */
     record Admission(Founding founding) implements Message {}
 
@@ -559,7 +560,7 @@ public sealed interface Message {
      * Reports what the sender has forced to disk.
      *
      * @param knownChosen the durable known-chosen prefix, up to the first value that the disk has lost
-     * @param featureLevel the stored feature level
+     * @param featureLevel 1 if the sender has stored that membership changes are enabled, otherwise 0
      * @param promised the sender's promise
      * @param snapshotBytesReceived the received part of the snapshot that the sender is fetching
      * @param snapshotBytes the size of that snapshot, or 0 if there is none
@@ -596,14 +597,14 @@ public sealed interface Message {
     }
 
     /**
-     * Explains why a {@link ChangeRequest} has to wait. The answer is never final.
+     * Explains why a {@link ChangeRequest} has to wait. The request may still succeed later.
      *
      * @param origin the requesting node, to which a relay forwards the answer
      * @param nonce the nonce of the request
      * @param reason the obstacle
      * @param version the version of the sender's latest membership
      * @param node a node that causes the wait, or {@link NodeId#NONE}
-     * @param lag the number of slots that this node lacks, or 0 if it does not answer
+     * @param lag the number of slots that {@code node} lacks, or 0 if it does not answer
      */
     record ChangeAnswer(NodeId origin, long nonce, ChangeObstacle reason, long version, NodeId node, long lag)
             implements Message {}
@@ -669,7 +670,7 @@ public sealed interface Message {
      *
      * @param slot the last applied slot
      * @param release the release of the sender's state machine, from 0
-     * @param log hash of the values and of the session table's verdicts
+     * @param log hash of the values and of the decisions to apply or skip each command
      * @param results hash of the state machine's results
      * @param digest the state machine's digest, if it has one
      * @param wantsReply whether the sender asks for the receiver's hashes of this slot

@@ -10,7 +10,7 @@ import java.util.Objects;
 
 /**
  * Binds the metrics of a node to Micrometer: {@code new PaxosMetrics(node).bindTo(registry)}. Every meter has the tags
- * {@code cluster} and {@code node}. The meters of the members follow the membership.
+ * {@code cluster} and {@code node}. Per-member meters are added and removed as members join and leave.
  *
  * <p>The meters stay registered when the node stops, and {@code paxos.live} then reports 0. Binding a restarted node
  * replaces the meters of its predecessor. Thread-safe.

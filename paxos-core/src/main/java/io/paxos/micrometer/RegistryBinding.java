@@ -86,14 +86,14 @@ final class RegistryBinding implements NodeTimings {
         return binding;
     }
 
-    /** Without this step, the registry would keep reading the stopped node that had the same id. */
+    /** Removes the meters of a stopped node with the same id. Otherwise the registry would keep reading that node. */
     private void removeMetersOfPredecessor() {
         Set<String> names = new HashSet<>();
         node.metrics().all().forEach(metric -> names.add(metric.name()));
         Stream.of(TimerMetric.values()).forEach(timer -> names.add(timer.metricName()));
         for (Meter meter : registry.getMeters()) {
             String name = meter.getId().getName();
-            // The new node may not know its members yet.
+            // Match per-member meters by the start of their name, because the new node may not know its members yet.
             boolean ours = names.contains(name) || name.startsWith("paxos.member.");
             if (ours && nodeTags.stream().allMatch(meter.getId().getTags()::contains)) {
                 registry.remove(meter);

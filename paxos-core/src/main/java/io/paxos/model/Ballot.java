@@ -3,14 +3,15 @@ package io.paxos.model;
 
 /**
  * Identifies one leadership attempt (Raft: term; Paxos Made Simple, section 2.2: proposal number). Ballots are ordered
- * by round, then by owner. The owner includes its incarnation, so even a wiped node never reuses a ballot.
+ * by round, then by owner. The owner includes the random id ({@link Incarnation}) of its data directory, so even a
+ * wiped node never reuses a ballot.
  *
  * @param round from 1 to {@link #ROUND_MAX}; 0 only in {@link #NONE}
  * @param owner the only member that may propose at this ballot
  */
 public record Ballot(long round, MemberId owner) implements Comparable<Ballot> {
 
-    /** Below every ballot that can be prepared. */
+    /** Below every ballot that a candidate can use. */
     public static final Ballot NONE = new Ballot(0, MemberId.NONE);
 
     /** The last usable round. A node that needs a higher one stops instead of overflowing. */

@@ -15,8 +15,10 @@ import java.util.List;
  * </pre>
  *
  * @param group the log that this batch belongs to; nodes use only group 0
- * @param agreedTimeMillis the leader's timestamp; agreed time is the maximum over all batches up to this one
- * @param featureLevel the feature level that the commands require; 1 for {@link MembershipCommands}, otherwise 0
+ * @param agreedTimeMillis the leader's timestamp. The cluster's clock (agreed time) is the highest timestamp in the log
+ *     up to this batch
+ * @param featureLevel the version of the feature set that a node must support to apply the commands; 1 for
+ *     {@link MembershipCommands}, otherwise 0
  * @param commands at least one, at most {@link #COMMANDS_MAX}
  */
 public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Command> commands) {
@@ -65,7 +67,7 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
         return Value.of(out.array());
     }
 
-    /** Writes one command in the layout that batches and forwards use. */
+    /** Writes one command in the layout that is used in batches and for forwarding commands to the leader. */
     public static void encode(Command command, ByteBuffer out) {
         out.put(command.kind().code());
         out.putLong(command.session().owner()).putLong(command.session().tag());

@@ -28,9 +28,9 @@ public final class Command {
         SESSION_CLOSE(5),
         /** Adds a timestamp to the log of an idle cluster, so that sessions can expire. */
         TICK(6),
-        /** Raises the feature level, which excludes older releases from the cluster. */
+        /** Enables a feature, such as membership changes. Releases without that feature can no longer take part. */
         FEATURE_LEVEL(7),
-        /** Records that the new voters hold the whole log, so that the previous voters may be deleted. */
+        /** Records that the new voters store all slots that the previous voters decided, which completes the change. */
         MEMBERSHIP_COMPLETE(8),
         /** Records the addresses of a node. */
         NODE_ADDRESS(9);

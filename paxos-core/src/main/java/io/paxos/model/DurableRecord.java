@@ -8,7 +8,7 @@ public sealed interface DurableRecord {
      * A promise to reject all lower ballots, in every slot.
      *
      * @param ballot the promised ballot
-     * @param attempt the nonce of the prepare; 0 if an accept raised the promise
+     * @param attempt the random id of the election attempt that asked for the promise; 0 if a vote raised the promise
      */
     record Promised(Ballot ballot, long attempt) implements DurableRecord {}
 
@@ -60,7 +60,7 @@ public sealed interface DurableRecord {
         }
     }
 
-    /** This member has adopted the cluster's id and initial membership, and will never adopt another founding. */
+    /** This member has adopted a {@link Founding}: the cluster's id and initial membership. It never adopts another. */
     record FoundingAdopted(Founding founding) implements DurableRecord {}
 
     /** All voters have adopted the founding, so this member may take part in the protocol. */
@@ -68,7 +68,8 @@ public sealed interface DurableRecord {
 
     /**
      * The membership history has changed. This record precedes every {@link KnownChosen} and {@link Trimmed} record
-     * that covers the change, and the first promise of a new voter. It must be durable before any later record is.
+     * that covers the change. It also precedes the first promise of a new voter. It must be durable before any later
+     * record is.
      */
     record MembershipUpdated(MembershipHistory history) implements DurableRecord {}
 }

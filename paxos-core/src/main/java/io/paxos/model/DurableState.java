@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param self the node id and the identity (incarnation) of its directory
  * @param boot the number of this start, from 1; already durable
- * @param founding the cluster's id and initial membership; null if this member has not adopted them yet
+ * @param founding the cluster's id and initial membership; null if this member has not stored (adopted) them yet
  * @param activated whether this member knows that all voters have adopted the founding
  * @param promised the highest ballot (Raft: term) promised or accepted, or {@link Ballot#NONE}
  * @param attempt the nonce of the prepare message that caused the promise; 0 if an accept message caused it, or if
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param unknown damaged slots above the floor, in order. A slot up to {@code knownChosen} has lost its chosen value. A
  *     higher slot may have lost a vote, and is absent from {@code votes}
  * @param voteless whether the directory was formatted to join a running cluster, and has never had a vote
- * @param history the stored membership history, or null if the founding membership has never changed. After a crash it
+ * @param history the stored membership history, or null if the initial membership has never changed. After a crash it
  *     may cover slots above {@code knownChosen}
  */
 public record DurableState(

@@ -4,8 +4,9 @@ package io.paxos.model;
 /**
  * A command as the state machine receives it.
  *
- * <p><b>Agreed time is not a time of day.</b> It starts near zero when the cluster is founded. Use it for durations,
- * such as the term of a lease. If the state needs a date, the client puts the date into the command.
+ * <p><em>Agreed time</em> is a clock that all replicas derive from the leaders' timestamps in the log. <b>It is not a
+ * time of day.</b> It starts near zero at the cluster's first start. Use it for durations, such as the term of a lease.
+ * If the state needs a date, the client puts the date into the command.
  *
  * <p>The state machine sees agreed time advance only with commands. A query can therefore show a lease that has
  * expired in the meantime. Use a command for any decision that depends on expiry.

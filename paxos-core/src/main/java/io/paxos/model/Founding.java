@@ -5,7 +5,7 @@ package io.paxos.model;
  * The result of bootstrapping a cluster: its unique id and its initial membership. It never changes.
  *
  * @param id never {@link FoundingId#NONE}
- * @param membership the founding membership, with the incarnation of every voter
+ * @param membership the initial membership, which names the data directory ({@link Incarnation}) of every voter
  */
 public record Founding(FoundingId id, Membership membership) {
 

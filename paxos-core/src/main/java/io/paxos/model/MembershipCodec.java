@@ -19,7 +19,8 @@ import java.util.List;
  * learner     node u32 | 0 u64: the incarnation is not stored
  * </pre>
  *
- * <p>Each membership has exactly one encoding. The decoder rejects members that are out of order.
+ * <p>An {@link Incarnation} identifies a node's data directory. Each membership has exactly one encoding. The decoder
+ * rejects members that are out of order.
  */
 public final class MembershipCodec {
 

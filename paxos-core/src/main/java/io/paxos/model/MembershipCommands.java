@@ -7,12 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and reads the commands that change a {@link MembershipHistory}. Only a leader creates them. They belong to no
- * session, and each is alone in its batch. The readers throw {@link CorruptValueException} for a malformed payload.
+ * session, and each is alone in its batch. The methods that read a command throw {@link CorruptValueException} for a
+ * malformed payload.
  */
 public final class MembershipCommands {
     private MembershipCommands() {}
 
-    /** Returns the command that raises the feature level. */
+    /** Returns the command that raises the feature level. Level 1 enables membership changes, and level 0 has none. */
     public static Command featureLevel(int level) {
         return command(
                 Command.Kind.FEATURE_LEVEL,
@@ -49,7 +50,10 @@ public final class MembershipCommands {
         return new Batch(0, agreedTimeMillis, MembershipHistory.FEATURE_LEVEL, List.of(command));
     }
 
-    /** Returns the membership command of an encoded batch, or null. Decodes no batch of feature level 0. */
+    /**
+     * Returns the membership command of an encoded batch, or null. Decodes the batch only if its header has the feature
+     * level of membership commands.
+     */
     public static @Nullable Command find(Value value) {
         if (Batch.featureLevelOf(value) != MembershipHistory.FEATURE_LEVEL) {
             return null;

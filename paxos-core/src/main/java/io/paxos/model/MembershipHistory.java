@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A change is a command in the log. If it is chosen in slot <i>i</i>, the new voters decide all slots from
  * <i>i</i> + α on. Every node derives the same history from the log, with {@link #after}.
  *
- * @param featureLevel 0 until the first change is requested. Releases without membership changes refuse level 1
+ * <p>Here α is {@link Membership#alpha()}: the number of slots that a leader may propose beyond the commit index.
+ *
+ * @param featureLevel 1 once the first request for a change has enabled membership changes, otherwise 0. Releases that
+ *     do not support them refuse level 1
  * @param lastChangeSlot the slot of the last command that changed this history, or 0. Of two histories, the one with
  *     the higher slot is newer
  * @param current the latest chosen membership
@@ -46,8 +49,8 @@ public record MembershipHistory(
     }
 
     /**
-     * Returns the membership that governs the slot. The answer holds for the α slots after the part of the log that
-     * this history covers.
+     * Returns the membership that governs the slot. The answer is reliable up to α slots beyond the log that this
+     * history covers. A change that is not yet known could govern later slots.
      */
     public Membership forSlot(long slot) {
         return previous != null && slot < effectiveFrom ? previous : current;
@@ -81,7 +84,7 @@ public record MembershipHistory(
      * Returns the history once the command is chosen in the slot. Returns this same object if the command has no
      * effect.
      *
-     * <p>A restarted node may pass a part of the log again. Slots up to {@code lastChangeSlot} then have no effect.
+     * <p>A restarted node may process a part of the log again. Slots up to {@code lastChangeSlot} then have no effect.
      * Otherwise a change that was ignored the first time could take effect the second time.
      *
      * @throws CorruptValueException if the payload of a membership command is malformed

@@ -4,14 +4,16 @@ package io.paxos.model;
 import java.util.HexFormat;
 
 /**
- * Identifies a session in the replicated session table. The id of a node's session derives from its member id.
+ * Identifies a session: the numbered commands of one node or client, each of which takes effect at most once. The id of
+ * a node's session derives from its member id.
  *
  * @param owner the node number for a node's session; 0 for a remote client
- * @param tag the incarnation's bits for a node's session; for a client, a number that is unique in the cluster
+ * @param tag for a node's session, the random id ({@link Incarnation}) of its data directory; for a client, a number
+ *     that is unique in the cluster
  */
 public record SessionId(long owner, long tag) implements Comparable<SessionId> {
 
-    /** The id of commands without a session, such as no-ops and ticks. */
+    /** The id of commands without a session, such as no-ops. */
     public static final SessionId NONE = new SessionId(0, 0);
 
     /** The session that a node keeps for the commands submitted through it. */

@@ -26,8 +26,8 @@ import java.util.List;
  *              ──Accept(b' < b, …)──▶ same             answers Rejected
  * </pre>
  *
- * <p>Every answer reveals a promise or a vote, so it waits for the writes of this step and all earlier steps. While the
- * disk is full ({@link MemberHealth}), the acceptor does not answer.
+ * <p>Every answer reveals a promise or a vote, so it waits until all writes so far are durable. While the disk is full
+ * ({@link MemberHealth}), the acceptor does not answer.
  *
  * <p>A promise can list many votes, so it is sent in <em>pages</em>. An <em>attempt</em> is a number that identifies
  * one run of phase 1. A slot is <em>unknown</em> if disk damage may have destroyed a vote in it.
@@ -195,7 +195,7 @@ final class Acceptor {
             reject(from, ballot, 0, proposal.slot(), out);
             return;
         } else if (vote == null && isFull() && proposal.slot() > learner.knownChosen() + 1) {
-            return; // full; the leader retransmits. The first open slot is exempt, so that the log can advance
+            return; // too many votes; the leader resends. The next slot to commit is exempt, to allow progress
         } else {
             vote(proposal, out);
         }

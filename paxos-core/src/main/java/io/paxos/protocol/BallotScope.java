@@ -13,8 +13,9 @@ import io.paxos.model.Membership;
  */
 final class BallotScope {
     /**
-     * Maximum number of slots that one ballot inherits. An acceptor that missed a change can report a vote far ahead of
-     * its log, and the leader would run out of memory if it prepared a no-op for each slot in between.
+     * Maximum number of slots that a new leader inherits, that is, completes for earlier leaders. An acceptor that
+     * missed a change can report a vote far ahead of its log, and the leader would run out of memory if it prepared a
+     * no-op for each slot in between.
      */
     static final long INHERITED_SLOTS_MAX = 2L * Membership.ALPHA_MAX;
 
@@ -53,14 +54,18 @@ final class BallotScope {
         return firstSlot;
     }
 
-    /** Whether the ballot is valid in the slot, which must be at most α slots after the known-chosen prefix. */
+    /**
+     * Whether the ballot is valid in the slot, which must be at most {@link Membership#alpha()} slots after the commit
+     * index.
+     */
     boolean covers(long slot) {
         return slot <= lastSlot && memberships.forSlot(slot).votesLike(voters);
     }
 
     /**
      * Whether the ballot can choose no further value. The first slot is checked too, because a leader that catches up
-     * can pass a change and its reversal in one step.
+     * can learn a membership change and its reversal at once. The next slot then has the same voters again, although
+     * others decided the slots in between.
      */
     boolean hasEnded(long knownChosen) {
         return !covers(knownChosen + 1) || !covers(firstSlot);

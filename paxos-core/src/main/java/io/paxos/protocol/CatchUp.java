@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches missing chosen values from other members, one bounded page at a time. Answers their requests by asking the
- * driver to read the journal.
+ * Fetches missing chosen values from other members, one bounded response (page) at a time. Answers their requests by
+ * asking the driver to read the journal.
  * <pre>
  *   idle ───── another member knows more, and the prefix is stalled for 2 heartbeats ──▶ asking
  *      ▲    ── a notice or a rejection reports a chosen slot whose value is missing ────▶ asking
@@ -57,7 +57,10 @@ final class CatchUp {
         }
     }
 
-    /** Forgets the former members that have nothing new, so that no request waits for a node that was shut down. */
+    /**
+     * Forgets the former members whose prefix is not longer than the local one, so that no request waits for a node
+     * that was shut down.
+     */
     void forgetFormerMembers(Memberships memberships) {
         prefixes.entrySet()
                 .removeIf(each -> !memberships.isPeer(each.getKey()) && each.getValue() <= learner.knownChosen());

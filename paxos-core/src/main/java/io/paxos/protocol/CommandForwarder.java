@@ -19,7 +19,7 @@ import java.util.Map;
  * Routes commands to the leader. A leader queues them, and a follower forwards them. A follower that cannot reach the
  * leader sends them to a <em>relay</em>: another member that can. A command passes through at most one relay.
  *
- * <p>This class neither stores nor retries commands, because sessions resend lost ones.
+ * <p>This class neither stores nor retries commands, because the submitting node or client resends lost ones.
  */
 final class CommandForwarder {
 

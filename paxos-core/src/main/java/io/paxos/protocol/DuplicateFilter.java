@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects duplicates of commands that this leader has queued or proposed. Stores the latest <em>run</em> of consecutive
- * sequence numbers for each session. A command within that run is a duplicate.
+ * sequence numbers for each session (a node or client that submits commands). A command within that run is a duplicate.
  *
  * <p>A duplicate would use log space and then be skipped when applied. Sessions retry more often when answers are slow,
  * so duplicates would overload a slow cluster.

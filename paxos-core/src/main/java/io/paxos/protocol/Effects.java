@@ -8,7 +8,8 @@ import io.paxos.model.Proposal;
 import java.util.List;
 
 /**
- * The output of one step, which the driver executes. The components define the order of writing and sending:
+ * The output of one {@link Replica#step}. The caller (the driver) executes it. A write is <em>forced</em> once it is
+ * fsynced. The components define the order of writing and sending:
  * <ol>
  *   <li>{@code writes} go to the journal in list order, after the writes of all earlier steps.
  *   <li>{@code sendNow} may be sent at once. It depends on no unforced write of <em>any</em> step.
@@ -24,7 +25,7 @@ import java.util.List;
  * @param writes records to append
  * @param sendNow messages to send at once
  * @param sendAfterWrites messages that reveal this replica's durable state
- * @param chosen slots newly known chosen
+ * @param chosen the values that this step has found to be chosen (committed)
  * @param notices leadership changes, refused commands, journal reads and other events
  */
 public record Effects(

@@ -14,8 +14,9 @@ import java.util.TreeSet;
 
 /**
  * Decides when to start an election. After a randomized timeout without a leader that has a quorum, the replica
- * <em>canvasses</em> (Raft: pre-vote): it asks whether the others would promise. A canvass changes no durable state and
- * resets no other member's timer. So a replica that cannot win does not disrupt the cluster.
+ * <em>canvasses</em> (Raft: pre-vote): it asks whether the others would promise its ballot (Raft: vote for it). A
+ * canvass changes no durable state and resets no other member's timer. So a replica that cannot win does not disrupt
+ * the cluster.
  * <pre>
  *   waiting ── timeout without a live leader ──▶ canvassing ── phase-1 and phase-2 quorums agree ──▶ Proposer.begin
  *      ▲                                             │
@@ -41,7 +42,10 @@ final class Election {
     private long failuresSeen;
     private long nonce;
 
-    /** Member ids, not a {@link VoterSet}, because the voters can change during a canvass. */
+    /**
+     * The members that support the current canvass. This is not a {@link VoterSet}, because the voters can change
+     * during a canvass.
+     */
     private final TreeSet<MemberId> granted = new TreeSet<>();
 
     private Ballot lastPrepareBallot = Ballot.NONE;
@@ -93,7 +97,8 @@ final class Election {
     private void canvass(EffectsBuilder out) {
         postpone(out.nowMillis());
         if (!memberships.votesIn(learner.knownChosen() + 1)) {
-            // Other voters govern the next slot. Compare prefixes with them, because either side may have to catch up.
+            // Other voters govern the next slot. Compare commit indexes with them, because either side may have to
+            // catch up.
             memberships.others().forEach(other -> out.sendNow(other, new ProgressRequest(learner.knownChosen())));
             return;
         }
@@ -107,8 +112,8 @@ final class Election {
     }
 
     /**
-     * Answers a canvass. Refuses if the disk is full, if a granted lease binds this member, or if it follows a
-     * {@linkplain FollowedLeader#isLive live} leader.
+     * Answers a canvass. Refuses if the disk is full, if a {@linkplain LeaseGrants read lease} forbids a new promise,
+     * or if this member follows a {@linkplain FollowedLeader#isLive live} leader.
      */
     void onCanvass(MemberId from, Canvass canvass, EffectsBuilder out) {
         boolean wouldPromise =
@@ -153,8 +158,8 @@ final class Election {
     }
 
     /**
-     * Resets the election timer when a candidate requests the next page of this member's promise. Transferring many
-     * pages can take longer than one timeout. A repeated request is no progress and does not reset the timer.
+     * Resets the election timer when a candidate requests the next part (page) of this member's promise. Transferring
+     * many pages can take longer than one timeout. A repeated request is no progress and does not reset the timer.
      */
     void onCandidateProgress(Prepare page, long nowMillis) {
         if (page.ballot().isAbove(lastPrepareBallot) || page.from() > lastPrepareSlot) {

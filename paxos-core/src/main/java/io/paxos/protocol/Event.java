@@ -12,7 +12,7 @@ import io.paxos.model.Slots;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An input to a {@link Replica}. */
+/** An input to a {@link Replica}. The <em>driver</em> is the code that runs the replica and does its I/O. */
 public sealed interface Event {
 
     /**
@@ -47,14 +47,14 @@ public sealed interface Event {
     /**
      * The journal can no longer read these chosen values.
      *
-     * @param slots slots within the known-chosen prefix
+     * @param slots slots at or below the commit index
      */
     record ValuesUnknown(SlotRange slots) implements Event {}
 
     /**
-     * This member's retained snapshots cover all slots up to the floor, so the journal may delete their values.
+     * This member's retained snapshots cover all slots up to {@code floor}, so the journal may delete their values.
      *
-     * @param floor a slot within the known-chosen prefix
+     * @param floor a slot at or below the commit index
      */
     record SnapshotTaken(long floor) implements Event {
         public SnapshotTaken {
@@ -67,8 +67,8 @@ public sealed interface Event {
      * durable on this node.
      *
      * @param slot the last slot that the snapshot covers
-     * @param agreedTimeMillis agreed time at that slot
-     * @param history the membership history at that slot, or null if the founding membership had never changed
+     * @param agreedTimeMillis the highest timestamp in the log up to that slot
+     * @param history the membership history at that slot, or null if the initial membership had never changed
      */
     record SnapshotInstalled(
             long slot, long agreedTimeMillis, @Nullable MembershipHistory history) implements Event {
@@ -123,7 +123,7 @@ public sealed interface Event {
      *
      * @param fitToLead if false, the replica transfers leadership and starts no election
      * @param mayVote if false, the replica also stops promising, voting and catching up
-     * @param keepsUp if false, too many writes are queued, and a leader opens no slots
+     * @param keepsUp if false, too many writes are queued, and a leader proposes in no new slots
      */
     record HealthChanged(boolean fitToLead, boolean mayVote, boolean keepsUp) implements Event {}
 
@@ -149,8 +149,9 @@ public sealed interface Event {
     record SnapshotLost() implements Event {}
 
     /**
-     * The applied log holds a newer membership history than the replica. This can happen only if a release without
-     * membership changes has recorded these slots as chosen, and the journal could not evaluate them at the start.
+     * The applied log holds a newer membership history than the replica. This can happen only if an older release
+     * committed membership commands without supporting them. In addition, the journal must have been unable to derive
+     * the history from them at startup.
      */
     record MembershipApplied(MembershipHistory history) implements Event {}
 }

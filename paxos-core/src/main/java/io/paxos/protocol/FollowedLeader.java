@@ -14,9 +14,10 @@ import io.paxos.model.NodeId;
  *   either ── silent for two election timeouts, or this replica becomes a candidate ──▶ no leader
  * </pre>
  *
- * <p>Only <em>direct</em> heartbeats that report a quorum make this replica postpone elections and refuse canvasses. A
- * leader known through a relay is only used for forwarding. Example: B leads, and A reaches B and C, but C cannot reach
- * B. C forwards its commands through A.
+ * <p>Only <em>direct</em> heartbeats that report a quorum make this replica postpone elections and refuse canvasses
+ * (Raft: pre-votes). A <em>relay</em> is another member that can reach the leader. A leader known through a relay is
+ * only used for forwarding. Example: B leads, and A reaches B and C, but C cannot reach B. C forwards its commands
+ * through A.
  */
 final class FollowedLeader {
 
@@ -83,7 +84,10 @@ final class FollowedLeader {
         return !ballot.isNone() && nowMillis - lastContactMillis < 2 * timing.electionTimeoutMaxMillis();
     }
 
-    /** The live leader's ballot, for refusals; {@link Ballot#NONE} if there is none. */
+    /**
+     * Returns the {@linkplain #isLive live} leader's ballot, or {@link Ballot#NONE}. Refusals use it to name the
+     * leader.
+     */
     Ballot liveBallot(long nowMillis) {
         return isLive(nowMillis) ? ballot : Ballot.NONE;
     }

@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bootstraps a cluster. All initial voters agree on a <em>founding</em>, which names the incarnation (the data
- * directory) of each voter.
+ * directory) of each voter. The voter with the lowest id, the <em>founder</em>, creates it from the configured
+ * membership, the <em>plan</em>. A member <em>adopts</em> the founding by storing it, and <em>activates</em> it once
+ * all voters have adopted it.
  * <pre>
  *   member   fresh ── offer that names this incarnation ──▶ adopted ── activation ──▶ activated ── forced ──▶ active
  *   founder  fresh ── greeted by every founding node, none of which adopted anything ──▶ adopted (creates it)
@@ -37,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Only an active member promises or votes. A member adopts at most one founding, which must name its own
  * incarnation.
  *
- * <p><b>All voters adopt before any votes.</b> Suppose A and C choose a value, C is wiped, and B never met the old C.
- * If B trusted the new C, the two could elect a leader and choose another value. But B has durably adopted a founding
- * that names the old C, so the new C counts in no quorum.
+ * <p><b>All voters adopt before any of them votes.</b> Suppose A and C choose a value, C is wiped, and B never met the
+ * old C. If B trusted the new C, the two could elect a leader and choose another value. But B has durably adopted a
+ * founding that names the old C, so the new C counts in no quorum.
  *
  * <p><b>Adopting only once is not enough.</b> A wiped founder could create a second founding, and two majorities could
  * form. It cannot activate that founding, because the members of the first one never confirm it.
@@ -47,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Learners do not take part, because safety does not depend on their state. The founding names them by node only.
  * They can request it from an activated voter at any time ({@link NonVotingReplica}).
  *
- * <p>A member announces adoption and activation, even to itself, only after they are forced.
+ * <p>A member announces adoption and activation, even to itself, only after they are forced (fsynced).
  */
 final class FoundingAgreement {
 
@@ -190,8 +192,8 @@ final class FoundingAgreement {
     }
 
     /**
-     * Whether the sender got its vote from a membership change. All founding voters may then have been removed, so none
-     * would answer this member's greeting.
+     * Whether the sender got its vote from a membership change, which is possible only after the activation. This may
+     * be the only evidence: if all other founding voters were removed, none would answer this member's greeting.
      */
     private static boolean provesActivation(MemberId from, Message message, Founding founding) {
         return (message instanceof Heartbeat || message instanceof Canvass)

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Heartbeats {
 
-    /** Bounds the number of remembered heartbeats. Between the bounds, they cover one election timeout. */
+    /** Minimum number of send times to keep. The leader keeps more if an election timeout spans more heartbeats. */
     private static final int SEND_TIMES_MIN = 256;
 
     private static final int SEND_TIMES_MAX = 65_536;
@@ -39,9 +39,9 @@ final class Heartbeats {
      * A member's latest acknowledgement at this ballot.
      *
      * @param sentMillis when the acknowledged heartbeat was sent
-     * @param knownChosen the member's known-chosen prefix
+     * @param knownChosen the member's commit index
      * @param fit whether the member is able to lead
-     * @param ageMillisMin the lowest age that the member's acknowledgements had when the next heartbeat was due
+     * @param ageMillisMin the member's shortest round trip, rounded up to the time when the next heartbeat was due
      */
     private record Confirmed(long sentMillis, long knownChosen, boolean fit, long ageMillisMin) {}
 
@@ -73,7 +73,7 @@ final class Heartbeats {
         return nowMillis - startedMillis >= timeoutMillis && !hasQuorum(slot, timeoutMillis, nowMillis);
     }
 
-    /** Sends a round if one is due. Returns whether it did. */
+    /** Sends a heartbeat to all other members if one is due. Returns whether it did. */
     boolean sendIfDue(long slot, long knownChosen, EffectsBuilder out) {
         if (out.nowMillis() < dueMillis) {
             return false;
@@ -121,9 +121,10 @@ final class Heartbeats {
     }
 
     /**
-     * Whether the acknowledged heartbeat was sent in the last {@code withinMillis}. A distant member can never answer
-     * within the minimum election timeout, so it gets the maximum one. Otherwise each heartbeat would report a lost
-     * quorum, and the followers would depose every leader.
+     * Whether the acknowledged heartbeat was sent in the last {@code withinMillis}. A member is <em>distant</em> if
+     * even its shortest round trip reaches the minimum election timeout. For such a member, a limit of at least that
+     * timeout becomes the maximum election timeout. Otherwise each heartbeat would report a lost quorum, and the
+     * followers would depose every leader.
      */
     private boolean isRecent(Confirmed latest, long withinMillis, long nowMillis) {
         boolean distant =
@@ -133,8 +134,8 @@ final class Heartbeats {
     }
 
     /**
-     * Selects the next leader among the other voters that recently reported being able to lead. The longest
-     * known-chosen prefix wins, and membership order breaks ties.
+     * Selects the next leader among the other voters that recently reported being able to lead. The longest committed
+     * log wins, and membership order breaks ties.
      *
      * @param wanted the only node to consider, or null for any
      * @param withinMillis maximum age of the acknowledged heartbeat

@@ -4,7 +4,10 @@ package io.paxos.protocol;
 import io.paxos.model.Proposal;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when the core reaches an invalid state. The step has no effects, and the replica rejects all later steps. */
+/**
+ * Thrown when a {@link Replica}'s step reaches an invalid state. The step has no effects, and the replica rejects all
+ * later steps.
+ */
 public final class InvariantViolation extends IllegalStateException {
 
     private static final long serialVersionUID = 1L;

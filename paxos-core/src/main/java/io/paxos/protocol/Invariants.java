@@ -5,7 +5,7 @@ import static io.paxos.protocol.InvariantViolation.require;
 
 import io.paxos.model.Ballot;
 
-/** Checks the invariants after every step, in production too. Each check costs a few comparisons. */
+/** Checks the invariants after every {@link Replica#step}, in production too. Each check costs a few comparisons. */
 final class Invariants {
 
     private final ProtocolLimits limits;

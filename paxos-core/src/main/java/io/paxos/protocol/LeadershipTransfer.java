@@ -10,9 +10,10 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers leadership in about two round trips and one force, without waiting for an election timeout. A transfer
+ * Transfers leadership in about two round trips and one fsync, without waiting for an election timeout. A transfer
  * starts when the leader's disk is slow or full, when the application requests it, or when the node closes. It also
- * starts when a membership change takes the leader's vote.
+ * starts when a membership change removes the leader from the voters. The <em>window</em> holds the slots that are
+ * proposed but not yet chosen.
  * <pre>
  *         unable to lead, or on request               window empty, or half a timeout elapsed
  *   NONE ───────────────────────────────────▶ DRAINING ─────────────────────────────────────▶ OFFERED
@@ -24,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  *    └── an election timeout since the start: resigns ────────────────────────────────────────────┘
  * </pre>
  *
- * <p>An offer is only a hint. Its receiver prepares a ballot of its own, which acceptors treat like any higher ballot.
- * A late, duplicated or forged offer costs an election at worst.
+ * <p>An offer (Raft: TimeoutNow) is only a hint. Its receiver prepares a ballot of its own, which acceptors treat like
+ * any higher ballot. A late, duplicated or forged offer costs an election at worst.
  *
  * <p>An offer cannot be withdrawn: B may have accepted it and received C's promise before leader A notices. So A does
  * not answer a rejection with a higher ballot, as a leader normally does. Its successor probably caused the rejection.
  *
  * <p>A slow leader transfers only to a member that reported good health, and continues to lead while there is none. All
- * disks may be slow at once, and a slow leader is better than none. A leader that may not vote always resigns.
+ * disks may be slow at once, and a slow leader is better than none. A leader whose disk is full always resigns.
  */
 final class LeadershipTransfer {
 
@@ -177,10 +178,10 @@ final class LeadershipTransfer {
         }
     }
 
-    /** Surrenders the lease before sending the offer, because the successor may then choose values at any time. */
+    /** Surrenders the read lease before sending the offer, because the successor may then choose values at any time. */
     private void offer(EffectsBuilder out) {
         readRounds.surrender(out);
-        long needed = lostValues.servablePrefix(1, learner.knownChosen()); // ends before the first lost value
+        long needed = lostValues.servablePrefix(1, learner.knownChosen()); // excludes values lost to disk damage
         out.sendNow(target, new LeadershipOffer(ballot, nonce, needed));
         nextOfferMillis = out.nowMillis() + timing.heartbeatMillis();
     }

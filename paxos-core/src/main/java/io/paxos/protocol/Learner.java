@@ -14,9 +14,10 @@ import java.util.TreeMap;
  * Tracks which values are chosen. The <em>known-chosen prefix</em> (Raft: commit index) is the highest slot up to which
  * every value is known. The learner buffers chosen values above it, and emits them in order as the prefix grows.
  *
- * <p>A chosen notice proves a value only if this replica voted at exactly the notice's ballot. Suppose A leads at
- * ballot 1, and C votes for w in slot 7. Then B leads at ballot 2, and the others choose x in slot 7. A plain "7 is
- * chosen" would make C apply w. The notice names ballot 2, so C sees that its vote is outdated and fetches x.
+ * <p>A {@link ChosenNotice} names slots and a ballot, but no values. It identifies a value only if this replica voted
+ * at exactly the notice's ballot. Suppose A leads at ballot 1, and C votes for w in slot 7. Then B leads at ballot 2,
+ * and the others choose x in slot 7. A plain "7 is chosen" would make C apply w. The notice names ballot 2, so C sees
+ * that its vote is outdated and fetches x.
  *
  * <p>Without a local vote at the chosen ballot, the value is written to the journal before the prefix passes it.
  * Otherwise a restart would mistake the old vote for the chosen value.
@@ -151,7 +152,7 @@ final class Learner {
         }
     }
 
-    /** Raises the floor to a slot that local snapshots cover, so the journal may delete the values. */
+    /** Raises the {@link #floor()} to a slot that local snapshots cover, so the journal may delete the values. */
     void trim(long slot, EffectsBuilder out) {
         InvariantViolation.require(slot <= knownChosen, "a snapshot above the known-chosen prefix", slot, knownChosen);
         if (slot > floor) {
@@ -196,8 +197,8 @@ final class Learner {
     }
 
     /**
-     * Writes the mark in this step. The membership history comes first, because a restart does not evaluate the slots
-     * up to the mark again.
+     * Writes the mark in this step. The membership history comes first, because a restart looks for membership changes
+     * only above the mark.
      */
     void writeMark(EffectsBuilder out) {
         memberships.write(out);

@@ -10,6 +10,8 @@ import java.util.TreeMap;
 
 /**
  * Pushes chosen values to learners and tracks their progress. Every voter tracks progress, but only the leader pushes.
+ * A learner's <em>prefix</em> is its commit index. A <em>page</em> is the amount of values that one message may hold
+ * ({@link ProtocolLimits}).
  * <pre>
  *   silent ── reports its prefix ─────▶ pushed to ── a page is in flight ──▶ must pull
  *      ▲                                  │    ▲                              │

@@ -4,7 +4,8 @@ package io.paxos.protocol;
 import io.paxos.model.Ballot;
 
 /**
- * The lease that this member has granted. Until it expires, the member raises its promise only for the lease holder.
+ * The read lease that this member has granted to a leader. Until the lease expires, the member promises a higher ballot
+ * (Raft: votes in a new term) only to that leader.
  * <pre>
  *   free ── granted to leader A ──▶ bound to A ── a lease's length later, or A surrendered ──▶ free
  *   started ── a lease's length later ──▶ free
@@ -13,7 +14,8 @@ import io.paxos.model.Ballot;
  * <p>Grants are not durable, so a restarted member waits for one full lease. This requires the same lease length as in
  * its previous run.
  *
- * <p>The holder A may raise the promise. It then leads at a new ballot and serves reads only at that ballot.
+ * <p>Promising a higher ballot to the holder A is safe. A then leads at a new ballot and serves reads only at that
+ * ballot.
  */
 final class LeaseGrants {
 

@@ -3,13 +3,14 @@ package io.paxos.protocol;
 
 /**
  * The durations of a lease, which lets a leader read without contacting other members. A member that grants a lease
- * promises no other candidate until it expires. The leader relies on it for slightly less time.
+ * helps to elect no other candidate until the lease expires. The leader relies on the lease for slightly less time.
  *
  * <p>Suppose leader A requests a lease at time 0. B receives the request later and grants 300 ms by its own clock. With
  * perfect clocks A could rely on 300 ms, because B started counting after A. But A's clock may be slow and B's fast,
  * and both are read in whole milliseconds. A subtracts the declared drift and the rounding error.
  *
- * @param leaseMillis how long a member is bound after a grant or a start, by its own clock; 0 disables leases
+ * @param leaseMillis how long a member refuses other candidates after it grants a lease or starts, by its own clock; 0
+ *     disables leases
  * @param leaderMillis how long after its request the leader relies on a grant, by its own clock
  */
 public record LeaseTerms(long leaseMillis, long leaderMillis) {

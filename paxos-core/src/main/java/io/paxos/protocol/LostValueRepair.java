@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs values in the known-chosen prefix that the journal can no longer read. Requests them from other members, as
- * {@link CatchUp} does, and writes them again.
+ * Repairs values in the known-chosen prefix (the committed log) that the journal can no longer read. Requests them from
+ * other members, as {@link CatchUp} does, and writes them again.
  * <pre>
  *   intact ── the journal finds lost values, at startup or in a read ──▶ requesting the lowest lost range
  *      ▲                                                                   │ page with the nonce of the request
@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * other. If all members have lost a slot, those that have not applied it stall there. No substitute value is ever used.
  *
  * <p><b>The others may not know that the slot is chosen.</b> Leader A knew that 5 was chosen, and lost the value. B and
- * C voted for it but never received the notice. While A leads, B and C request slot 5 indefinitely, and A has no
+ * C voted for it but never learned that it was chosen. While A leads, B and C request slot 5 indefinitely, and A has no
  * source. But phase 1 at B or C would recover the value from their votes.
  *
  * <p>So a member transfers leadership when a lagging member requests one of its lost values. It starts no election
- * until the requests stop. Its promises claim no prefix beyond the lost value ({@link LostValues}).
+ * until the requests stop. In phase 1, it reports a prefix that ends before the lost value ({@link LostValues}).
  */
 final class LostValueRepair {
 

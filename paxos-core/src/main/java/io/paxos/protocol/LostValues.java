@@ -6,8 +6,8 @@ import io.paxos.model.SlotSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Slots in the known-chosen prefix whose values this member's journal has lost. They stay chosen, so the prefix does
- * not shrink, but the member cannot serve them.
+ * Slots in the known-chosen prefix (the committed log) whose values this member's journal has lost. They stay chosen,
+ * so the prefix does not shrink, but the member cannot serve them.
  *
  * <p>How much it can serve depends on where a reader starts. Suppose A has lost slot 5 of a million. A reader that
  * starts at 900,000 gets all remaining slots. A reader that starts at 3 gets only 3 and 4.

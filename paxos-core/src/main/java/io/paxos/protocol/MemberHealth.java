@@ -2,7 +2,9 @@
 package io.paxos.protocol;
 
 /**
- * Decides what this replica may do, based on its disk health and its lost values.
+ * Decides what this replica may do, based on its disk health and on chosen values that its disk has lost. A
+ * <em>canvass</em> is a pre-vote, and an <em>offer</em> asks the replica to take over the leadership. To <em>open</em>
+ * a slot is to propose a value in it.
  * <pre>
  *                        leads, canvasses,   promises, votes,
  *                        accepts offers      catches up

@@ -7,7 +7,7 @@ import io.paxos.model.NodeId;
  * A member's progress, as one replica sees it.
  *
  * @param node the member
- * @param knownChosen its last reported known-chosen prefix
+ * @param knownChosen the commit index that the member last reported
  * @param silentMillis the age of that report
  */
 public record MemberProgress(NodeId node, long knownChosen, long silentMillis) {}

@@ -38,10 +38,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica without a vote: a learner, a removed member, or a new directory that waits for a membership change. A
- * directory that replaces a lost one must not take over its vote, because the lost promises and votes are unknown. This
- * replica never promises, proposes, canvasses or counts in a quorum. It polls one voter at a time, fetches the chosen
- * values and emits them.
+ * A replica without a vote: a learner, a removed member, or a node with a new data directory that waits for a
+ * membership change. A directory that replaces a lost one must not take over its vote, because the lost promises and
+ * votes are unknown. This replica never promises, proposes, starts an election or counts in a quorum. It polls one
+ * voter at a time, fetches the chosen values and emits them. Before that, it stores (adopts) the cluster's
+ * {@link Founding} and records the bootstrap as complete (activated).
  * <pre>
  *   fresh ── a voter answers: its founding is adopted and activated in one write ── forced ──▶ following
  *
@@ -49,16 +50,17 @@ import org.jspecify.annotations.Nullable;
  *   learner     while it receives the leader's heartbeats, polls the voters in rotation and less often
  * </pre>
  *
- * <p>Voters address nodes, not incarnations. So heartbeats, prepares and accepts for the lost incarnation arrive here,
- * and get no answer. Heartbeats and chosen notices reveal the sender's prefix, which triggers a fetch before the next
- * poll. A notice proves no value here, because this replica has no votes.
+ * <p>Voters address nodes, not data directories. So heartbeats, prepares and accepts for the lost directory arrive
+ * here, and get no answer. Heartbeats and chosen notices reveal the sender's commit index (its <em>prefix</em>), which
+ * triggers a fetch before the next poll. A notice carries no value, and this replica has no vote from which to take
+ * one.
  *
  * <p>The leader also pushes chosen values to a learner ({@link LearnerReplication}). The learner acknowledges them once
  * they are durable, and fetches any that it missed. It reports its prefix to all voters each heartbeat, so they can
  * fetch from it.
  *
- * <p>{@link CatchUp} requests one page at a time, which bounds the load on the voters. Commands go to the leader, or
- * through the voter that last named the leader.
+ * <p>{@link CatchUp} requests one bounded response at a time, which bounds the load on the voters. Commands go to the
+ * leader, or through the voter that last named the leader.
  */
 final class NonVotingReplica {
 
@@ -89,7 +91,10 @@ final class NonVotingReplica {
     private long reportedMillis = -1;
     private long lastKnownChosen;
 
-    /** @param joining whether the plan only names the nodes to ask first */
+    /**
+     * @param joining whether this node joins a running cluster. The configured membership ({@code plan}) then only
+     *     names the nodes to ask first
+     */
     NonVotingReplica(
             SharedState shared, FoundingPlan plan, boolean joining, @Nullable Founding founding, boolean activated) {
         this.shared = shared;
@@ -176,7 +181,7 @@ final class NonVotingReplica {
     }
 
     /**
-     * Accepts data from every node of the founding, because the sender may be a voter that this replica does not know
+     * Accepts data from every node of this cluster, because the sender may be a voter that this replica does not know
      * yet.
      */
     private void onMemberMessage(MemberId from, Message message, EffectsBuilder out) {
@@ -237,7 +242,7 @@ final class NonVotingReplica {
         return memberships.isLearner(self);
     }
 
-    /** Adopts the founding without comparing it to the plan. */
+    /** Adopts the founding without comparing it to the configured membership. */
     private void onAdmission(Founding theirs, EffectsBuilder out) {
         if (founding != null) {
             return;
@@ -259,8 +264,8 @@ final class NonVotingReplica {
         }
         if (mine != null && !mine.id().equals(theirs.id())) {
             if (memberships.allowsChanges()) {
-                return; // the sender may be a former member, or a single founder that was wiped. This cluster still
-                        // exists
+                return; // the sender may be a former member, or the only initial voter after a wipe. This
+                        // cluster still exists
             }
             out.notice(new Notice.MustStop(from + " belongs to founding " + theirs.id() + " but this node follows "
                     + mine.id() + ": the cluster was founded again; reformat this node's directory"));
@@ -315,7 +320,7 @@ final class NonVotingReplica {
         }
     }
 
-    /** Requests a read point from the leader, directly or through a relay. */
+    /** Requests a read point (Raft: read index) from the leader, directly or through a relay. */
     void onReadPointWanted(ReadPointWanted wanted, EffectsBuilder out) {
         if (active && !followed.ballot().isNone() && !wanted.byLease()) {
             out.sendNow(followed.via(), new ReadPointRequest(1, self.node(), wanted.nonce()));

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The acceptor's last vote in each slot above the known-chosen prefix. Votes within the prefix are not needed, because
- * the journal holds the chosen values.
+ * The acceptor's last vote in each slot above the commit index. Votes up to that index are not needed, because the
+ * journal holds the chosen values.
  */
 final class OpenVotes {
 

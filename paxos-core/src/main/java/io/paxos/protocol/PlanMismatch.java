@@ -5,7 +5,7 @@ import io.paxos.model.FoundingPlan;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 
-/** Messages for a node whose configuration differs from the membership that its cluster was founded with. */
+/** Messages for a node whose configuration differs from its cluster's initial membership. */
 public final class PlanMismatch {
 
     private PlanMismatch() {}

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /**
  * The leader's view of what the members hold on disk. It polls them once per heartbeat interval, but only while a
  * membership change is requested or in progress. A member counts as reachable for one election timeout after its
- * report.
+ * report. A <em>prefix</em> is a commit index: the slot up to which a member knows all chosen values.
  */
 final class ProgressPolls {
     private record Report(DurableProgress progress, long receivedMillis) {}
@@ -33,7 +33,7 @@ final class ProgressPolls {
         this.memberships = memberships;
     }
 
-    /** Polls all members if a poll is due. Must precede the queries of a step. */
+    /** Polls all members if a poll is due. In each step, call this before the methods that evaluate the reports. */
     void poll(long knownChosen, EffectsBuilder out) {
         long now = out.nowMillis();
         prefixes.headMap(now - timing.electionTimeoutMinMillis()).clear();
@@ -50,7 +50,7 @@ final class ProgressPolls {
         out.sendAfterWrites(memberships.self().node(), request);
     }
 
-    /** Keeps the latest report of each member's node. */
+    /** Stores a report. It replaces the node's earlier one, even if that came from another data directory. */
     void onReport(MemberId from, DurableProgress progress, long nowMillis) {
         if (memberships.isPeer(from.node()) || from.equals(memberships.self())) {
             reports.keySet().removeIf(member -> member.node().equals(from.node()));

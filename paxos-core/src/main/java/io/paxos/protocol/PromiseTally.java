@@ -17,12 +17,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Collects the promise pages of one attempt and determines the value to propose in each slot. This is the value of the
- * highest-ballot vote that a quorum reports (Paxos Made Simple, section 2.2). A slot is free only if no vote is
- * reported. A value reported as chosen overrides all votes.
+ * Collects the promises of one election attempt (phase 1) and determines the value to propose in each slot. This is the
+ * value of the highest-ballot vote that a quorum reports (Paxos Made Simple, section 2.2). A slot is free only if no
+ * vote is reported. A value reported as chosen overrides all votes.
  *
- * <p>Each member's pages count once and in order. Pages of other ballots or attempts are ignored. A member counts for a
- * slot when all its pages have arrived and none reports the slot as unknown.
+ * <p>A promise arrives in one or more messages, called <em>pages</em>. Each member's pages count once and in order.
+ * Pages of other ballots or attempts are ignored. A member counts for a slot when all its pages have arrived and none
+ * reports the slot as <em>unknown</em>, which means that disk damage may have destroyed its vote.
  */
 final class PromiseTally {
 
@@ -93,7 +94,7 @@ final class PromiseTally {
 
     /**
      * Whether every requested slot is known chosen or has a phase-1 quorum of promises. Checks only the slots where the
-     * answer can change: after the prefix, after each chosen slot, and at both ends of each unknown range.
+     * answer can change: after {@link #prefix()}, after each chosen slot, and at both ends of each unknown range.
      */
     boolean hasQuorum() {
         TreeSet<Long> edges = new TreeSet<>();

@@ -19,7 +19,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one leadership attempt at a time, each at a new ballot. After phase 1, a {@link SlotWindow} runs phase 2.
+ * Runs one leadership attempt at a time, each at a new ballot. After phase 1, a {@link SlotWindow} runs phase 2. In
+ * between, the new leader fetches the <em>reported prefix</em>: all slots up to the highest commit index in the
+ * promises.
  * <pre>
  *          begin: round above every one seen,              a phase-1 quorum promised:
  *   IDLE ── promise it durably, then ask ──▶ PREPARING ────── heartbeats start ──────────▶ FETCHING
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>A stranded promise.</b> B promised ballot 9 to a candidate that crashed, and follows leader A at ballot 7. B
  * acknowledges A's heartbeats but rejects A's accepts. Without B's vote, the cluster may never choose a value again. So
- * acknowledgements carry the promise. If B follows no live leader at 9, A restarts phase 1 above 9, without a canvass.
+ * acknowledgements carry the promise. If B follows no live leader at 9, A restarts phase 1 above 9, without a pre-vote.
  */
 final class Proposer {
 
@@ -116,7 +118,7 @@ final class Proposer {
     // ---- phase 1 ---------------------------------------------------------------------------------------------
 
     /**
-     * Starts an attempt. The prepares wait until the local promise is forced, so a crash cannot cause a ballot to be
+     * Starts an attempt. The prepares wait until the local promise is durable, so a crash cannot cause a ballot to be
      * reused.
      */
     void begin(EffectsBuilder out) {
@@ -140,8 +142,8 @@ final class Proposer {
     }
 
     /**
-     * Requests the next page from each voter whose promise is incomplete. The retry interval doubles, because a page
-     * may be slow to transfer and each copy delays the next page.
+     * Requests the next part (page) of each incomplete promise. The retry interval doubles, because a page may be slow
+     * to transfer and each copy delays the next page.
      */
     private void prepareOthers(EffectsBuilder out) {
         PromiseTally pages = requireTally();
@@ -286,7 +288,10 @@ final class Proposer {
         announcePromptlyUntilMillis = out.nowMillis() + timing.heartbeatMillis();
     }
 
-    /** Announces chosen slots, then fills the window. Called at the end of each step. */
+    /**
+     * Announces chosen slots, then proposes values in the free slots of the {@link SlotWindow}. Called at the end of
+     * each step.
+     */
     void propose(EffectsBuilder out) {
         if (state == State.LEADING) {
             window.removeChosen();
@@ -306,7 +311,7 @@ final class Proposer {
         }
     }
 
-    /** Proposes a membership command in the next free slot, unless an earlier one is still open. */
+    /** Proposes a membership command in the next free slot, unless an earlier membership command is not yet chosen. */
     void proposeAlone(Command command) {
         window.proposeAlone(command);
     }

@@ -4,14 +4,16 @@ package io.paxos.protocol;
 /**
  * The size limits of the core. Excess input is refused with a reason, or dropped if the protocol retransmits it.
  *
- * @param inFlightSlotsMax slots that a leader keeps open at once; the membership's α also limits them
+ * @param inFlightSlotsMax slots that a leader has proposed and that are not yet chosen; the membership's {@code alpha}
+ *     also limits them
  * @param batchBytesMax size of a slot's value; a single command may fill it
  * @param batchCommandsMax commands in a slot's value
  * @param pendingBytesMax total size of the commands that wait at the leader for a slot
- * @param pageBytesMax size of a promise page, a catch-up page or a forward; at least {@code batchBytesMax}
+ * @param pageBytesMax size of a page: one message with votes for a candidate, values for a lagging member, or forwarded
+ *     commands; at least {@code batchBytesMax}
  * @param pageSlotsMax slots in a page
- * @param openVotesMax votes that an acceptor holds above its known-chosen prefix; further accepts are dropped. Their
- *     total size is also limited to 128 full batches
+ * @param openVotesMax votes that an acceptor holds above its commit index; further accepts are dropped. Their total
+ *     size is also limited to 128 full batches
  */
 public record ProtocolLimits(
         int inFlightSlotsMax,

@@ -19,20 +19,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines <em>read points</em> (Raft: read index) for linearizable reads. The leader takes its known-chosen prefix
- * as the point. Then a phase-2 quorum must confirm that it has promised no higher ballot.
+ * (Raft: commit index) as the point. Then, in one <em>round</em> of messages, the members of a phase-2 quorum must
+ * confirm that they have promised no higher ballot.
  * <pre>
  *   requested ──▶ waiting ── the current round ends ──▶ in the next round ── a quorum confirms ──▶ answered
  * </pre>
  *
  * <p><b>Why this is safe.</b> A leads at ballot 7 and takes its prefix, 40. Suppose a command in slot 41 or above has
  * already completed. Then another member knows that slot 41 is chosen, and A does not. No earlier leader chose it,
- * because A has <em>recovered</em>: its prefix includes all slots reported in phase 1, and one new slot. So some B had
- * a phase-1 quorum for slot 41 above ballot 7 <em>before the round began</em>. That quorum intersects A's, and the
- * common member does not confirm. A confirmation sent before the round began would prove nothing.
+ * because A has <em>recovered</em>: its prefix includes all slots reported in phase 1, and one new slot. So another
+ * leader had a phase-1 quorum for slot 41 above ballot 7 <em>before the round began</em>. That quorum intersects A's,
+ * and the common member does not confirm. A confirmation sent before the round began would prove nothing.
  *
  * <p><b>Leases.</b> The confirming members may also grant a lease ({@link LeaseGrants}). Until it ends, a leased read
- * needs no round. The leader measures the lease from the start of the round. It drops the lease after a pause, because
- * its clock may have missed time.
+ * needs no round. The leader measures the lease from the start of the round. It drops the lease after a process pause,
+ * because its clock may have missed time.
  */
 final class ReadRounds {
 
@@ -63,7 +64,7 @@ final class ReadRounds {
     /**
      * A request for a read point.
      *
-     * @param via the relay, or the origin if there is none
+     * @param via the member that relayed the request, or the origin if the request came directly
      */
     private record Request(NodeId origin, NodeId via, long nonce) {}
 

@@ -14,7 +14,8 @@ import io.paxos.model.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes requests for membership changes to the leader, and runs the leader's part of a change.
+ * Routes requests for membership changes to the leader, and runs the leader's part of a change. A cluster starts at
+ * <em>feature level</em> 0, at which changes are disabled. The first request raises the level.
  *
  * <pre>
  *   level 0 ── a request passes the checks: propose FEATURE_LEVEL ──▶ complete
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The {@link MembershipHistory} holds this state, so any leader can finish a change. Requests are not stored. The
- * leader checks each repetition when it arrives.
+ * requesting node repeats its request, and the leader checks it each time.
  */
 final class Reconfiguration {
     private final Memberships memberships;
@@ -109,9 +110,9 @@ final class Reconfiguration {
     }
 
     /**
-     * Whether a release without membership changes can never be elected above this ballot. Such a leader would count
-     * the founding voters in all slots. A voter that has stored the feature level ignores its prepares, and every
-     * phase-1 quorum contains a voter of the phase-2 quorum that is checked here.
+     * Whether no node with an old release can be elected above this ballot. A release that does not support membership
+     * changes would count the initial voters in all slots. A voter that has stored the raised feature level ignores
+     * such a node's prepares. A phase-2 quorum of these voters suffices, because it intersects every phase-1 quorum.
      */
     private boolean excludesOldLeaders() {
         Membership current = memberships.history().current();
@@ -123,7 +124,8 @@ final class Reconfiguration {
 
     /**
      * Proposes the completion of a change once the previous voters are not needed. Every later candidate then receives
-     * a promise from a voter that stores their slots, and fetches these slots from it.
+     * a promise from a new voter that stores all slots of the previous voters. The candidate can fetch the slots from
+     * there.
      */
     void completeIfStored(EffectsBuilder out) {
         MembershipHistory history = memberships.history();

@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * One member of the replicated log, as a deterministic state machine: {@code Effects step(Event)}. It uses no clock,
  * disk or network. The same state, events and seed produce identical effects.
  *
- * <p>A voter first takes part in the {@link FoundingAgreement}. After activation, {@link VotingReplica} runs the
- * protocol. Every other node runs a {@link NonVotingReplica}. A membership change can replace one by the other.
+ * <p>A voter first takes part in the cluster's bootstrap, the {@link FoundingAgreement}. Once that is complete,
+ * {@link VotingReplica} runs the protocol. Every other node runs a {@link NonVotingReplica}. A membership change can
+ * switch a node between the two.
  *
  * <p>Not thread-safe. If an invariant is violated, {@link #step} throws {@link IllegalStateException} and has no
  * effects. Every later step throws too.
@@ -65,7 +66,7 @@ public final class Replica {
         this(remembered, plan, foundingCandidate, timing, limits, LeaseTerms.OFF, seed);
     }
 
-    /** A replica whose plan describes the founding. */
+    /** Creates a replica with {@code joining} set to false. */
     public Replica(
             DurableState remembered,
             FoundingPlan plan,
@@ -79,14 +80,15 @@ public final class Replica {
 
     /**
      * @param remembered the state recovered from the journal
-     * @param plan the configured founding plan
-     * @param foundingCandidate 128 new random bits, used only if this node creates the founding
+     * @param plan the configured initial membership
+     * @param foundingCandidate 128 new random bits, which become the cluster's unique id if this node leads the
+     *     bootstrap
      * @param timing intervals and timeouts
      * @param limits size limits
      * @param leases lease durations
      * @param seed the seed for all random choices; must differ at each start
-     * @param joining whether a new directory waits to be added to a running cluster. The plan then only names the nodes
-     *     to ask
+     * @param joining whether this node has a new directory and waits to be added to a running cluster. The plan then
+     *     only names the nodes to ask
      */
     public Replica(
             DurableState remembered,
@@ -106,7 +108,7 @@ public final class Replica {
         activateIfAgreed();
     }
 
-    /** The stored history takes precedence over the founding, and the founding over the plan. */
+    /** Decides by the stored membership history, else by the stored initial membership, else by the configured one. */
     private static boolean startsAsVoter(DurableState remembered, FoundingPlan plan) {
         MembershipHistory history = remembered.history();
         if (history != null) {
@@ -329,7 +331,9 @@ public final class Replica {
         return member.status(nowMillis);
     }
 
-    /** Returns the membership history as far as this replica knows the log, or null if it has joined no founding. */
+    /**
+     * Returns the membership history as far as this replica knows the log, or null if it has not joined a cluster yet.
+     */
     public @Nullable MembershipHistory history() {
         return shared.memberships.isFounded() ? shared.memberships.history() : null;
     }

@@ -10,14 +10,14 @@ import java.util.List;
  * The status of a replica, for monitoring and logs. The protocol never reads it.
  *
  * @param role the current role
- * @param founding the adopted founding, or {@link FoundingId#NONE}
- * @param waitingFor during the founding, the nodes that have not greeted or adopted yet; on a non-voter, the voters
- *     until one has answered
+ * @param founding the unique id from the cluster's bootstrap (founding); {@link FoundingId#NONE} until it is stored
+ * @param waitingFor during the founding, the nodes whose first message or confirmation is missing; on a non-voter, the
+ *     voters until one has answered
  * @param promised the highest promised ballot
  * @param leader the ballot of the leader, which may be this replica; {@link Ballot#NONE} if unknown
- * @param knownChosen the known-chosen prefix
+ * @param knownChosen the slot up to which all chosen values are known (Raft: commit index)
  * @param highestVote the highest slot with a vote, and at least {@code knownChosen}
- * @param inFlightSlots the number of slots open at this leader
+ * @param inFlightSlots the number of slots that this leader has proposed and that are not yet chosen
  * @param pendingBytes the size of the commands that wait at this leader for a slot
  * @param unknownSlot the lowest damaged slot that stalls this member, or 0. Either its chosen value awaits repair, or
  *     it blocks phase 1 because too many members have lost their votes
@@ -42,7 +42,7 @@ public record ReplicaStatus(
      * A learner's progress, as a voter sees it.
      *
      * @param node the learner
-     * @param knownChosen its last reported prefix; 0 if it has not reported since this replica started
+     * @param knownChosen its last reported commit index; 0 if it has not reported since this replica started
      * @param silentMillis the age of that report, or -1 if there is none
      */
     public record LearnerProgress(NodeId node, long knownChosen, long silentMillis) {}
@@ -69,7 +69,7 @@ public record ReplicaStatus(
      * or {@code REMOVED} when the change that takes its vote is complete.
      */
     public enum Role {
-        /** Waits for the founding to be activated. Neither promises nor votes. */
+        /** Waits for the activation, the last step of the cluster's bootstrap. Neither promises nor votes. */
         FOUNDING,
         /** Follows a leader, or waits for one. */
         FOLLOWER,

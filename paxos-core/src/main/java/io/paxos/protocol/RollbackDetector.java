@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects members that have lost durable state, by remembering the promises and votes that they sent.
  *
- * <p>Suppose B and C choose a value in slot 7. Then C's directory is restored from last night's backup, with the same
- * incarnation. A starts an election, C reports no vote in slot 7, and A proposes another value. C's disk shows no sign
- * of the rollback, but B remembers the vote.
+ * <p>Suppose B and C choose a value in slot 7. Then C's directory is restored from last night's backup, so C still
+ * counts as the same voter. A starts an election, C reports no vote in slot 7, and A proposes another value. C's disk
+ * shows no sign of the rollback, but B remembers the vote.
  *
  * <p>So a restarted member receives what its peers have seen of it, and stops if its own state is older. A candidate
- * also ignores a promise that omits a vote which it has seen.
+ * also ignores a promise that omits a vote which the candidate has seen.
  *
  * <p>This knowledge is not durable. A rollback stays undetected if all peers have restarted since their last contact
  * with the member.
