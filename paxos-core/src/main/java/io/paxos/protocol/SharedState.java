@@ -60,8 +60,8 @@ final class SharedState {
     }
 
     /**
-     * Records the lost slots that are known to be chosen. Later slots need no repair, because normal catch-up or new
-     * votes fill them.
+     * Schedules the repair of slots that were lost to log damage, up to the commit index. Later slots need no repair,
+     * because normal catch-up or new votes fill them.
      */
     void addLost(SlotRange slots) {
         long last = Math.min(slots.last(), learner.knownChosen());
@@ -92,7 +92,7 @@ final class SharedState {
     void onProgressRequest(MemberId from, ProgressRequest request, EffectsBuilder out) {
         catchUp.onPeerPrefix(from, request.knownChosen());
         if (!health.mayVote()) {
-            return; // the disk is full, so a change must not rely on this member
+            return; // the disk is full, so a membership change must not rely on this member
         }
         learner.writeMark(out);
         long stored = snapshotLost ? 0 : lostValues.servablePrefix(1, learner.knownChosen());
@@ -101,8 +101,8 @@ final class SharedState {
     }
 
     /**
-     * Handles a heartbeat or a canvass between two nodes that disagree about the voters. The node with the shorter
-     * prefix has missed a membership change, and learns here whom to fetch it from.
+     * Handles a heartbeat or a canvass (pre-vote) between two nodes that disagree about the voters. The node with the
+     * lower commit index has missed a membership change. This exchange shows that node where to fetch the change.
      */
     void exchangePrefixes(MemberId from, long knownChosen, EffectsBuilder out) {
         catchUp.onPeerPrefix(from, knownChosen);
@@ -111,14 +111,15 @@ final class SharedState {
         }
     }
 
-    /** Answers the poll of a node without a vote. */
+    /** Answers a node without a vote, which polls for the leader, the commit index and the {@link Founding}. */
     Message answerTo(MemberId from, FollowRequest request, Founding founding, Ballot leader) {
         boolean isNew = request.adopted().isNone();
         boolean isMember = memberships.isPeer(from.node());
         if (isMember && isNew && memberships.allowsChanges()) {
             return new Admission(founding);
         }
-        // Any other node gets only the founding, so that it can report why it cannot join.
+        // A node that is no member and has not adopted this founding gets no leader and no commit index. The founding
+        // alone lets it report why it cannot join.
         return isMember || request.adopted().equals(founding.id())
                 ? new FollowAnswer(founding, leader, learner.knownChosen())
                 : new FollowAnswer(founding, Ballot.NONE, 0);

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the leader's phase 2 for a bounded number of open slots, which may be chosen in any order. First proposes the
- * values that phase 1 requires in the slots of earlier leaders. Then proposes batches of queued commands.
+ * <em>recovered</em> values: those that phase 1 requires in the slots of earlier leaders. Then proposes batches of
+ * queued commands.
  *
- * <p>The local acceptor votes in the same step, but its vote counts only after the force. The followers may vote
- * earlier, because they do not depend on the leader's disk.
+ * <p>The local acceptor votes in the same step, but its vote counts only after the force (fsync). The followers may
+ * vote earlier, because they do not depend on the leader's disk.
  */
 final class SlotWindow {
 
@@ -146,7 +147,10 @@ final class SlotWindow {
         return hasCapacity() && (!recovered.isEmpty() || (!pending.isEmpty() && mayPropose(nextSlot)));
     }
 
-    /** Queues a membership command ahead of all others. Does nothing while an earlier one is queued or open. */
+    /**
+     * Queues a membership command for a slot of its own, ahead of the ordinary commands. Does nothing while an earlier
+     * membership command is queued or in flight.
+     */
     void proposeAlone(Command command) {
         if (membershipCommand == null && membershipSlot <= learner.knownChosen()) {
             membershipCommand = command;
@@ -191,14 +195,14 @@ final class SlotWindow {
         nextSlot++;
     }
 
-    /** Returns the agreed time: the highest timestamp recovered from the log, plus the time since the window opened. */
+    /** Returns the timestamp for a new batch: the highest one found in the log, plus the time since {@link #start}. */
     private long timestamp(EffectsBuilder out) {
         return timeBaseMillis + (out.nowMillis() - startedMillis);
     }
 
     /**
-     * Whether the voters of this ballot govern the slot. That is known only for the {@code alpha} slots after the
-     * known-chosen prefix (Raft: commit index).
+     * Whether the voters of this ballot are certain to decide the slot. A membership change takes effect {@code alpha}
+     * slots after its own slot. So the voters are known only up to {@code alpha} slots beyond the commit index.
      */
     private boolean mayPropose(long slot) {
         return slot <= learner.knownChosen() + scope.voters().alpha() && scope.covers(slot);
@@ -240,7 +244,7 @@ final class SlotWindow {
         timeoutMillis = Math.min(maxMillis, Math.max(timing.retransmitMillis(), 2 * millis));
     }
 
-    /** Closes slots that were learned through catch-up or a notice. */
+    /** Closes the slots that this leader has learned as chosen from another node, instead of by counting votes. */
     void removeChosen() {
         while (!inFlight.isEmpty() && inFlight.firstKey() <= learner.knownChosen()) {
             bytesInFlight -=
@@ -248,9 +252,11 @@ final class SlotWindow {
         }
     }
 
-    /** Pushes the values chosen in this step to the learners, and notifies the voters if a notice is due. */
+    /**
+     * Pushes the values chosen in this step to the learners. Notifies the voters when {@link ChosenNotifier} is due.
+     */
     void announce(boolean atOnce, EffectsBuilder out) {
-        // Slots inherited from earlier leaders are announced at once. Their callers have waited through an election.
+        // Slots inherited from earlier leaders are announced at once. Their clients have waited through an election.
         boolean includesRecoveredSlot = false;
         for (Proposal each : chosenInStep) {
             notifier.chosen(each.slot(), out.nowMillis());

@@ -2,13 +2,14 @@
 package io.paxos.protocol;
 
 /**
- * The core's intervals and timeouts, measured by {@link Event.TimeIsNow}. Each is at most one hour.
+ * The protocol's intervals and timeouts, measured by {@link Event.TimeIsNow}. Each is at most one hour.
  *
  * @param heartbeatMillis the leader's heartbeat interval; at least 1
  * @param electionTimeoutMinMillis lower bound of the election timeout; at least three heartbeats
  * @param electionTimeoutMaxMillis upper bound of the election timeout before backoff; above the lower bound
  * @param retransmitMillis delay before an unanswered message is resent; at least 1
- * @param noticeMillis how long a chosen notice may wait for the next accept; 0 sends it at once
+ * @param noticeMillis how long the leader may delay the notice that a slot is chosen (committed), to send it together
+ *     with the next proposal; 0 sends the notice at once
  */
 public record Timing(
         long heartbeatMillis,

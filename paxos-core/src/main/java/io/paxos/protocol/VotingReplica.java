@@ -43,18 +43,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A voter of an activated founding. Connects the protocol roles and routes each message to its role.
+ * A voter of a cluster whose bootstrap is complete. Connects the protocol roles and routes each message to its role.
  *
  * <p>Each step ends with these actions:
  * <ol>
  *   <li>The proposer stops if the local acceptor has promised a higher ballot.
  *   <li>An elected proposer that has fetched all missing values starts phase 2.
  *   <li>The leader completes a membership change if it can.
- *   <li>The leader announces chosen slots and fills its window.
- *   <li>A leader that transfers leadership sends its offer once the window is empty.
- *   <li>The next read round begins.
- *   <li>Missing and lost values are requested.
- *   <li>The known-chosen mark is added to the step's writes.
+ *   <li>The leader announces chosen slots and proposes new ones.
+ *   <li>A leader that transfers leadership offers it to the successor once no slot is in flight.
+ *   <li>The next round of {@link ReadRounds} begins, which confirms the leadership for waiting reads.
+ *   <li>Values that never arrived, or were lost to log damage, are requested from peers.
+ *   <li>A record of the commit index is added to the step's writes.
  *   <li>The invariants are checked.
  * </ol>
  */
@@ -157,8 +157,8 @@ final class VotingReplica {
     }
 
     /**
-     * Handles the messages that any node of the founding may send: data, progress, and requests. They cannot affect
-     * quorums, election timers or rollback detection. Returns false for any other message.
+     * Handles the messages that nodes without a vote may send too: data, progress, and requests. These messages cannot
+     * affect quorums, election timers or the {@link RollbackDetector}. Returns false for any other message.
      */
     private boolean onMessageOfAnyNode(MemberId from, Message message, EffectsBuilder out) {
         if (message instanceof Forward forward) {
@@ -184,7 +184,7 @@ final class VotingReplica {
         } else if (message instanceof ChangeAnswer answer) {
             reconfiguration.onAnswer(answer, out);
         } else {
-            // These are meant for a node without a vote. They can arrive just after a promotion.
+            // These messages are meant for a node without a vote. They can arrive just after this node became a voter.
             return message instanceof FollowAnswer || message instanceof Admission || message instanceof ChosenValues;
         }
         return true;
@@ -212,8 +212,9 @@ final class VotingReplica {
     }
 
     /**
-     * Whether a replica that knows of no membership change takes the message from a node that is no member. It serves
-     * such a node no data. But it accepts data, because it may have missed the change that added the node.
+     * Whether the message is accepted from a non-member while this replica knows of no membership change. The replica
+     * serves no data to such a sender. But the replica accepts data, because it may have missed the change that added
+     * the sender.
      */
     private static boolean isOpenToUnknownNodes(Message message) {
         return message instanceof CatchUpPage
@@ -287,7 +288,10 @@ final class VotingReplica {
         return true;
     }
 
-    /** Whether a granted lease forbids raising the promise. The sender then gets no answer and retries. */
+    /**
+     * Whether a lease that this replica has granted forbids promising the ballot. The ballot's sender then gets no
+     * answer and retries.
+     */
     private boolean isForbidden(Ballot ballot, EffectsBuilder out) {
         return ballot.isAbove(acceptor.promised()) && grants.forbids(ballot, out.nowMillis());
     }
@@ -370,7 +374,7 @@ final class VotingReplica {
                 .toList();
     }
 
-    /** Ends any leadership, because this replica has lost its vote. */
+    /** Ends any leadership, because this replica is no longer a voter. */
     void retire(EffectsBuilder out) {
         proposer.stepDown();
         transfer.finishStep(out);

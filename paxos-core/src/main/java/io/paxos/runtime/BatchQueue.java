@@ -8,8 +8,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * A queue with many producers and one consumer, which takes all items at once. A producer signals the consumer only if
- * it waits. The queue uses no monitor, so it never pins a virtual thread.
+ * A queue with many producers and one consumer, which takes all items at once. A producer signals only while the
+ * consumer is waiting. The queue uses no monitor, so it never pins a virtual thread.
  */
 final class BatchQueue<T> {
 
@@ -20,7 +20,7 @@ final class BatchQueue<T> {
     private boolean wakeupRequested;
     private boolean closed;
 
-    /** Adds an item and wakes the consumer. After {@link #close}, the consumer may never take it. */
+    /** Adds an item and wakes the consumer. An item that is added after {@link #close} might never be taken. */
     void put(T item) {
         lock.lock();
         try {

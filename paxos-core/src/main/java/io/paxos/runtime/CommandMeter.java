@@ -8,15 +8,21 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the outcomes of commands, and times the successful ones. Local commands that arrive between two iterations of
- * the core form a group. They share the timestamp of the first, so a command needs no clock reading of its own.
+ * Counts the outcomes of commands, and times the successful ones. <em>Local</em> commands come from the application in
+ * this process, and remote ones from clients.
+ *
+ * <p>Local commands that arrive between two iterations of the {@linkplain CoreLoop core} form a group. They share the
+ * timestamp of the first, so a command needs no clock reading of its own.
  */
 public final class CommandMeter {
 
     /** The timestamp of a command that arrived while no observer or listener was registered. */
     static final long UNTIMED = -1;
 
-    /** Follows the commands. Unlike an observer, it does not enable the timers for slots, forces and applying. */
+    /**
+     * Receives the latencies of commands. Unlike the {@link TimingObservers}, a listener does not turn on the timers
+     * for slots, fsyncs and applying.
+     */
     public interface AnswerListener {
         /** Reports commands that succeeded at the uptime {@code nowNanos}, with the latency {@code nanos}. */
         void answered(long nowNanos, long nanos, int commands);
@@ -28,7 +34,7 @@ public final class CommandMeter {
     private final NodeClock clock;
     private final TimingObservers observers;
 
-    /** Only the holder of the core lock writes it, so it needs no atomic increment. */
+    /** Only the holder of the {@link CoreLock} writes this counter, so it needs no atomic increment. */
     private final AtomicLong localDone = new AtomicLong();
 
     private final LongAdder remoteDone = new LongAdder();
@@ -85,7 +91,9 @@ public final class CommandMeter {
         }
     }
 
-    /** Counts the outcome of an accepted local command. A success requires the core lock. */
+    /**
+     * Counts the outcome of an accepted local command. If the command succeeded, the caller must hold the core lock.
+     */
     void onLocalOutcome(CommandOutcome outcome, long submittedNanos) {
         if (outcome instanceof CommandOutcome.Applied || outcome instanceof CommandOutcome.ResultGone) {
             localDone.setRelease(localDone.getPlain() + 1);

@@ -56,7 +56,7 @@ final class CoreInbox implements Transport.Receiver {
     }
 
     /**
-     * Queues or drops a frame, and never throws. If no other frame waits, it accepts even a frame above the limit. A
+     * Queues or drops a frame, and never throws. If no other frame waits, even a frame above the limit is accepted. A
      * catch-up message of maximum size can exceed the limit by its headers, and would otherwise never arrive.
      */
     @Override
@@ -110,8 +110,8 @@ final class CoreInbox implements Transport.Receiver {
     }
 
     /**
-     * Queues an input and wakes the core thread, so that consecutive inputs can share an iteration. A caller inside an
-     * iteration wakes no thread, because it checks the queue again itself.
+     * Queues an input and wakes the core thread, so that consecutive inputs can share an iteration. If the calling
+     * thread is running an iteration, no wake-up is needed: that thread checks the queue again afterwards.
      */
     void put(Input input) {
         CoreLock lock = coreLock;

@@ -108,8 +108,8 @@ final class CoreLoop implements DriverPorts {
                 coreLock.runWhenFree();
             }
         } catch (Throwable thrown) {
-            // Record the failure before the check below. A regular close reports commands as never sent, and the
-            // driver's state is too unreliable for that after an exception.
+            // Record the failure, so that driver.close() is skipped below. That call reports commands as never sent,
+            // and after an exception the driver's state is too unreliable for such a claim.
             stop.fail("core", thrown);
         }
         coreLock.closePermanently();
@@ -120,7 +120,7 @@ final class CoreLoop implements DriverPorts {
 
     private void runIteration(Driver driver, StatusPublisher publisher, boolean mayWait) {
         List<CoreInbox.Input> inputs = inbox.poll();
-        long nowNanos = clock.nowNanos(); // Read the clock last, so that no input is newer than this time.
+        long nowNanos = clock.nowNanos(); // Read the clock after polling, so that no input is newer than this time.
         long nowMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
         instruments.commands().beginGroup();
         instruments.protocol().onIteration(nowNanos);

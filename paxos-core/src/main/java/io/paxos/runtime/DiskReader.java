@@ -11,7 +11,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the read thread, which reads the log and snapshots so that the core never waits for the disk. */
+/** Runs the read thread, which reads the log and snapshots so that the {@link CoreLoop} never waits for a read. */
 final class DiskReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskReader.class);

@@ -45,7 +45,7 @@ final class EventReporter {
         this.transfers = transfers;
     }
 
-    /** Logs failed transfers at a lower level during shutdown, because the other nodes may already be closed. */
+    /** Lowers the log level of failed leadership transfers, because the other nodes may be shutting down too. */
     void onClosing() {
         closing = true;
     }
@@ -116,8 +116,8 @@ final class EventReporter {
     }
 
     /**
-     * Reports a change in whether the disk lets the node lead or vote. It ignores the reason texts, because they
-     * contain durations that change constantly.
+     * Reports when the disk's health starts or stops keeping the node from leading or voting. A change of the reason
+     * texts alone is not reported, because they contain durations that change constantly.
      */
     private void checkDisk(DiskStatus disk) {
         if (disk.fitToLead() == loggedDisk.fitToLead() && disk.mayVote() == loggedDisk.mayVote()) {

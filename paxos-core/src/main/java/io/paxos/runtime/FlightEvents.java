@@ -129,7 +129,9 @@ final class FlightEvents {
         long leaderless;
     }
 
-    /** Repeats while a stall lasts, because a state machine that hangs would never end a single event. */
+    /**
+     * Emitted repeatedly during a stall. One event for the whole stall would never be recorded if the stall never ends.
+     */
     @Name("paxos.ApplyStall")
     @Label("State Machine Stalled")
     static final class ApplyStallEvent extends NodeEvent {

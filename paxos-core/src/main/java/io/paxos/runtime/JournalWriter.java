@@ -12,7 +12,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends the core's writes to the journal in order, and reports them when they are forced (fsync).
+ * Appends the writes of the {@linkplain CoreLoop core} to the journal in order, and reports them when they are
+ * forced (fsync).
  *
  * <p>The journal thread commits all queued writes with one force. For small writes on a fast disk, the thread switches
  * cost more than the force. The thread that ran the core is then <i>borrowed</i>: it reserves the writes for itself,
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Every append needs the append lock. A borrowed thread takes it before it releases the core lock, so that no later
  * write can overtake the reserved ones.
  *
- * <p>When no further writes arrive, the journal thread adds an <i>idle mark</i>. See {@link Journal#markIdle}.
+ * <p>When no further writes arrive, the journal thread adds an <i>idle mark</i>: a record that proves that the last
+ * batch was forced. See {@link Journal#markIdle}.
  */
 final class JournalWriter {
 
@@ -273,7 +275,7 @@ final class JournalWriter {
             idleMarkWritten = true;
         }
         if (deferred != null && journal.space().isShort()) {
-            reportSpace(); // the node stays paused until the deferred records are written
+            reportSpace(); // the driver must see a shortage until the deferred records are written
         }
         journal.prepare(); // also when idle, because another process can fill the disk
         if (deferred == null) {
@@ -286,7 +288,8 @@ final class JournalWriter {
     }
 
     /**
-     * Writes the idle mark at an orderly stop, so that recovery can recognize damage to the last batch.
+     * Writes the idle mark at an orderly stop, so that recovery can distinguish damage to the last batch from an
+     * interrupted write.
      *
      * <p>Writes that are still queued are dropped, which is safe because the node has not acknowledged them. Appending
      * them could leave a gap, because the stop may already have dropped an earlier write.

@@ -28,7 +28,7 @@ final class LatencyTracker {
         return new LatencyTracker(thresholdNanos, SCORE_MAX);
     }
 
-    /** Records a duration. A sample that takes n times the limit cancels n fast samples. */
+    /** Records a duration. A slow sample that takes n times the threshold cancels n fast samples. */
     void record(long nanos) {
         score = nanos <= fastNanos ? Math.min(SCORE_MAX, score + 1) : Math.max(0, score - nanos / fastNanos);
     }

@@ -13,7 +13,10 @@ import io.paxos.transport.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports membership changes and this node's own standing to the log and the listener. Requires the core lock. */
+/**
+ * Reports membership changes to the log and the listener. Also logs if this node waits to be added, has lost its vote,
+ * or was removed. Callers must hold the {@link CoreLock}.
+ */
 final class MembershipReporter {
 
     private static final Logger LOG = LoggerFactory.getLogger(MembershipReporter.class);
@@ -60,7 +63,10 @@ final class MembershipReporter {
         removed = nowRemoved;
     }
 
-    /** Waits until the node has caught up, because an earlier membership may not list it yet. */
+    /**
+     * Warns once if this node cannot vote because its data directory replaces a lost one. Does nothing until the node
+     * has caught up, because a later membership may already give the new directory a vote.
+     */
     private void checkLostVote(DriverStatus status) {
         Membership current = status.cluster().membership();
         if (warnedAboutVote

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param submittedBytesMax maximum total size of these commands
  * @param readsMax maximum number of pending reads
  * @param snapshotWritePercentMax maximum share of time spent writing a snapshot
- * @param inboxBytesMax maximum size of the frames that wait for the core; further frames are dropped
+ * @param inboxBytesMax maximum size of the received frames that wait to be processed; further frames are dropped
  * @param completionExecutor completes the futures of commands; null selects a thread of the library
  * @param listener receives the node's events
- * @param joining whether the node joins a running cluster, so that the plan only names the nodes to ask
+ * @param joining whether the node joins a running cluster, in which case {@code plan} only names the nodes to contact
  * @param diskFreeBytes measures the usable space of the data directory
  */
 public record NodeComponents(
@@ -51,7 +51,7 @@ public record NodeComponents(
         boolean joining,
         Supplier<OptionalLong> diskFreeBytes) {
 
-    /** Creates the components of a founding member whose free disk space is unknown. */
+    /** Creates the components for one of the cluster's initial members. The free disk space is reported as unknown. */
     public NodeComponents(
             ClusterId cluster,
             FoundingPlan plan,

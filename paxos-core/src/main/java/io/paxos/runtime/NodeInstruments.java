@@ -16,7 +16,7 @@ public final class NodeInstruments {
     private final AtomicLong appliedCommands = new AtomicLong();
     private volatile long snapshotMillis;
 
-    /** @param tickMillis the interval at which the core publishes its status */
+    /** @param tickMillis the interval at which the {@linkplain CoreLoop core} publishes its status */
     NodeInstruments(String node, NodeClock clock, long tickMillis) {
         this.clock = clock;
         this.observers = new TimingObservers(node);
@@ -63,7 +63,7 @@ public final class NodeInstruments {
         return clock.nowNanos();
     }
 
-    /** Requires the apply lock. */
+    /** Counts and times newly applied commands. The caller must hold the lock of the {@link ApplyWorker}. */
     void onApplied(long startNanos, long commandsSinceStart) {
         long count = commandsSinceStart - appliedCommands.getPlain();
         appliedCommands.setRelease(commandsSinceStart);

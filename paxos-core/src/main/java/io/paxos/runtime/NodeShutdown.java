@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Shuts a node down after it was closed or has failed.
  *
- * <p>The stop thread does this work. It starts with the node, so the shutdown works even if no thread can be created.
- * Until then, the thread checks that the core makes progress.
+ * <p>A dedicated <em>stop thread</em> does this work. The thread starts with the node, so the shutdown works even if no
+ * further thread can be created. Until the shutdown, it checks that the {@linkplain CoreLoop core} makes progress.
  */
 final class NodeShutdown {
 
@@ -70,8 +70,8 @@ final class NodeShutdown {
     }
 
     /**
-     * Returns when a stop is requested. Requests it if the core hangs, for example in a transport that blocks. Counts
-     * checks instead of time, so that a pause of the whole process does not stop the node.
+     * Returns when a stop is requested. Requests the stop itself if the core hangs, for example in a transport that
+     * blocks. Counts checks instead of time, so that a pause of the whole process does not stop the node.
      */
     private void watchCore(LongSupplier iterations, NodeThreads.Body periodicWork) {
         long checksMax = Math.max(2, components.options().disk().stopAfterMillis() / CHECK_MILLIS);
@@ -136,7 +136,7 @@ final class NodeShutdown {
         attempt(callbacks::runRemaining); // This step is last, because a callback may block this thread.
     }
 
-    /** Runs a quick action as the last step of the shutdown, or at once if the node has ended. */
+    /** Runs a short action at the end of the shutdown, or at once if the node has ended. */
     void atEnd(Runnable action) {
         var unused = ending.thenRun(() -> attempt(action::run));
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the callers that wait for a membership change. The shutdown completes the remaining ones, even if the core is
- * stuck. Thread-safe.
+ * Tracks the callers that wait for a membership change. The shutdown completes their futures, even if the
+ * {@link CoreLoop} is stuck. Thread-safe.
  */
 public final class OpenChanges {
 
@@ -25,7 +25,10 @@ public final class OpenChanges {
         this.stop = stop;
     }
 
-    /** Requests a change. The future completes once the status shows the outcome. It is empty if the node stops. */
+    /**
+     * Requests a change. The future completes once the node's published status shows the outcome. If the node stops
+     * first, the result is an empty {@code Optional}.
+     */
     public CompletableFuture<Optional<ChangeOutcome>> request(MembershipEdits request, long timeoutMillis) {
         CompletableFuture<Optional<ChangeOutcome>> future = new CompletableFuture<>();
         open.add(future);

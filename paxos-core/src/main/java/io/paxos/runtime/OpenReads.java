@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks and limits unanswered reads. Each query of a batch counts as one read. The shutdown fails the remaining reads,
- * even if the core or the apply thread is stuck. Thread-safe.
+ * even if the {@link CoreLoop} or the state machine is stuck. Thread-safe.
  */
 final class OpenReads {
 

@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the commands whose callers still wait. The shutdown completes the remaining ones, even if the core is stuck.
- * Thread-safe.
+ * Tracks the commands whose callers still wait. The shutdown completes the remaining commands, even if the
+ * {@link CoreLoop} is stuck. Thread-safe.
  */
 final class OpenSubmissions {
 
-    /** Replaces the timestamp in the ticket of a lookup. */
+    /** The value of {@code submittedNanos} that identifies a ticket from {@link #openLookup}. */
     private static final long LOOKUP = Long.MIN_VALUE;
 
     private final Set<Ticket> open = ConcurrentHashMap.newKeySet();
@@ -29,7 +29,10 @@ final class OpenSubmissions {
         return add(new Ticket(completion, meter.groupTimestamp()));
     }
 
-    /** Opens a ticket for the lookup of an earlier command, whose outcome is already counted. */
+    /**
+     * Opens a ticket for a caller that asks for the outcome of an earlier command. The meter ignores this ticket, so
+     * that the command is not counted twice.
+     */
     Ticket openLookup(SubmittedCommand.Completion completion) {
         return add(new Ticket(completion, LOOKUP));
     }

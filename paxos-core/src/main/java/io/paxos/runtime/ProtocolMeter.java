@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts elections, proposals and rejections, and times the slots that this node proposes. The handlers require the
- * core lock. Any thread may read the totals.
+ * Counts elections, proposals and rejections, and times the slots that this node proposes. Callers of the {@code on}
+ * methods must hold the {@link CoreLock}. Any thread may read the totals.
  */
 public final class ProtocolMeter {
 
-    /** The number of slots in flight that can be timed. With more in flight, the timer samples them. */
+    /** Maximum number of slots that are timed at once. Further slots in flight are not timed. */
     private static final int TIMED_SLOTS_MAX = 1_024;
 
     private final TimingObservers observers;
@@ -72,7 +72,7 @@ public final class ProtocolMeter {
         }
     }
 
-    /** Starts the timers of new slots. A leader writes its own vote in the iteration in which it proposes. */
+    /** Starts a slot's timer when the leader writes its own vote, which it does as soon as it proposes the slot. */
     void onWrite(List<DurableRecord> records) {
         if (!leads || !observers.isActive()) {
             return;
@@ -103,7 +103,10 @@ public final class ProtocolMeter {
         return (int) (proposal.slot() % TIMED_SLOTS_MAX);
     }
 
-    /** Reads the number of commands, which is the last field of a batch's header. A buffer would allocate. */
+    /**
+     * Reads the number of commands, which is the last field of a batch's header. Decodes the bytes directly, to avoid
+     * allocating a {@code ByteBuffer}.
+     */
     private static int commandsIn(Proposal proposal) {
         byte[] batch = proposal.value().bytes();
         int count = 0;

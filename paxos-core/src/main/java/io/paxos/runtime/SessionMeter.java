@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionMeter {
 
-    /** Maximum number of open runs. Beyond it, commands join the last run and share its timestamp. */
+    /** Maximum number of unanswered {@link CommandRun}s. Further commands join the last run and share its timestamp. */
     private static final int RUNS_MAX = 256;
 
     /** Commands with consecutive sequence numbers that arrived together. */
@@ -102,7 +102,7 @@ final class SessionMeter {
         }
     }
 
-    /** Counts the open commands as unknown, and ignores later ones. */
+    /** Counts the outcomes of unanswered commands as unknown, because the client has left. Ignores later commands. */
     synchronized void onDetached() {
         highestSequence = Long.MAX_VALUE;
         failAll(false);

@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * Describes the threads of a node that make no progress.
  *
- * @param applyMillis the age of the state machine's current work, or 0 if it is idle
- * @param reasons the stalls that make the node not ready, as sentences for the operator
+ * @param applyMillis how long the state machine's current work has been running, or 0 if the state machine is idle
+ * @param reasons the stalls because of which the node reports itself as not ready, as sentences for the operator
  */
 public record StallReport(long applyMillis, List<String> reasons) {
 

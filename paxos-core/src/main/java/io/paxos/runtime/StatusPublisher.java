@@ -8,7 +8,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
-/** Publishes the core's latest status to all threads, and lets them wait for a particular status. */
+/** Publishes the latest status of the {@link CoreLoop} to all threads, and lets them wait for a particular status. */
 final class StatusPublisher {
 
     private final long intervalMillis;

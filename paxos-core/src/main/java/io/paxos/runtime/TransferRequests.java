@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the callers of {@code transferLeadership} and completes their futures.
- *
  * <pre>
  *   REQUESTED ── a higher ballot is promised ──▶ TAKEN ── another leader appears ──▶ completed with that leader
  *       └─ declined, no target, not leading ──────┴───── election timeout ────────▶ failed with the reason
  * </pre>
  *
- * <p>Any thread may call {@link #request} and {@link #end}. The other methods require the core lock.
+ * <p>{@code TAKEN} means that this node has resigned in favor of a candidate, which must still win its election.
+ *
+ * <p>Any thread may call {@link #request} and {@link #end}. The other methods require the {@link CoreLock}.
  */
 final class TransferRequests {
 
@@ -31,7 +32,7 @@ final class TransferRequests {
         this.timeoutMillis = timeoutMillis;
     }
 
-    /** Requests a transfer. If the target is null, the core selects one. */
+    /** Requests a transfer. If the target is null, the leader selects its successor. */
     CompletableFuture<NodeId> request(@Nullable NodeId target, CoreInbox inbox, StopSignal stop) {
         CompletableFuture<NodeId> future = callers.add();
         inbox.put(driver -> driver.transferLeadership(target));

@@ -25,7 +25,7 @@ final class WaitingCallers<T> {
         return future;
     }
 
-    /** Completes all futures as soon as the node's status shows the result. Requires the core lock. */
+    /** Completes all futures as soon as the node's published status shows the result. Requires the {@link CoreLock}. */
     void complete(T result) {
         takeAll().forEach(future -> callbacks.runAfterStatus(() -> future.complete(result)));
     }
@@ -35,7 +35,7 @@ final class WaitingCallers<T> {
         takeAll().forEach(future -> callbacks.runAfterStatus(() -> future.completeExceptionally(failure)));
     }
 
-    /** Fails all futures without waiting for the core. */
+    /** Fails all futures without waiting for the next status. */
     void abort(Throwable failure) {
         takeAll().forEach(future -> callbacks.run(() -> future.completeExceptionally(failure)));
     }

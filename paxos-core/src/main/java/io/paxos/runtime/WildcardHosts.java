@@ -4,14 +4,17 @@ package io.paxos.runtime;
 import io.paxos.apply.NodeAddress;
 import java.util.Set;
 
-/** Keeps addresses such as {@code 0.0.0.0:7001} out of the log, because no client can connect to them. */
+/** Keeps a node from advertising an address such as {@code 0.0.0.0:7001}, to which no client can connect. */
 final class WildcardHosts {
 
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0:", "[::]:", "[0:0:0:0:0:0:0:0]:");
 
     private WildcardHosts() {}
 
-    /** Replaces a wildcard host for clients with the host for members. Without that host, drops the client address. */
+    /**
+     * Replaces a wildcard host in the client address with the host of the member address, which other nodes connect to.
+     * If the member address has no host, or the result is too long, the client address becomes empty.
+     */
     static NodeAddress resolve(NodeAddress address) {
         String clientHost = hostWithColon(address.client());
         if (!WILDCARDS.contains(clientHost)) {

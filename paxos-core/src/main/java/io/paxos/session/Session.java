@@ -4,7 +4,10 @@ package io.paxos.session;
 import io.paxos.model.SessionId;
 import java.util.ArrayDeque;
 
-/** The mutable state of one session in the {@link SessionTable}. */
+/**
+ * The mutable state of one session in the {@link SessionTable}. Its <em>owner</em> is the node or client that submits
+ * its commands.
+ */
 final class Session {
 
     private static final SessionOpening NONE = new SessionOpening(0, 0, 0, 0);
@@ -31,10 +34,16 @@ final class Session {
     /** The log's timestamp (agreed time) at the session's last command. */
     long activeMillis;
 
-    /** Whether the client closed it. The entry stays, so that a late duplicate of the opening cannot reopen it. */
+    /**
+     * Whether the client has closed the session. The table keeps the entry, so that a late duplicate of the
+     * {@link SessionOpening} cannot reopen the session.
+     */
     boolean closed;
 
-    /** The key in the expiry queue; at most {@link #expiresAfterMillis}. */
+    /**
+     * The expiry time by which the table sorts this session. Commands do not update it, so it can be earlier than
+     * {@link #expiresAfterMillis}.
+     */
     long queuedAtMillis;
 
     /** Cached results, with consecutive sequence numbers that end at {@link #last}. */

@@ -33,7 +33,7 @@ final class SessionCodec {
         }
     }
 
-    /** Returns the position of a cached result, which is never null. */
+    /** Returns the log position of a cached result. Every cached result has one. */
     static Position positionOf(SessionResult cached) {
         Position position = cached.position();
         if (position == null) {

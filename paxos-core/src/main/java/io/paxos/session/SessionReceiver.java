@@ -4,12 +4,13 @@ package io.paxos.session;
 import java.util.List;
 
 /**
- * Receives the outcomes of a client's commands on the node that its session is attached to. The node's threads make one
- * call at a time, except that {@link #refused} and {@link #ended} may be concurrent. Methods must not block or throw.
+ * Receives the outcomes of a client's commands. The client <em>attaches</em> its session to one node, which subscribes
+ * this receiver to the outcomes. That node's threads make one call at a time, except that {@link #refused} and
+ * {@link #ended} may be concurrent. Methods must not block or throw.
  *
  * <p>{@link #attached} is called first, with the cached results of earlier commands. Later results arrive through
- * {@link #results}. So the receiver misses no command, whichever node it was sent through. {@link #attached} is called
- * again after a snapshot is installed.
+ * {@link #results}. So the receiver misses no command, whichever node the command was sent through. {@link #attached}
+ * is called again after a snapshot is installed.
  */
 public interface SessionReceiver {
 
@@ -37,8 +38,8 @@ public interface SessionReceiver {
     }
 
     /**
-     * Reports that the commands from {@code firstSequence} were refused. Another copy may still have been accepted.
-     * Resend them after a delay.
+     * Reports that the commands from {@code firstSequence} on were refused. Resend them after a delay. A command that
+     * was sent more than once may still have been accepted in another attempt.
      */
     void refused(long firstSequence, Refusal reason);
 

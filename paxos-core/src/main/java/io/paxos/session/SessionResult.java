@@ -20,13 +20,14 @@ public record SessionResult(
 
     /** The kinds of outcome. */
     public enum Status {
-        /** The command took effect exactly once. Also confirms an opening, a keepalive or a close. */
+        /** The command took effect exactly once. Also confirms a command that opens, renews or closes the session. */
         APPLIED(1),
         /** The command took effect exactly once, but its result was too large to cache or has been evicted. */
         RESULT_GONE(2),
         /**
-         * This copy of the command has no effect, because its session is expired, closed or was never opened. If the
-         * receiver was attached before the command was sent and got no earlier answer, no copy ever takes effect.
+         * This copy of the command has no effect, because its session is expired, closed or was never opened. An
+         * earlier copy of a resent command may have taken effect. That is ruled out if the {@link SessionReceiver} was
+         * attached before the first copy was sent, and has received no earlier answer.
          */
         EXPIRED(3),
         /** The session was not opened, because the table is full. The client may retry later. */

@@ -20,6 +20,10 @@ import java.util.function.Predicate;
 /**
  * The replicated session table, which makes each command take effect at most once. Holds each session's last sequence
  * number and recent results. The table depends only on the log, so all replicas decide alike.
+ *
+ * <p>A session's <em>owner</em> is a node or a remote client. Its first command is the <em>opening</em>; for a client,
+ * see {@link SessionOpening}. The <em>boot</em> is a node's count of starts, and always 1 for a client.
+ * <em>Agreed time</em> is the highest timestamp in the log.
  * <pre>
  *   absent ── open(boot b, sequence 1) ──▶ open(b, last 1) ── sequence n + 1 ──▶ open(b, last n + 1)
  *
@@ -117,7 +121,10 @@ public final class SessionTable {
     private int clients;
     private long resultBytes;
 
-    /** Caches the last lookup, because consecutive commands often belong to one session. May not be in the table. */
+    /**
+     * The session of the last lookup, cached because consecutive commands often belong to one session. For an unknown
+     * id, this is a placeholder that is not in the table.
+     */
     private Session last = new Session(SessionId.NONE);
 
     /** An empty table. */
@@ -277,7 +284,7 @@ public final class SessionTable {
         }
     }
 
-    /** Deletes the cached results of a removed node. Its sessions stay, so that late duplicates are still skipped. */
+    /** Deletes the cached results of a removed node. The node's sessions stay, so that late duplicates are skipped. */
     public void dropResults(Predicate<SessionId> removed) {
         for (Session session : sessions.values()) {
             if (removed.test(session.id)) {

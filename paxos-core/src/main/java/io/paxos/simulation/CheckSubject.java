@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param machines creates fresh instances
  * @param digest returns the state of an instance as bytes; empty if the user gave no function
- * @param seed decides the commands
+ * @param seed the seed from which the random commands are generated
  * @param equalSnapshots whether snapshots of equal states must have equal bytes
- * @param warnings receives findings that prove no bug, and the reasons for skipped checks
+ * @param warnings receives findings that may be harmless, and the reasons for skipped checks
  */
 record CheckSubject<M extends StateMachine>(
         Supplier<M> machines,

@@ -58,7 +58,7 @@ final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
         return workload.nextInput(random, operation);
     }
 
-    /** A refused command never enters the log, so the client draws another one. */
+    /** Draws inputs until {@code validate} accepts one, because a refused command would never enter the log. */
     @Override
     public I nextInput(SplittableRandom random, long operation, @Nullable O lastAnswer) {
         Throwable refusal = null;

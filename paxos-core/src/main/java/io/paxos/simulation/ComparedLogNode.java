@@ -5,7 +5,7 @@ import io.paxos.session.client.CommandOutcome;
 import io.paxos.simulation.check.Counter;
 import java.util.function.LongConsumer;
 
-/** A node that runs the production driver, protocol and journal. */
+/** A node of a {@link ProtocolComparison} that runs the production driver, protocol and journal. */
 record ComparedLogNode(SimulatedNode node) implements ComparedNode {
 
     static final CounterWorkload WORKLOAD = new CounterWorkload();

@@ -3,7 +3,9 @@ package io.paxos.simulation;
 
 import java.util.function.LongConsumer;
 
-/** A node of any {@link PaxosVariant}, as the clients and the faults of a comparison use it. */
+/**
+ * A node of any {@link PaxosVariant}, as seen by the clients and the fault injection of a {@link ProtocolComparison}.
+ */
 interface ComparedNode {
 
     /** The result of a command that was refused, or whose outcome is unknown. */
@@ -15,6 +17,6 @@ interface ComparedNode {
     /** Kills the process, if it is running. */
     void crash(boolean powerLost);
 
-    /** Increments the counter. The completion receives the new value or {@link #FAILED}, exactly once. */
+    /** Increments the replicated counter. The completion receives the new value or {@link #FAILED}, exactly once. */
     void submit(long operation, long timeoutMillis, LongConsumer completion);
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link SynodLog} with the network, disk latency and pauses of a simulated machine. Like the production
- * journal, it forces all queued writes together. A crash loses the unforced writes.
+ * journal, this node forces (fsyncs) all queued writes together. A crash loses the unforced writes.
  */
 final class ComparedSynodNode implements ComparedNode, SynodPorts {
 

@@ -10,7 +10,9 @@ import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
-/** The clients of a comparison. Each stays with one node, so its commands fail while that node is down. */
+/**
+ * The clients of a {@link ProtocolComparison}. Each stays with one node, so its commands fail while that node is down.
+ */
 final class ComparisonClients {
 
     private static final long RETRY_MICROS = 50_000;
@@ -58,7 +60,7 @@ final class ComparisonClients {
         stopped = true;
     }
 
-    /** Whether all commands have ended, and all probes have succeeded. */
+    /** Whether all commands have ended, and every node has answered {@link #probeAllNodes}. */
     boolean isIdle() {
         return unfinished == 0;
     }
@@ -79,7 +81,7 @@ final class ComparisonClients {
         });
     }
 
-    /** Generates a Poisson process, which does not depend on the answers. */
+    /** Schedules the next command. Commands arrive as a Poisson process, without waiting for earlier answers. */
     private void scheduleArrival() {
         double seconds = -StrictMath.log(1 - random.nextDouble()) / comparison.ratePerSecond();
         long delayMicros = Math.min(Math.round(1e6 * seconds), cluster.config().safetyMicros() + 1);

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Injects the faults of a comparison. No random draw depends on a node's state, so all variants meet the same faults.
+ * Injects the faults of a {@link ProtocolComparison}. No random choice depends on a node's state, so all Paxos variants
+ * meet the same faults.
  */
 final class ComparisonFaults {
 
@@ -20,7 +21,7 @@ final class ComparisonFaults {
     private final long[] downUntilMicros;
     private final long endMicros;
 
-    /** The times of the plan's partitions count from this call. */
+    /** Prepares the faults. The start and end times of the partitions in {@code plan} are relative to this call. */
     ComparisonFaults(SimulatedCluster cluster, List<? extends ComparedNode> nodes, FaultPlan plan) {
         this.cluster = cluster;
         this.nodes = nodes;

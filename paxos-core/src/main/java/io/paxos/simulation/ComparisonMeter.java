@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the figures of a comparison, overall and per region. It is a {@link Property} only to receive events. */
+/**
+ * Computes the {@link Figures} of a {@link ProtocolComparison}, overall and per region. The meter checks nothing, and
+ * implements {@link Property} only to receive events.
+ */
 final class ComparisonMeter implements Property {
 
     private final VirtualTimeScheduler scheduler;
@@ -61,7 +64,8 @@ final class ComparisonMeter implements Property {
         measuring = false;
         for (FigureWindows each : windows) {
             each.advanceTo(elapsedMicros());
-            // Omit the last window if it has only just begun, because it would count as available.
+            // Omit a time window that begins at this instant. No command has had time to fail or wait in it, so it
+            // would count as available.
             atEnd.add(each.between(0, (elapsedMicros() + windowMicros - 1) / windowMicros));
         }
     }
@@ -126,7 +130,8 @@ final class ComparisonMeter implements Property {
     ComparisonResult result(PaxosVariant variant, Judges.@Nullable Violation violation) {
         List<Figures> figures = new ArrayList<>();
         for (int i = 0; i < windows.size(); i++) {
-            // Latency includes late answers. Otherwise a protocol that starves a client would appear faster.
+            // Latency includes answers that arrived after stop(). Otherwise a protocol that starves a client would
+            // appear faster.
             FigureValues all = windows.get(i).whole();
             FigureValues measured = atEnd.get(i);
             figures.add(new Figures(

@@ -83,7 +83,8 @@ final class ComparisonRun {
         meter.stop();
         faults.end();
         recorder.record(new TraceEvent.FaultsEnded(scheduler.nowMicros()));
-        // The ticket of each probe also proves that its node has every acknowledged command.
+        // Each node must answer one more increment. The returned counter value also shows whether that node has applied
+        // every acknowledged command.
         requireAnswers("after the faults");
         if (variant.hasLeader()) {
             runUntil(this::haveConverged);
@@ -95,7 +96,8 @@ final class ComparisonRun {
     }
 
     /**
-     * Opens the nodes' sessions, and moves leadership to n1 so that the figures do not depend on the first election.
+     * Sends a first command through each node, so that startup work is not measured. Then moves leadership to n1, so
+     * that the figures do not depend on the first election.
      */
     private void warmUp() {
         nodes.forEach(ComparedNode::start);

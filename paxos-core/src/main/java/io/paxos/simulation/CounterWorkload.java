@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
  * Adds to one counter and reads it. A command is a big-endian {@code long} to add, 0 for a read. The result is the sum
  * in the same encoding.
  *
- * <p>All operations conflict, so a lost or repeated one shows at once. For the same reason, its histories take the
- * longest to check.
+ * <p>All operations conflict, so a lost or repeated one shows at once. For the same reason, the linearizability check
+ * takes longer than for the other workloads.
  */
 public final class CounterWorkload implements Workload<Long, Counter.Input, Long> {
 

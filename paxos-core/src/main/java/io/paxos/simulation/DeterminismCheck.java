@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that instances in this JVM return the same outputs for the same commands. */
+/** Checks that instances of a state machine in this JVM return the same outputs for the same commands. */
 final class DeterminismCheck {
 
     /**

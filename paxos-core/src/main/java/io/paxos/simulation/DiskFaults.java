@@ -10,8 +10,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects disk faults. A damaged node restarts and repairs itself from its peers. If recovery refuses its directory,
- * the node is lost for the run.
+ * Injects disk faults. A damaged node restarts and repairs itself from its peers. If the damage prevents the restart,
+ * the node stays down until the run ends or an operator reinstalls it.
  */
 final class DiskFaults implements FaultScheduler.Fault {
 
@@ -100,7 +100,7 @@ final class DiskFaults implements FaultScheduler.Fault {
         record(node, Harm.WRITE_FAILS, "write " + calls + " from now");
     }
 
-    /** Makes an upcoming read fail. A running node rarely reads its disk, so half of the calls also restart it. */
+    /** Makes an upcoming read fail. Half of the time, also restarts the node, because a running node rarely reads. */
     private void failRead() {
         SimulatedNode node = randomNode();
         int calls = faultScheduler.random().nextInt(1, CALLS_AHEAD_MAX + 1);

@@ -9,7 +9,7 @@ import io.paxos.simulation.property.QuorumObserver;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
 
-/** Passes each event to the trace, the properties and the quorum observer. */
+/** Passes each event of a simulation to the {@link Trace}, the {@link Judges} and the {@link QuorumObserver}. */
 final class EventRecorder {
 
     private final VirtualTimeScheduler scheduler;
@@ -37,12 +37,15 @@ final class EventRecorder {
         }
     }
 
-    /** Sets the listener for membership changes. It runs within a disk write, and may only schedule work. */
+    /**
+     * Sets the listener for membership changes. The listener is called in the middle of a simulated disk write, so it
+     * may only schedule work for later.
+     */
     void setMembershipListener(Runnable listener) {
         membershipListener = listener;
     }
 
-    /** Returns the history that results from the chosen slots up to this one. */
+    /** Returns the membership history that results from the chosen slots up to {@code slot}. */
     MembershipHistory historyAsOf(long slot) {
         return observer.historyAsOf(slot);
     }
@@ -64,7 +67,9 @@ final class EventRecorder {
         dispatch(new TraceEvent.MessageDropped(scheduler.nowMicros(), id, from, to, message, loss));
     }
 
-    /** Adds a number, such as a checksum, to the fingerprint of the trace. */
+    /**
+     * Mixes a number, such as a checksum, into the trace's fingerprint: the hash that shows whether two runs are equal.
+     */
     void seal(long number) {
         trace.seal(number);
     }
@@ -85,7 +90,7 @@ final class EventRecorder {
         return judges.violation() != null;
     }
 
-    /** Records a violation that the trace does not show. */
+    /** Records a violated invariant that the caller found itself, because the events do not show the violation. */
     void report(String property, String explanation) {
         judges.report(new Judges.Violation(property, explanation, nowMicros()));
     }

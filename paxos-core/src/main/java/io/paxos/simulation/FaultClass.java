@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-/** The kinds of faults. Each class is on or off for a whole run, so that unusual combinations occur often. */
+/**
+ * The kinds of faults. Each class is on or off for a whole run, so that unusual combinations occur often. A
+ * {@link FaultPlan} turns a class on or off, or lets the run's random seed decide.
+ */
 public enum FaultClass {
     /** Frames are lost. */
     LOSS,
@@ -55,8 +58,8 @@ public enum FaultClass {
     /** A durable sector reads as zeros or as older data. The node repairs the damage, or refuses to start. */
     LOST_SECTORS,
     /**
-     * A directory is lost, and the node rejoins without a vote. Sometimes the operator first formats it as a new voter
-     * by mistake.
+     * A data directory is lost, and the node rejoins without a vote. Sometimes the operator first formats the empty
+     * directory as a new voter by mistake.
      */
     WIPED_DIRECTORY,
     /** A directory is restored from a backup. Off by default, because peers cannot always detect this. */
@@ -81,8 +84,9 @@ public enum FaultClass {
      */
     MEMBERSHIP,
     /**
-     * Readers also ask for state with a bound on its age. If the seed decides, only runs with {@link #MEMBERSHIP} have
-     * it. So turning that class off restores the runs of seeds that were recorded with fixed members.
+     * Clients also issue reads that accept stale state up to a maximum age. If the seed decides, only runs with
+     * {@link #MEMBERSHIP} have such reads. Turning {@code MEMBERSHIP} off then disables both classes, so a seed that
+     * was recorded without them replays unchanged.
      */
     BOUNDED_READS;
 

@@ -11,11 +11,11 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
 /**
- * States for each {@link FaultClass} whether it is on, off, or drawn. For a drawn class, the seed of each run decides.
- * Immutable.
+ * States for each {@link FaultClass} whether it is on, off, or <em>drawn</em>. A drawn class is on in some runs,
+ * depending on their random seed. Immutable.
  *
- * <p>No plan destroys more nodes than the cluster can lose: enough remain to elect a leader and to commit. All other
- * nodes restart when the faults end.
+ * <p>No plan destroys more nodes than the cluster can lose: enough remain to elect a leader and to commit. The nodes
+ * that are not destroyed restart when the faults end.
  */
 public final class FaultPlan {
 

@@ -18,7 +18,10 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Calls one instance outside a cluster, and turns exceptions and null results into {@link MachineCallException}. */
+/**
+ * Calls a state machine directly, without a cluster. Reports exceptions and null results as
+ * {@link MachineCallException}.
+ */
 final class GuardedMachine {
 
     private static final SessionId SESSION = new SessionId(1, 1);
@@ -76,7 +79,10 @@ final class GuardedMachine {
         }
     }
 
-    /** Returns the user's digest, followed by {@link StateMachine#digest()} if the machine has one. */
+    /**
+     * Returns the bytes from the function given to {@link StateMachineCheck#withDigest}, followed by
+     * {@link StateMachine#digest()} if the machine has one.
+     */
     byte[] digest() {
         byte[] state = guard("the function of withDigest", stateBytes::get);
         OptionalLong own = guard("digest", machine::digest);

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Builds an operator's request, together with the membership that it must create. The expected result does not use the
- * driver's own planning, so that a bug there shows.
+ * Builds an operator's request for a membership change, together with the membership that must result. The expected
+ * membership is computed independently of the production code, so that a bug in that code causes a mismatch.
  */
 final class IntendedChange {
 
@@ -37,7 +37,10 @@ final class IntendedChange {
         return node + ":7101";
     }
 
-    /** Gives a vote to the node's directory: adds the node, promotes it, or replaces its lost directory. */
+    /**
+     * Makes the node a voter with its current data directory: adds the node, promotes it, or replaces its lost
+     * directory.
+     */
     IntendedChange voter(SimulatedNode node) {
         NodeId id = node.id();
         if (voters.put(id, node.member()) != null) {
@@ -63,7 +66,7 @@ final class IntendedChange {
         return this;
     }
 
-    /** Makes exactly these nodes the voters. A voter among them keeps its incarnation. */
+    /** Makes exactly these nodes the voters. An existing voter stays registered with the same data directory. */
     IntendedChange onlyVoters(List<SimulatedNode> nodes) {
         Map<NodeId, String> addresses = new TreeMap<>();
         for (SimulatedNode node : nodes) {
@@ -99,7 +102,7 @@ final class IntendedChange {
         return request;
     }
 
-    /** Returns the result. It takes two versions if a new voter must become a learner first. */
+    /** Returns the expected membership. Its version rises by 2 if a new voter must be added as a learner first. */
     Membership wanted() {
         boolean joins = voters.keySet().stream()
                 .anyMatch(node -> !base.isLearner(node) && !LossBudget.namesAsVoter(base, node));

@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * Keeps the faults of a run survivable. Every membership that the cluster may still need must keep enough intact voters
- * to elect a leader and to commit. That includes each requested membership until its version is taken, because an
- * abandoned request can still take effect.
+ * to elect a leader and to commit. A requested membership counts too, because even an abandoned request can take
+ * effect. It stops counting once the cluster has reached its version number.
  */
 final class LossBudget {
 
@@ -30,8 +30,8 @@ final class LossBudget {
     }
 
     /**
-     * Returns whether the cluster survives the loss of this node's directory. Returns false until the founding is
-     * certain, because it needs all voters.
+     * Returns whether the cluster survives the loss of this node's data directory. Returns false until the cluster's
+     * bootstrap is certainly complete, because the bootstrap needs all voters.
      */
     boolean canLose(SimulatedNode node) {
         boolean founded = cluster.history().allowsChanges()
@@ -48,7 +48,10 @@ final class LossBudget {
         return survivesWithout(membership, NodeId.NONE);
     }
 
-    /** Returns the memberships that govern open slots, or may come to do so. */
+    /**
+     * Returns the memberships that the cluster may still need: the current one, the requested ones, and the previous
+     * one during a change.
+     */
     List<Membership> needed() {
         MembershipHistory history = cluster.history();
         requested.removeIf(wanted -> wanted.version() <= history.current().version());
@@ -76,7 +79,7 @@ final class LossBudget {
         return membership.isPhase1Quorum(intact) && membership.isPhase2Quorum(intact);
     }
 
-    /** Returns whether any directory of the node is a voter. */
+    /** Returns whether the membership lists the node as a voter, with its current data directory or another one. */
     static boolean namesAsVoter(Membership membership, NodeId node) {
         return membership.voters().stream().anyMatch(voter -> voter.node().equals(node));
     }

@@ -23,7 +23,7 @@ final class MachineCallException extends RuntimeException {
         T result;
         try {
             result = call.call();
-        } catch (Exception | Error thrown) { // includes the OutOfMemoryError that an unchecked length causes
+        } catch (Exception | Error thrown) { // includes OutOfMemoryError, as from a huge length in a bad command
             throw new MachineCallException(method + " threw " + thrown + " " + circumstances.get(), thrown);
         }
         if (result == null) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that one instance returned for a {@link CommandScript}, in order. */
+/** Everything that one state machine instance returned for a {@link CommandScript}, in order. */
 final class MachineOutputs implements Serializable {
 
     private static final long serialVersionUID = 1L;

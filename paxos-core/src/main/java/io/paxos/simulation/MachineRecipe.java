@@ -17,11 +17,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that creates an object, in a form that can be sent to another JVM.
+ * A call that creates an object, in a form that can be sent to another JVM. In that JVM, it replaces the user's
+ * supplier of state machines.
  *
  * <p>An ordinary lambda is not serializable, and Java does not reveal which method implements it. {@link #candidates}
- * therefore lists the lambdas of the declaring class that have a matching signature. The caller picks one whose machine
- * behaves like the supplier's.
+ * therefore lists the lambdas of the declaring class that have a matching signature. The caller picks one whose state
+ * machine behaves like the supplier's.
  *
  * @param target the constructor or method
  * @param arguments serializable values or nested recipes; the receiver of an instance method comes first
@@ -66,7 +67,7 @@ record MachineRecipe(MethodName target, List<@Nullable Object> arguments) implem
             return method.owner().equals(machineClass.getName());
         }
         if (!method.descriptor().startsWith("(")) {
-            return false; // a field of a record
+            return false; // this handle refers to a record's field, not to a method
         }
         Class<?> returned = MethodType.fromMethodDescriptorString(method.descriptor(), loader)
                 .returnType();
@@ -98,7 +99,7 @@ record MachineRecipe(MethodName target, List<@Nullable Object> arguments) implem
         return new MachineRecipe(new MethodName(type.getName(), CONSTRUCTOR, "()V"), List.of());
     }
 
-    /** Makes the call. If the arguments do not fit the target, it throws without calling the target. */
+    /** Makes the call. If the arguments do not match the target's parameters, throws without calling the target. */
     Object create(ClassLoader loader) throws ReflectiveOperationException {
         List<@Nullable Object> values = new ArrayList<>();
         for (Object argument : arguments) {

@@ -8,11 +8,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the operators of {@link FaultClass#MEMBERSHIP}. One or two operators request one change after another. They
- * repeat a request through other nodes, or abandon it. They destroy removed nodes, and reinstall them later.
- * In some runs, they also upgrade members from a release without membership changes.
+ * Simulates the human operators for {@link FaultClass#MEMBERSHIP}. One or two operators request one change after
+ * another. They repeat a request through other nodes, or abandon it. They destroy removed nodes, and reinstall them
+ * later. In some runs, they also upgrade members from a release that does not support membership changes.
  *
- * <p>After the faults, each operator repeats its last request until the answer is final.
+ * <p>After the faults, each operator repeats its last request until the change is done or refused.
  */
 final class MembershipFaults implements FaultScheduler.Fault {
 
@@ -35,7 +35,8 @@ final class MembershipFaults implements FaultScheduler.Fault {
                 new FaultScheduler(cluster.scheduler(), cluster.scheduler().independentRandom("operators"));
         this.console = new OperatorConsole(cluster);
         this.changes = new RandomChanges(cluster, faultScheduler);
-        // Each change fills alpha slots. Longer pauses keep runs with a large alpha fast.
+        // A change takes effect only after alpha further slots, which an idle leader fills with no-ops. With a large
+        // alpha, operators pause longer between changes, so that the run stays fast.
         this.pauseMillisMax =
                 faultScheduler.logUniform(Math.min(5L * cluster.config().alpha(), PAUSE_MILLIS_MAX), PAUSE_MILLIS_MAX);
     }
@@ -110,7 +111,7 @@ final class MembershipFaults implements FaultScheduler.Fault {
 
     private boolean repeats(IntendedChange change, ChangeOutcome outcome) {
         if (!(outcome instanceof ChangeOutcome.Open)) {
-            return faultScheduler.oneIn(8); // the answer was lost
+            return faultScheduler.oneIn(8); // repeat as if the answer had been lost
         }
         boolean newVoterIsLost = change.wanted().voters().stream()
                 .anyMatch(voter -> !change.base().isVoter(voter)

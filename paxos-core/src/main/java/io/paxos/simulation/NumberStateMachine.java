@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.LongBinaryOperator;
 
-/** A state machine that holds one number. Each command combines it with another number and returns the result. */
+/** A state machine that holds one number. Each command combines that number with its own, and returns the result. */
 final class NumberStateMachine implements StateMachine {
 
     private final LongBinaryOperator combine;

@@ -20,7 +20,9 @@ final class OperatorConsole {
         this.cluster = cluster;
     }
 
-    /** Sends or repeats a request. The callback runs once, outside of any node's iteration. */
+    /**
+     * Sends or repeats a request. The callback runs once, as a separate simulation event, never inside a node's code.
+     */
     void ask(SimulatedNode node, IntendedChange change, long timeoutMillis, Consumer<ChangeOutcome> callback) {
         SimulatedProcess process = node.process();
         if (process == null || node.runsOldRelease()) {

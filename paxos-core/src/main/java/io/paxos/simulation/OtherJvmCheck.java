@@ -16,7 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds behavior that is stable within a JVM and differs between JVMs, such as the order of {@code Set.of}.
+ * Finds state machine behavior that is stable within a JVM and differs between JVMs, such as the order of
+ * {@code Set.of}. Starts several new JVMs, and applies the same commands in each.
  *
  * <p>Only a difference among the new JVMs fails the check. The caller's JVM can differ from all of them for a harmless
  * reason: the test may have configured the machine through a static field.
@@ -74,7 +75,7 @@ final class OtherJvmCheck {
                 "cast the lambda to (Supplier<M> & Serializable) to identify it");
     }
 
-    /** Returns the recipes whose machines behave like the supplier's and resemble it most. */
+    /** Returns the recipes that best reproduce the user's state machine: same outputs, and most equal fields. */
     private List<MachineRecipe> closestRecipes() {
         TreeMap<Long, List<MachineRecipe>> bySimilarity = new TreeMap<>();
         for (MachineRecipe recipe : MachineRecipe.candidates(subject.machines(), machineClass)) {
@@ -90,7 +91,10 @@ final class OtherJvmCheck {
         return similarityOf(fallback).isPresent() ? List.of(fallback) : List.of();
     }
 
-    /** Returns null if the JVMs agree, or after a warning that they could not run. */
+    /**
+     * Describes how the outputs of the new JVMs differ, or returns null if they agree. If the JVMs cannot run, warns
+     * and returns null.
+     */
     private @Nullable String differenceBetweenJvms(MachineRecipe recipe) {
         try (OtherJvms jvms = new OtherJvms()) {
             jvms.prepare(recipe, commands, List.of(subject.machines().getClass(), machineClass));
@@ -104,7 +108,10 @@ final class OtherJvmCheck {
         }
     }
 
-    /** Returns nothing if the recipe cannot be sent, or if its machine behaves differently. */
+    /**
+     * Counts the equal fields of the recipe's state machine and the user's. The result is empty if the recipe cannot be
+     * serialized, or if the two machines behave differently.
+     */
     private OptionalLong similarityOf(MachineRecipe recipe) {
         try {
             OtherJvmMain.serialize(recipe);

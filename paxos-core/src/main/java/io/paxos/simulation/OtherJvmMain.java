@@ -22,8 +22,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The program that {@link OtherJvms} starts. It applies a script to several instances, and saves their outputs.
- * Each instance has its own class loader, so that enum constants and classes get different identity hashes.
+ * The program that {@link OtherJvms} starts. It applies the same commands to several state machine instances, and saves
+ * their outputs. Each instance has its own class loader, so that enum constants and classes get different identity
+ * hashes.
  */
 final class OtherJvmMain {
 
@@ -101,7 +102,10 @@ final class OtherJvmMain {
         write(resultFile(directory, instance), new ReplayResult(outputsOf(machine, job.commands), probeOrders()));
     }
 
-    /** Records the outputs without the function of {@code withDigest}, which exists only in the caller's JVM. */
+    /**
+     * Records the outputs. Omits the function given to {@link StateMachineCheck#withDigest}, which exists only in the
+     * parent JVM.
+     */
     static MachineOutputs outputsOf(StateMachine machine, List<ScriptedCommand> commands) {
         return MachineOutputs.ofAllMethods(new GuardedMachine(machine, () -> new byte[0]), commands);
     }

@@ -39,7 +39,10 @@ final class OtherJvms implements AutoCloseable {
         directory = Files.createTempDirectory("paxos-check-").toAbsolutePath();
     }
 
-    /** Writes the job, and a class path from which the given classes and their dependencies can be loaded. */
+    /**
+     * Writes the input files for the JVMs: the {@link ReplayJob}, and a class path that covers the given classes and
+     * their dependencies.
+     */
     void prepare(MachineRecipe recipe, List<ScriptedCommand> commands, List<Class<?>> classes) throws IOException {
         Map<String, String> properties = new TreeMap<>();
         System.getProperties()
@@ -111,7 +114,7 @@ final class OtherJvms implements AutoCloseable {
         }
     }
 
-    /** Runs one more JVM, and returns the results of its instances: at least one. */
+    /** Runs one more JVM. Returns a result for each state machine instance that finished there, and at least one. */
     List<ReplayResult> runNext() throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -134,7 +137,7 @@ final class OtherJvms implements AutoCloseable {
         }
         List<ReplayResult> results = new ArrayList<>();
         for (int instance = 0; instance < OtherJvmMain.INSTANCES; instance++) {
-            // Later instances can be missing, because only one class loader can load a native library.
+            // If the state machine uses a native library, later instances fail: only one class loader can load it.
             Path file = OtherJvmMain.resultFile(directory, instance);
             if (Files.exists(file)) {
                 results.add((ReplayResult) OtherJvmMain.read(file));

@@ -11,18 +11,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures variants of Paxos with the same clients, network, disks and faults, and checks their safety. With one seed,
- * every variant meets the same cuts, crashes and pauses at the same times. Each message draws its own delay and loss.
+ * every variant meets the same link failures, crashes and pauses at the same times. Delay and loss are random for each
+ * message.
  *
- * <p>Clients increment a counter through their local node. Measurement begins after a warm-up, which makes n1 the
- * leader. Invalid components cause an {@link IllegalArgumentException}. Immutable; a run uses the caller's thread.
+ * <p>Clients increment a counter through their local node. Measurement begins after a warm-up, which makes node n1 the
+ * leader. Invalid arguments cause an {@link IllegalArgumentException}. Immutable; a run uses the caller's thread.
  *
  * @param regions the nodes and their distances
- * @param quorums the classic quorums of {@code FLEXIBLE} and {@code FAST}. If null, {@code FAST} uses majorities, and
- *     {@code FLEXIBLE} chooses values with one voter less than a majority
+ * @param quorums the phase-1 and phase-2 quorums of {@link PaxosVariant#FLEXIBLE} and {@link PaxosVariant#FAST}. If
+ *     null, {@code FAST} uses majorities, and {@code FLEXIBLE} chooses values with one voter less than a majority
  * @param clients 1 to 1,000 clients, placed at n1, n2 and so on in rotation
  * @param ratePerSecond commands per second of all clients, at random times. With 0, each client submits a command as
  *     soon as its previous one ends
- * @param options supplies only the timings, the faults, and the measured time as {@code safetyMillis}
+ * @param options supplies only the timings, the faults, and the duration of the measurement ({@code safetyMillis})
  */
 public record ProtocolComparison(
         Regions regions, @Nullable QuorumSystem quorums, int clients, double ratePerSecond, SimulationOptions options) {
@@ -82,7 +83,8 @@ public record ProtocolComparison(
     }
 
     /**
-     * Returns the length of the windows of availability. They grow with distance, so that latency alone is no outage.
+     * Returns the length of the time windows over which availability is measured. The length grows with the longest
+     * round trip, so that network latency alone does not count as an outage.
      */
     public long windowMillis() {
         return Math.max(FigureWindows.WINDOW_MILLIS, WINDOW_ROUND_TRIPS * regions.roundTripMillisMax());

@@ -58,7 +58,10 @@ final class QueryCheck<I> {
         return expected != null && Objects.deepEquals(expected, CommandScript.decodeOrNull(workload, input, answer));
     }
 
-    /** A query may throw, for example for a missing key. A query that never answers is either absent or broken. */
+    /**
+     * Warns if some queries threw, which is allowed, for example for a missing key. If all threw, the check fails,
+     * unless the state machine does not implement {@code query}.
+     */
     private void reportExceptions() {
         boolean neverAnswers = exceptions.size() == reads;
         if (exceptions.isEmpty()

@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 
 /**
- * Shrinks a failing run to fewer faults, nodes and operations, and to less time. It keeps smaller options if they
- * violate the same property, with the same seed or one of a few others.
+ * Shrinks a failing simulation run to fewer faults, nodes and operations, and to less time. A smaller configuration is
+ * kept if its run violates the same invariant, with the same seed or one of a few others.
  *
  * <p>The reduction is deterministic. It stops when nothing smaller fails, or at its limit of runs. The result is always
  * a failing run.
@@ -79,7 +79,7 @@ public final class Reduction {
             isSmaller |= !simulation.hasFixedQuorums() && fewerNodes();
             isSmaller |= lessLoad();
         }
-        // The plan may still leave the remaining fault classes to the seed. Turning them on explicitly describes the
+        // The seed may still decide whether the remaining fault classes are on. Enabling them explicitly describes the
         // same run more clearly.
         keepIfItFails(options.withFaults(options.faults().withEveryPossible()), 0);
     }
@@ -101,8 +101,8 @@ public final class Reduction {
     }
 
     private boolean fewerNodes() {
-        // Try each size only once. A size that passed rarely fails later with fewer faults, and passing runs take the
-        // longest.
+        // Try each cluster size only once, because passing runs take the longest. If a size has passed, it is unlikely
+        // to fail later with fewer faults.
         while (nodesTried + 1 < options.nodesMax()) {
             int nodes = ++nodesTried;
             if (keepIfItFails(options.withNodes(nodes, nodes), OTHER_SEEDS)) {

@@ -149,7 +149,7 @@ public final class Regions {
                 .orElse(0);
     }
 
-    /** Returns the round trip in which the best placed node reaches a quorum of this size. */
+    /** Returns the shortest round-trip time in which any node can reach a quorum of this size. */
     long quorumRoundTripMillis(int size) {
         long best = Long.MAX_VALUE;
         for (long[] fromRegion : roundTripMillis) {

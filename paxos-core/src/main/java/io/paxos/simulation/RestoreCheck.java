@@ -6,7 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Checks that {@code restore} reproduces the captured state, whatever the instance held before.
+ * Checks that a state machine's {@code restore} reproduces the captured state, whatever the instance held before. Each
+ * row below is one instance. The last four restore the snapshot that the original captured after command k.
  *
  * <pre>
  *   original   commands 1..k ── capture ── k+1..n ── write the capture, and a snapshot of the end

@@ -51,7 +51,7 @@ final class RunConfig {
     private final int readers;
     private final LeaseTerms leases;
 
-    /** @param separateRandom a separate stream for snapshot faults and membership changes */
+    /** @param separateRandom decides snapshot faults and membership changes, without affecting the other choices */
     RunConfig(SimulationOptions options, SplittableRandom random, SplittableRandom separateRandom) {
         this(options, random, separateRandom, RunOverrides.NONE);
     }
@@ -68,7 +68,8 @@ final class RunConfig {
         this.quorums =
                 Objects.requireNonNullElse(overrides.quorums(), quorums(random, nodes, options.flexibleQuorums()));
         boolean changesMembers = faults.contains(FaultClass.MEMBERSHIP);
-        // Each change fills alpha slots, so only few runs with changes can afford the largest value.
+        // A membership change takes effect only after alpha further slots, which take time to simulate. So only a few
+        // runs with such changes use the largest alpha.
         int alphaMax = changesMembers && separateRandom.nextInt(8) > 0 ? 4 : 1_024;
         this.alpha = defaults ? 1_024 : pick(random, 1, 2, 8, 64, alphaMax);
         Timing timing = scaledTiming(options, overrides.exactTiming() ? 2 : pick(random, 1, 2, 4));
@@ -154,7 +155,7 @@ final class RunConfig {
         return DriverOptions.of(timing, limits, backlogBytesMax, backlogBytesMax, STALL_MILLIS);
     }
 
-    /** Draws options with frequent snapshots and small pieces. */
+    /** Picks random options with frequent snapshots, which are transferred in small pieces. */
     private static SnapshotOptions drawSnapshots(SplittableRandom random) {
         long everySlots = random.nextLong(5, 61);
         long everyBytes = pick(random, 0, 0, 4 << 10);

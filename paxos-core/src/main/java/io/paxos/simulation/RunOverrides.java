@@ -5,10 +5,10 @@ import io.paxos.model.QuorumSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that the caller fixes, so that the seed does not draw them.
+ * Fixed values for settings that {@link RunConfig} otherwise picks at random.
  *
- * @param quorums the quorums of the first membership, or null to draw them
- * @param exactTiming whether the timings of the options apply without scaling
+ * @param quorums the quorums of the first membership, or null for random ones
+ * @param exactTiming whether the timings of the {@link SimulationOptions} apply as given, without a random factor
  * @param nodeDefaults whether nodes have the default limits of a real node, without learners and leases
  */
 record RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults) {

@@ -6,10 +6,10 @@ import java.io.Serializable;
 /**
  * One command of a {@link CommandScript}.
  *
- * @param number its place in the script, from 1; also its slot
- * @param input describes it for messages
- * @param isValid whether {@code validate} accepts it; only then does it reach {@code apply}
- * @param isRead whether {@code query} can answer it
+ * @param number the command's place in the script, from 1; also used as its log slot
+ * @param input a description of the command for failure messages
+ * @param isValid whether the state machine's {@code validate} accepts the command; only valid commands are applied
+ * @param isRead whether the state machine's {@code query} can answer the command
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record ScriptedCommand(int number, String input, byte[] bytes, boolean isValid, boolean isRead)

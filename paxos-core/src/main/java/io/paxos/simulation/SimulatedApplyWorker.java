@@ -57,7 +57,7 @@ final class SimulatedApplyWorker {
     /** A running hash of all applied slots. Snapshots include it, so it is comparable between all nodes. */
     private long appliedHash;
 
-    /** @throws IOException if the chosen snapshot cannot be read */
+    /** @throws IOException if the snapshot to start from cannot be read */
     SimulatedApplyWorker(
             SimulatedProcess process,
             SimulatedNode node,
@@ -166,7 +166,10 @@ final class SimulatedApplyWorker {
         process.enqueue(driver -> driver.applied(report));
     }
 
-    /** Compares the applied members with the observer's. The trace shows only the history in the journal. */
+    /**
+     * Checks the applied membership against the one that the simulator derives from all nodes' votes. The checks of the
+     * trace cannot do this, because they see only the membership that a node writes to its journal.
+     */
     private void checkMembers(@Nullable MemberTable members) {
         MembershipHistory expected = cluster.recorder().historyAsOf(applied());
         MembershipHistory actual = members == null ? cluster.recorder().historyAsOf(0) : members.history();
@@ -269,7 +272,7 @@ final class SimulatedApplyWorker {
         }
     }
 
-    /** Returns the agreed time of the last applied slot. */
+    /** Returns the agreed time: the highest timestamp in the applied log. */
     long agreedTimeMillis() {
         return logApplier.agreedTimeMillis();
     }

@@ -13,8 +13,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits operations at random nodes, and records their outcomes. In a closed loop, each client waits for an outcome
- * before its next operation. In an open loop, clients submit at a fixed average rate.
+ * Submits operations at random nodes, and records their outcomes in a {@link History} for the linearizability check. In
+ * a closed loop, each client waits for an outcome before its next operation. In an open loop, clients submit at a fixed
+ * average rate.
  *
  * <p>An operation with an unknown outcome stays open in the history, because it may still take effect. A refused
  * operation is replaced by a new one.
@@ -56,8 +57,8 @@ final class SimulatedClients<I, O> {
         this.workload = workload;
         this.random = scheduler.newRandom();
         this.operationsLeft = config.operations();
-        // A pause averages half of this maximum. If answers took no time, the operations would therefore just fill the
-        // phase with faults.
+        // Spread the operations over the period in which faults are injected. The factor 2 is needed because a pause
+        // averages half of this maximum.
         this.pauseMicrosMax = Math.max(1, 2 * config.safetyMicros() * config.clients() / config.operations());
     }
 
@@ -200,7 +201,7 @@ final class SimulatedClients<I, O> {
         return progressed;
     }
 
-    /** Returns the history under construction. Readers add to it, so that one check covers reads and writes. */
+    /** Returns the history under construction. Read-only clients add to it, so one check covers reads and writes. */
     History.Builder<I, O> historySoFar() {
         return history;
     }

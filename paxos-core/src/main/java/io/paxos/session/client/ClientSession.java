@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what a remote client sends, so that its commands take effect at most once and in order. The session talks to
- * one node at a time, its <em>home</em>. The owner of the session selects that node.
- *
+ * one node at a time, its <em>home</em>, which the caller selects. To <em>attach</em> is to subscribe to the session's
+ * results at the home.
  * <pre>
  * DISCONNECTED ── home connected ──▶ IDLE ── work to do ──▶ ATTACHING ── confirmed ──▶ ATTACHED
  *
@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * ATTACHED  ── command rejected as invalid ────────────▶ ATTACHING
  * </pre>
  *
- * <p>A command gets its sequence number when it is first sent. It keeps that number while any copy can take effect. The
- * home reports all results of the session, whichever node forwarded the command. To change its home, the session
- * attaches to another node, and resends from the sequence number that this node expects.
+ * <p>A command gets its sequence number when it is first sent. It keeps that number while any sent copy can take
+ * effect. The home reports all results of the session, whichever node forwarded the command. To change its home, the
+ * session attaches to another node, and resends from the sequence number that the new home expects.
  *
  * <p>Not thread-safe. The caller passes the time in milliseconds, which must never decrease.
  */
@@ -314,8 +314,9 @@ public final class ClientSession {
     }
 
     /**
-     * Starts a new session, because another cluster has replaced the previous one. The new cluster may contain any part
-     * of the old session, so commands in flight end as unknown. The session needs a new home afterwards.
+     * Starts a new session, because another cluster has replaced the previous one. The new cluster may have applied any
+     * number of the old session's commands, so commands in flight end as unknown. The session needs a new home
+     * afterwards.
      */
     public void onClusterReplaced(String detail) {
         commands.endSessionAsUnknown(detail);

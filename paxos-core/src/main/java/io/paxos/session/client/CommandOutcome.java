@@ -43,6 +43,7 @@ public sealed interface CommandOutcome {
     /**
      * The command was sent, and may take effect or not. Session, boot and sequence identify it in the log.
      *
+     * @param boot how often the submitting node had been started; always 1 for a remote client
      * @param detail a human-readable explanation
      */
     record Unknown(SessionId session, long boot, long sequence, String detail) implements CommandOutcome {}

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Stores outcomes that arrived after their deadline, and answers queries for them. Not thread-safe. */
+/** Stores outcomes that arrived after their command had timed out, and answers queries for them. Not thread-safe. */
 final class LateOutcomes {
 
     /** Maximum number of stored outcomes. The oldest one is dropped first. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OpenCommands {
 
-    /** The sequence of the first command after the opening of a session. */
+    /** The sequence number of a session's first ordinary command. Command 1 opens the session. */
     static final long FIRST_SEQUENCE = 2;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -85,7 +85,10 @@ final class OpenCommands {
         return false;
     }
 
-    /** Refuses a command in flight, and queues all later ones again. Call it only if none can reach the log. */
+    /**
+     * Refuses a command in flight, and queues all later ones again. Call this method only if no sent copy of these
+     * commands can reach the log.
+     */
     void refuse(long sequence, CommandOutcome.Refused refusal) {
         requeueFrom(sequence + 1);
         complete(Objects.requireNonNull(window.removeLast()), refusal);
@@ -160,8 +163,7 @@ final class OpenCommands {
                 continue;
             }
             if (sent.deadlineMillis() <= nowMillis) {
-                // The command stays in the window and is still resent, because later commands cannot take effect before
-                // it.
+                // Keep the command in the window and keep resending it, because later commands must wait for it.
                 sent.completeAsUnknown("the command was sent, and no result arrived before the deadline");
             }
             watchDeadline(sent);

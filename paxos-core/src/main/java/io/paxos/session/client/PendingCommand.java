@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A command without a final outcome. After it is submitted, only the thread of the session uses it. */
+/** A command without a final outcome. Once submitted, it is used only by the thread of its {@link ClientSession}. */
 public final class PendingCommand {
     private static final byte[] NO_PAYLOAD = {};
 
@@ -77,7 +77,7 @@ public final class PendingCommand {
         return Objects.requireNonNull(numbered, "the command has no sequence number");
     }
 
-    /** Reports that the numbered command may take effect or not. */
+    /** Reports to the caller that the outcome is unknown. The command must have a sequence number. */
     void completeAsUnknown(String detail) {
         Command sent = numbered();
         complete(new CommandOutcome.Unknown(sent.session(), sent.boot(), sent.sequence(), detail));

@@ -2,10 +2,10 @@
 package io.paxos.session.client;
 
 /**
- * Blocks a client's commands on a node after that node has rejected one of them as invalid. Each <em>attachment</em>
- * (a session's subscription at a node) has its own fence. After the rejection of a sequence number, the node drops
- * that sequence and all later ones until the client attaches again. {@link ClientSession#onRejected} relies on this
- * when it reuses the sequences. Not thread-safe.
+ * Blocks a client's commands on a node after that node has rejected one of them as invalid. Each <em>attachment</em> (a
+ * session's subscription at a node) has its own fence. The node drops the rejected command and all later ones until the
+ * client attaches again. So {@link ClientSession#onRejected} can safely give their sequence numbers to other commands.
+ * Not thread-safe.
  */
 public final class RejectionFence {
     private static final long NONE = Long.MAX_VALUE;

@@ -14,8 +14,8 @@ final class SendCursor {
     static final int PROBES = 16;
 
     /**
-     * Minimum time between two resends of a command that the node reports as missing. Each later command triggers the
-     * same report.
+     * Minimum time between two resends of a command that the node reports as missing. The node repeats its report for
+     * each later command, which would otherwise cause one resend each.
      */
     static final int GAP_QUIET_MILLIS = 100;
 

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Holds the id of one session and its <em>opening</em>: the command that opens it. Resending the opening keeps an idle
  * session alive.
  *
- * <p>The opening contains a deadline, after which it can no longer open the session. It is created only once. A second
- * opening with a later deadline could reopen an expired session. Delayed copies of that session's commands would then
- * take effect twice.
+ * <p>The opening contains a deadline, after which it can no longer open the session. The opening is created only once.
+ * A second one with a later deadline could reopen an expired session. Delayed copies of that session's commands would
+ * then take effect twice.
  */
 final class SessionOpener {
 
@@ -42,7 +42,7 @@ final class SessionOpener {
         return id;
     }
 
-    /** Returns whether the log has opened the session. It may have expired in the meantime. */
+    /** Returns whether a node has confirmed that the session was opened. The session may have expired since then. */
     boolean wasOpened() {
         return opened;
     }
