@@ -11,8 +11,10 @@ final class SimulatedClock {
     private long virtualMicros;
 
     /**
-     * @param originMicros its reading at the start of the run
-     * @param driftPartsPerMillion its deviation from virtual time; negative for a slow clock
+     * Creates the clock of one node.
+     *
+     * @param originMicros the clock's reading at the start of the run
+     * @param driftPartsPerMillion how much faster the clock runs than the simulator's virtual time; negative if slower
      */
     SimulatedClock(long originMicros, long driftPartsPerMillion) {
         this.localMicros = originMicros;

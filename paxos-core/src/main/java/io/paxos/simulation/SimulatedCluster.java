@@ -112,17 +112,20 @@ final class SimulatedCluster {
         nodes.forEach(SimulatedNode::start);
     }
 
-    /** Returns the membership history that results from all chosen slots. No node may know it yet. */
+    /** Returns the membership history after all chosen (committed) slots. The nodes may not know that history yet. */
     MembershipHistory history() {
         return recorder.historyAsOf(Long.MAX_VALUE);
     }
 
-    /** Returns the nodes of the latest membership that are not lost. */
+    /** Returns the nodes of the latest membership, except those that a fault has destroyed permanently. */
     List<SimulatedNode> liveMembers() {
         return nodes.stream().filter(SimulatedNode::isLiveMember).toList();
     }
 
-    /** Draws the node for a request. Some requests go to a spare or removed node, as with an outdated configuration. */
+    /**
+     * Picks a random node for a request. Some requests go to a node that is not a member, as they would from a client
+     * with an outdated configuration.
+     */
     SimulatedNode drawNode(SplittableRandom random) {
         List<SimulatedNode> choices =
                 config.has(FaultClass.MEMBERSHIP) && random.nextInt(8) > 0 ? liveMembers() : nodes;

@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * An in-memory directory with the failure modes of a real disk.
  *
- * <p>A power loss keeps or loses each unforced 512-byte sector at random. It can also undo unforced changes of the
- * directory. A kill loses nothing. After a failed force, all pages count as clean, although some never reach the disk.
+ * <p>A power loss randomly keeps or loses each 512-byte sector that was not yet forced (fsynced). It can also undo
+ * unforced changes of the directory. Killing the process loses nothing. After a failed force, all cached data counts as
+ * written, although some of it never reaches the disk.
  *
- * <p>{@link #losePowerAtCall} cuts the power between two calls of one operation.
+ * <p>{@link #losePowerAtCall} can cut the power in the middle of an operation that calls the disk several times.
  */
 final class SimulatedDisk implements Storage {
 
@@ -100,7 +101,10 @@ final class SimulatedDisk implements Storage {
         capacityBytes = bytes;
     }
 
-    /** Returns whether a call has failed since {@link #forgetFailures}. That justifies a stop of the node. */
+    /**
+     * Returns whether a call has failed since {@link #forgetFailures}. After such a failure, the node is allowed to
+     * stop.
+     */
     boolean hasFailed() {
         return hasFailed;
     }

@@ -53,7 +53,7 @@ final class SimulatedFile {
         return Arrays.copyOf(bytes, length);
     }
 
-    /** Returns the length of the prefix that was durable before the last force. It assumes sequential writes. */
+    /** Returns how many leading bytes were already durable before the last force. Assumes sequential writes. */
     int provenBytes() {
         return Math.min(lastForcedFrom, length);
     }

@@ -14,8 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates the journal thread of one process. Each append takes all queued records, and writes and forces them after a
- * delay. A crash during the delay executes a random part of the append.
+ * Simulates the thread that writes the journal (write-ahead log) of one process. Each append takes all queued records,
+ * and writes and forces (fsyncs) them after a delay. If the process crashes during the delay, only a random part of the
+ * append is executed.
  */
 final class SimulatedJournalWriter {
 

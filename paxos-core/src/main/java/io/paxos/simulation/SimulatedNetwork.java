@@ -20,7 +20,7 @@ final class SimulatedNetwork {
     private static final int REMEMBERED_FRAMES = 64;
     private static final int FRAME_BUFFER_BYTES = 64 << 10;
 
-    /** The content of a packet. A duplicated or replayed packet calls it more than once. */
+    /** The content of a packet. If the packet is duplicated or replayed, these methods are called more than once. */
     interface Payload {
         void onArrival();
 
@@ -29,7 +29,7 @@ final class SimulatedNetwork {
 
     private record Packet(SimulatedNode from, SimulatedNode to, int bytes, Payload payload) {}
 
-    /** A frame of the replicated log. Its delivery or loss becomes a trace event. */
+    /** A protocol message between two nodes. Its delivery or loss becomes a trace event. */
     private record TracedFrame(EventRecorder recorder, long id, NodeId from, SimulatedNode to, Frame frame, int bytes)
             implements Payload {
         @Override

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * One machine. Its directory and clock outlive its processes, which run one at a time.
  * <pre>
  *   down ── start, recovery succeeds ──▶ up ── kill, power loss, close or failure ──▶ down
- *     └──── recovery fails: stays down    └── pause: stays up, but runs no iteration
+ *     └──── recovery fails: stays down    └── pause: stays up, but does no work
  * </pre>
  */
 final class SimulatedNode {
@@ -74,7 +74,7 @@ final class SimulatedNode {
         return new MemberId(id, incarnation);
     }
 
-    /** Returns whether the latest membership names this node, in any incarnation. */
+    /** Returns whether the latest membership contains this node's id, even if the node's disk was replaced since. */
     boolean isMember() {
         Membership current = cluster.history().current();
         return current.isLearner(id) || LossBudget.namesAsVoter(current, id);
@@ -84,7 +84,10 @@ final class SimulatedNode {
         return !lostPermanently && isMember();
     }
 
-    /** Returns whether clients can expect answers. A node that is removed before it has joined never learns of that. */
+    /**
+     * Returns whether clients can expect answers from this node. Once the members can change, the node must also have
+     * joined. A node that is removed before it joins never learns of its removal.
+     */
     boolean mustServeClients() {
         return isLiveMember() && (joined || !cluster.history().allowsChanges());
     }
@@ -94,12 +97,18 @@ final class SimulatedNode {
         return joining;
     }
 
-    /** Returns the configuration of the next start. The operator gives a joining node the latest members. */
+    /**
+     * Returns the members that the node is configured with at its next start. A node that joins a running cluster gets
+     * the latest members, and any other node the initial ones.
+     */
     FoundingPlan plan() {
         return joining ? FoundingPlan.of(cluster.history().current()) : cluster.plan();
     }
 
-    /** Restarts a node that has not joined yet, if its configuration is outdated. It would ask only former voters. */
+    /**
+     * Restarts a node that has not joined yet, if its configured voters are outdated. Otherwise the node might send its
+     * requests to join only to former voters.
+     */
     void updatePlan() {
         List<NodeId> voters = FoundingPlan.of(cluster.history().current()).voters();
         if (joined || voters.equals(configuredVoters)) {
@@ -113,12 +122,12 @@ final class SimulatedNode {
         }
     }
 
-    /** Records that the directory has durably joined the founding. */
+    /** Records that the node has joined the cluster, and has stored that fact durably. */
     void recordJoin() {
         joined = true;
     }
 
-    /** Returns whether the node imitates a release without membership changes. */
+    /** Returns whether the node imitates an older release of this library, which cannot change the membership. */
     boolean runsOldRelease() {
         return oldRelease;
     }
@@ -128,7 +137,7 @@ final class SimulatedNode {
         oldRelease = old;
     }
 
-    /** Returns whether the node is a learner of the founding. */
+    /** Returns whether the node is a learner in the cluster's initial membership. */
     boolean isLearner() {
         return cluster.plan().isLearner(id);
     }
@@ -213,7 +222,7 @@ final class SimulatedNode {
         return disk.hasFailed() || diskIsSlow || damaged || formattedByMistake;
     }
 
-    /** Draws the duration of the next force. */
+    /** Draws the duration of the next force (fsync). */
     long forceMicros() {
         EnvironmentConditions conditions = cluster.conditions();
         long micros = random.nextLong(conditions.forceMicrosMin, conditions.forceMicrosMax + 1);
@@ -293,7 +302,7 @@ final class SimulatedNode {
         tryToStart();
     }
 
-    /** Corrects a mistaken format, and restarts the node without a vote. */
+    /** If {@link #wipe} formatted this voter like a new node by mistake, restarts it as a non-voter. */
     void rejoin() {
         if (!formattedByMistake || lostPermanently) {
             return;

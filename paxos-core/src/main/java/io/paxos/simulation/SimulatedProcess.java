@@ -55,7 +55,7 @@ final class SimulatedProcess implements DriverPorts {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** A pending call of the driver. */
+    /** A call to the driver that waits for the next iteration. */
     @FunctionalInterface
     interface Input {
         void deliverTo(Driver driver);
@@ -412,7 +412,7 @@ final class SimulatedProcess implements DriverPorts {
 
     @Override
     public void diverged(Divergence divergence) {
-        fail(divergence.toString(), false); // no injected fault may cause a divergence
+        fail(divergence.toString(), false); // always a bug: no fault excuses replicas that differ
     }
 
     @Override

@@ -14,11 +14,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that send queries at all read levels, while other clients write.
+ * Clients that send queries at all consistency levels ({@link ReadTask.Kind}), while other clients write.
  *
- * <p>Linearizable and leased reads enter the history. Each answer also names the slot that it read, which allows two
- * immediate checks. The slot must be recent enough for the read level. Equal queries at the same slot must have equal
- * answers on all nodes.
+ * <p>Linearizable and lease-based reads are recorded in the {@link History} for the linearizability check. Each answer
+ * also names the last applied slot (log index), which allows two immediate checks. The slot must be recent enough for
+ * the consistency level. Equal queries at the same slot must have equal answers on all nodes.
  */
 final class SimulatedReads<I, O> {
 
@@ -204,8 +204,10 @@ final class SimulatedReads<I, O> {
     }
 
     /**
-     * Draws the bound on the age of the next read, or 0 for another read level. A lagging node gets the largest bound
-     * that its state fails to meet, because a random bound seldom comes close to that limit.
+     * Draws how stale the next read may be, in milliseconds. Returns 0 for a read of another consistency level.
+     *
+     * <p>If the node's state is outdated, the limit is the time for which it has been outdated. The state is then only
+     * just too old to answer the read. A random limit would seldom test that edge.
      */
     private long drawAgeMillisMax(SimulatedProcess process) {
         if (!cluster.config().has(FaultClass.BOUNDED_READS) || random.nextBoolean()) {
@@ -223,7 +225,10 @@ final class SimulatedReads<I, O> {
                 : random.nextLong(1, 1L << random.nextInt(5, AGE_MILLIS_BITS + 1));
     }
 
-    /** Returns the highest slot that a client had seen this long ago. Virtual time has neither drift nor pauses. */
+    /**
+     * Returns the value that {@link #answeredSlot} had {@code millis} ago. No margin is needed, because the simulator's
+     * virtual time has neither drift nor pauses.
+     */
     private long answeredSlotBefore(long millis) {
         return Objects.requireNonNull(answeredSlots.floorEntry(scheduler.nowMicros() - 1_000 * millis))
                 .getValue();

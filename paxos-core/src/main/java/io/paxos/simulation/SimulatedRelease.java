@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The release of the state machine that one simulated process runs.
+ * The release (software version) of the state machine that one simulated process runs.
  *
- * <p>In a quarter of the runs, each process draws one of three releases, so restarts are upgrades and rollbacks. These
- * releases have the same state, but different results and digests. A release appends its number to each result. The
- * process removes that byte before a client sees it, so the checks of the history are not affected.
+ * <p>In a quarter of the runs, each process picks one of three releases at random. Restarts then act as upgrades and
+ * rollbacks. The releases have the same state, but different results and digests (state hashes). A release appends its
+ * number to each result, as one byte. The process removes that byte before a client sees the result, so the
+ * linearizability check is not affected.
  *
  * @param number the release, or 0 if all processes run the state machine unchanged
  */

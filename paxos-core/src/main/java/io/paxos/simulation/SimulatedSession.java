@@ -53,10 +53,10 @@ final class SimulatedSession implements ClientSession.Port {
     private final long sessionTimeoutMillis;
     private final boolean hasRejections;
 
-    /** Commands that nodes have already forwarded. Some are submitted again later, as delayed duplicates. */
+    /** Commands that nodes have forwarded to the leader. Some are submitted again later, as delayed duplicates. */
     private final List<Command> forwarded = new ArrayList<>();
 
-    /** For each session, the highest sequence that the trace contains. */
+    /** For each session, the sequence number of the last command that was recorded as a {@link TraceEvent}. */
     private final Map<SessionId, Long> traced = new TreeMap<>();
 
     private @Nullable SimulatedConnection connection;
@@ -98,7 +98,7 @@ final class SimulatedSession implements ClientSession.Port {
         offlineUntilMillis = 0;
     }
 
-    /** Stops all activity. Open commands get no outcome. */
+    /** Stops all activity. Pending commands get no outcome. */
     void stop() {
         stopped = true;
         disconnect();
@@ -117,8 +117,8 @@ final class SimulatedSession implements ClientSession.Port {
             injectFaults();
         }
         maintainConnection();
-        // After the faults, an idle session gets no ticks and so sends no keep-alives. They would keep adding slots,
-        // and the run cannot end until all nodes have applied the same slots.
+        // After the faults, an idle session gets no ticks and so sends no keep-alives. Keep-alives would keep extending
+        // the log, and the run cannot end until all nodes have applied the same entries.
         if (!faultsEnded || session.isBusy()) {
             session.tick(nowMillis());
         }

@@ -94,7 +94,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
         }
     }
 
-    /** Returns the bytes of the pieces that wait to be stored. */
+    /** Returns how many bytes of a received snapshot are waiting to be stored. */
     long queuedBytes() {
         return queuedBytes;
     }
@@ -146,7 +146,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
 
     @Override
     public void hold(SnapshotId id) {
-        files.hold(id); // needs no task, because it deletes only unused files
+        files.hold(id); // not queued as a task, because the call deletes only unused files
     }
 
     // ---- receiving ------------------------------------------------------------------------------------------
@@ -176,7 +176,7 @@ final class SimulatedSnapshots implements SnapshotPorts {
 
     @Override
     public void stopReceiving() {
-        files.stopReceiving(); // needs no task, because it does not change the disk
+        files.stopReceiving(); // not queued as a task, because the call does not change the disk
     }
 
     @Override

@@ -78,13 +78,16 @@ public final class Simulation<S, I, O> {
         return new Simulation<>(workload, other, properties, overrides);
     }
 
-    /** Returns a copy whose clusters start with these quorums. They must fit every number of voters in the options. */
+    /**
+     * Returns a copy whose clusters start with these quorums. The quorums must be valid for every number of voters that
+     * the options allow.
+     */
     public Simulation<S, I, O> withQuorums(QuorumSystem quorums) {
         return new Simulation<>(
                 workload, options, properties, new RunOverrides(quorums, overrides.exactTiming(), false));
     }
 
-    /** Returns a copy in which no seed halves or doubles the timings of the options. */
+    /** Returns a copy that uses the exact timings of the options. By default, a run may halve or double them. */
     public Simulation<S, I, O> withExactTiming() {
         return new Simulation<>(workload, options, properties, new RunOverrides(overrides.quorums(), true, false));
     }
@@ -215,9 +218,11 @@ public final class Simulation<S, I, O> {
         }
 
         /**
-         * Returns the virtual time by which the replicas must converge. It is later if a voter lost its directory and
-         * rejoined as a non-voter, because such a node learns committed values late. A membership change also needs
-         * time to fill its alpha slots, and a new member to fetch them.
+         * Returns the virtual time by which the replicas must converge. The deadline is later if a voter lost its
+         * directory and rejoined as a non-voter, because such a node learns committed values late.
+         *
+         * <p>Membership changes extend the deadline too. New voters take effect only after {@code alpha} more log
+         * slots. The leader must fill those slots, and a new member must fetch them.
          */
         private long deadline() {
             boolean voteLost = cluster.nodes().stream().anyMatch(SimulatedNode::hasLostItsVote);
@@ -272,7 +277,9 @@ public final class Simulation<S, I, O> {
             return cluster.liveMembers().stream().map(SimulatedNode::id).toList();
         }
 
-        /** Returns whether clients and operators have finished, and the replicas have converged. */
+        /**
+         * Returns whether all client requests and membership changes have finished, and the replicas have converged.
+         */
         private boolean isSettled() {
             return clients.isDone()
                     && reads.isDone()

@@ -2,7 +2,7 @@
 package io.paxos.simulation;
 
 /**
- * The ranges from which a seed draws a run. The seed decides the cluster size, quorums, limits and faults. A value
+ * The ranges for a run's random settings. The run's seed decides the cluster size, quorums, limits and faults. A value
  * outside its range causes an {@link IllegalArgumentException}.
  *
  * @param nodesMin the minimum number of voters, 1 to 7; half of the runs add one or two learners
@@ -15,9 +15,10 @@ package io.paxos.simulation;
  * @param electionTimeoutMaxMillis above the minimum
  * @param retransmitMillis the delay before an unanswered message is sent again
  * @param faults the permitted faults
- * @param encodedFramesPercent the share of runs that pass frames through the codec, 0 to 100; the others are faster
- * @param checkStepsMax the limit of model steps per key, 1 to 10^12; beyond it, the run is undecided
- * @param traceEventsMax the number of events that the trace keeps, from 0; properties always see all events
+ * @param encodedFramesPercent the share of runs that serialize their messages, 0 to 100; the others are faster
+ * @param checkStepsMax the limit on steps of the linearizability check per key, 1 to 10^12; a run that needs more is
+ *     {@linkplain SimulationResult#isUndecided undecided}
+ * @param traceEventsMax the number of events that the trace keeps, from 0; the checks always see all events
  */
 public record SimulationOptions(
         int nodesMin,

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * check reached its limit. That is not a pass.
  *
  * @param seed the seed of the run
- * @param cluster a one-line description of the drawn configuration
+ * @param cluster a one-line description of the configuration that the seed selected
  * @param violation the first violation, or null
  * @param undecided the reason why the linearizability check stopped, or null
  * @param metrics the counters and times

@@ -36,7 +36,10 @@ final class SnapshotFaults implements FaultScheduler.Fault {
         cluster.conditions().damagedPiecesPerMille = (int) faultScheduler.logUniform(1, 100);
     }
 
-    /** Corrupts a node's snapshots. Usually the node restarts and notices; otherwise a peer that fetches one does. */
+    /**
+     * Corrupts a node's snapshots. Usually the node is restarted too, and finds the damage at startup. Otherwise the
+     * damage shows when a peer fetches a snapshot.
+     */
     private void damage() {
         SimulatedNode node = faultScheduler.oneOf(cluster.nodes());
         if (!cluster.canLose(node) || !isCommittedOnPeers(node, node.disk().newestSnapshotSlot())) {

@@ -123,14 +123,17 @@ public final class StateMachineCheck<M extends StateMachine> {
     /**
      * Returns a copy that allows snapshots of equal states to have different bytes, for example in another order.
      *
-     * <p>By default the bytes must be equal. That reveals differences that no answer has shown yet. It also lets a node
-     * continue an interrupted transfer from another member.
+     * <p>By default the bytes must be equal. Comparing them reveals differences in state that no answer has shown yet.
+     * Equal bytes also let a node resume an interrupted snapshot transfer from a different member.
      */
     public StateMachineCheck<M> withSnapshotBytesUnequal() {
         return change(copy -> copy.equalSnapshots = false);
     }
 
-    /** Returns a copy that starts no processes. It cannot find hash order that differs only between JVMs. */
+    /**
+     * Returns a copy that starts no other JVMs. That copy misses a dependence on the iteration order of a hash table,
+     * if the order differs only between JVMs.
+     */
     public StateMachineCheck<M> withoutOtherJvms() {
         return change(copy -> copy.usesOtherJvms = false);
     }
@@ -154,8 +157,9 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     /**
-     * Runs all five checks. If the machine does not override {@link StateMachine#validate}, a malformed command that
-     * breaks {@code apply} causes only a warning. Such a machine is correct if only trusted code submits commands.
+     * Runs the five other {@code assert} methods of this class, with one difference. If the machine does not override
+     * {@link StateMachine#validate}, a malformed command that breaks {@code apply} causes only a warning. Such a
+     * machine is correct if only trusted code submits commands.
      *
      * @throws AssertionError at the first failure
      */
@@ -169,13 +173,13 @@ public final class StateMachineCheck<M extends StateMachine> {
 
     /**
      * Gives several instances the same 500 commands, and compares their results, digests, queries and snapshots. The
-     * instances run at different times, and in at least three new JVMs. This finds clocks, randomness, static state and
-     * hash order.
+     * instances run at different times, and in at least three new JVMs. This finds a dependence on clocks, randomness,
+     * static state or the iteration order of hash tables.
      *
-     * <p>A new JVM must repeat the supplier's call. The values that a lambda captures must be serializable, records, or
-     * objects that a constructor without parameters recreates. Otherwise the check warns and uses only this JVM. To
-     * identify the lambda, the check may call other lambdas of the same class that return a state machine. A supplier
-     * that is {@link java.io.Serializable} avoids those calls.
+     * <p>Each new JVM must recreate the supplier that was passed to {@link #of}. If it is a lambda, its captured values
+     * must be serializable, records, or objects that a constructor without parameters recreates. Otherwise the check
+     * warns and uses only this JVM. To identify the lambda, the check may call other lambdas of the same class that
+     * return a state machine. A supplier that is {@link java.io.Serializable} avoids those calls.
      *
      * @throws AssertionError if the instances differ, or if a method throws or returns null
      */
@@ -185,7 +189,7 @@ public final class StateMachineCheck<M extends StateMachine> {
             inThisJvm.run();
             if (settings.usesOtherJvms) {
                 new OtherJvmCheck(subject, script.commands()).run();
-                inThisJvm.compareResults(); // finds an apply that reads a clock in whole seconds
+                inThisJvm.compareResults(); // time has passed, so this detects a clock with whole seconds
             }
         });
     }
@@ -202,8 +206,8 @@ public final class StateMachineCheck<M extends StateMachine> {
 
     /**
      * Restores snapshots into fresh and used instances, which must then behave like the original. This finds omitted
-     * fields, a {@code restore} that merges, and a capture that later commands change. A machine without snapshots
-     * passes.
+     * fields, a {@code restore} that keeps old state, and a snapshot that later commands modify. A machine without
+     * snapshots passes.
      *
      * @throws AssertionError if a restored instance differs
      */

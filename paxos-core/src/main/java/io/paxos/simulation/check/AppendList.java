@@ -66,7 +66,8 @@ public final class AppendList<E> implements Model<AppendList.Contents<E>, Append
     }
 
     /**
-     * An immutable list that shares its prefix with its predecessor and caches its hash. An append takes constant time.
+     * An immutable list, stored as its last element and a link to the list of the earlier elements. An append takes
+     * constant time, and the hash is cached.
      *
      * @param <E> elements
      */

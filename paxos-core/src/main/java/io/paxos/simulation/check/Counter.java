@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Models a counter that starts at 0 and overflows like a {@code long}. An addition may have no output. */
+/** Models a counter that starts at 0 and overflows like a {@code long}. The output of an addition is optional. */
 public final class Counter implements Model<Long, Counter.Input, Long> {
 
     /** Creates the model. */

@@ -137,7 +137,7 @@ public final class History<I, O> {
      * Records operations as they happen. Thread-safe.
      *
      * <p>The order of the calls is the order of events. Call {@link #invoke} before sending a request, and
-     * {@link #respond} after receiving the response. Times appear only in messages.
+     * {@link #respond} after receiving the response. The {@code at} times do not affect that order.
      *
      * @param <I> inputs of the model
      * @param <O> outputs of the model

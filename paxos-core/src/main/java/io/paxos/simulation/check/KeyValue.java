@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Models a map with one object of another model per key, such as a {@link Register}. Each operation touches one key, so
- * the checker searches each key separately.
+ * Models a map whose values each follow another model, such as a {@link Register}. Each operation touches one key, so
+ * the {@link LinearizabilityChecker} checks each key separately.
  *
  * @param <K> keys, with {@code equals} and {@code hashCode} by content
  * @param <S> states of the values' model

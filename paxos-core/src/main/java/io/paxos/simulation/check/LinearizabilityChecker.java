@@ -32,7 +32,9 @@ import java.util.function.BooleanSupplier;
  * @param <O> outputs of the model
  */
 public final class LinearizabilityChecker<S, I, O> {
-    /** The default limit of steps per key: about ten seconds with a simple model. */
+    /**
+     * The default limit on calls of {@link Model#step} per {@link Model#key}: about ten seconds with a simple model.
+     */
     public static final long STEPS_MAX_DEFAULT = 50_000_000;
 
     /**
@@ -112,8 +114,8 @@ public final class LinearizabilityChecker<S, I, O> {
             OperationTimeline<I, O> timeline = new OperationTimeline<>(history, part.getValue());
             Verdict<I, O> verdict = search(part.getKey(), timeline, true);
             if (verdict instanceof Verdict.NotLinearizable<I, O>) {
-                // Pruning can abandon an order long before it reaches the operation with the wrong answer. Search again
-                // without pruning, so that the verdict names that operation.
+                // The first search prunes: it can abandon an order long before the operation with the wrong answer.
+                // Search again without pruning, so that the verdict names that operation.
                 Verdict<I, O> unpruned = search(part.getKey(), timeline, false);
                 return unpruned instanceof Verdict.NotLinearizable<I, O> ? unpruned : verdict;
             }

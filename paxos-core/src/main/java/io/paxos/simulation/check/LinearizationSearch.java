@@ -184,7 +184,10 @@ final class LinearizationSearch<S, I, O> {
                         representative));
     }
 
-    /** Places all read-only operations that fit, and advances past the responses of placed operations. */
+    /**
+     * Places all read-only operations whose output matches the state. Then advances past the responses of placed
+     * operations.
+     */
     private Frame<S> settle(Frame<S> frame) {
         long[] placed = frame.placed;
         int explained = frame.explained;
@@ -240,7 +243,7 @@ final class LinearizationSearch<S, I, O> {
         return model.step(state, operation.input(), operation.output());
     }
 
-    /** Records a configuration. Returns false if a visited one already covers it. */
+    /** Records a configuration as visited. Returns false if it was visited before, or if rule 2 skips it. */
     private boolean visit(Frame<S> frame) {
         Configuration<S> configuration = new Configuration<>(frame.explained, frame.placed, frame.state);
         List<long[]> sets = visited.computeIfAbsent(configuration, none -> new ArrayList<>(1));
@@ -296,7 +299,10 @@ final class LinearizationSearch<S, I, O> {
                 configurations);
     }
 
-    /** Returns the actual state, which can differ from its representative in the search. */
+    /**
+     * Returns the actual state after the operations. The search may have replaced that state with an equivalent one;
+     * see {@link SearchPruner#representativeOf}.
+     */
     private S stateAfter(List<Operation<I, O>> order) {
         S state = model.initial();
         for (Operation<I, O> operation : order) {

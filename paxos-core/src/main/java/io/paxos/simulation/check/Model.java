@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequential specification of an object. The checker decides whether it can explain a concurrent history.
+ * The sequential specification of an object. The {@link LinearizabilityChecker} searches for an order of concurrent
+ * operations in which this model produces their recorded outputs.
  *
  * <p>All methods must be pure functions. States must be immutable, with {@code equals} and {@code hashCode} by content,
  * because the search skips states that it has seen. Inputs need {@code equals} too.

@@ -11,7 +11,7 @@ import java.util.Optional;
 public final class MonotoneReads implements ClientRule {
     private final MinimumVersions minimumVersions = new MinimumVersions();
 
-    /** Creates the rule for one oracle. */
+    /** Creates the rule for one {@link ClientOracle}. */
     public MonotoneReads() {}
 
     @Override

@@ -18,7 +18,7 @@ public final class NoPhantomValues implements ClientRule {
     private final Set<Observation.Identity> refused = new HashSet<>();
     private final Set<Observation.Identity> seen = new HashSet<>();
 
-    /** Creates the rule for one oracle. */
+    /** Creates the rule for one {@link ClientOracle}. */
     public NoPhantomValues() {}
 
     @Override

@@ -6,16 +6,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Requires that each write creates one version, however often it is sent, and that each version has one write.
+ * Requires that each write creates one version of its key, however often the write is sent. No two writes may create
+ * the same version.
  *
  * <p>Source: exactly-once semantics (Ongaro, <i>Consensus: bridging theory and practice</i>, 2014, section 6.3). A
- * typical violation is a retry that outlives its entry in the table of duplicates (RATIS-1873).
+ * typical violation is a retry that arrives after the server has forgotten the first attempt (RATIS-1873).
  */
 public final class OneEffectPerIdentity implements ClientRule {
     private final Map<Observation.Identity, Long> versions = new HashMap<>();
     private final Map<KeyVersion, Observation.Identity> writes = new HashMap<>();
 
-    /** Creates the rule for one oracle. */
+    /** Creates the rule for one {@link ClientOracle}. */
     public OneEffectPerIdentity() {}
 
     @Override

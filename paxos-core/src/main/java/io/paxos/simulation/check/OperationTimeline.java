@@ -7,13 +7,12 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Indexes the operations of one key for the search. Answered operations are numbered in the order of their responses,
- * and open ones in the order of their invocations.
+ * Indexes the operations of one key for the {@link LinearizationSearch}. Answered operations are numbered in the order
+ * of their responses. <em>Open</em> operations, which have no response, are numbered in the order of their invocations.
  *
- * <p>An open operation is one without a response. The search tracks answered operations in bit sets.
- *
- * <p>While an answered operation is in flight, it occupies the lowest free bit. The width of a bit set is thus the
- * maximum concurrency, not the length of the history.
+ * <p>The search tracks answered operations in bit sets. An operation takes the lowest free bit at its invocation, and
+ * releases the bit at its response. The width of a bit set is thus the maximum concurrency, not the length of the
+ * history.
  */
 final class OperationTimeline<I, O> {
     private final List<Operation<I, O>> answered = new ArrayList<>();

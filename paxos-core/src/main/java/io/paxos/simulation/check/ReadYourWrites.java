@@ -12,7 +12,7 @@ import java.util.Optional;
 public final class ReadYourWrites implements ClientRule {
     private final MinimumVersions minimumVersions = new MinimumVersions();
 
-    /** Creates the rule for one oracle. */
+    /** Creates the rule for one {@link ClientOracle}. */
     public ReadYourWrites() {}
 
     @Override

@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Requires that operations respect every answer that any client received before they began. A read returns at least the
- * answered version, and a write creates a higher one. Overlapping operations can have any order. A write with an
- * unknown outcome counts only once a read has returned it.
+ * Requires that an operation takes effect after all operations that were answered before it began. Let v be the highest
+ * version of the key that any client had received by then. A read must return at least v, and a write must create a
+ * version above v. Overlapping operations can have any order. A write with an unknown outcome counts only once a read
+ * has returned it.
  *
  * <p>Source: Herlihy and Wing, <i>Linearizability</i>, 1990, section 2.3. For registers without versions, see Gibbons
  * and Korach, <i>Testing shared memories</i>, 1997.
@@ -20,7 +21,7 @@ public final class RealTimeOrder implements ClientRule {
     private final Map<ReadId, Long> versionsBeforeRead = new HashMap<>();
     private final Map<Observation.Identity, Long> versionsBeforeWrite = new HashMap<>();
 
-    /** Creates the rule for one oracle. */
+    /** Creates the rule for one {@link ClientOracle}. */
     public RealTimeOrder() {}
 
     @Override

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Prunes the search with knowledge of later answers. It relies on {@link Model#needs}, {@link Model#makes},
  * {@link Model#asksFor} and {@link Model#rises}. Without these hints, it prunes nothing.
  * <ul>
- *   <li>If an answer needs a state that cannot recur, the search must place that answer before it leaves the state. A
+ *   <li>If an answer needs a state that cannot recur, the search must place that answer before leaving the state. A
  *       state cannot recur if only one operation produces it, or if states only rise. See the zones in Gibbons and
  *       Korach, <i>Testing shared memories</i>, 1997, section 4.
  *   <li>States that no operation can distinguish count as one. Open operations that lead only to them are equivalent.

@@ -38,13 +38,15 @@ public sealed interface Verdict<I, O> {
     }
 
     /**
-     * One key's history has no linearization. The response of {@code stuck} is the first that no order explains.
+     * One key's history has no linearization. The response of {@code stuck} is the first that no order of the
+     * operations can produce.
      *
-     * @param order the key, and an order that explains every earlier response
+     * @param order the key, and an order that produces every earlier response
      * @param state the model's state after that order, as text
-     * @param stuck the operation whose response cannot be explained
-     * @param overlapping the unplaced operations that could precede {@code stuck}; no selection of them explains it
-     * @param configurations the number of configurations that the search visited
+     * @param stuck the operation with the impossible response
+     * @param overlapping the operations outside {@code order} that could precede {@code stuck}; no selection of them
+     *     makes its response possible
+     * @param configurations the number of search states that the checker visited
      */
     record NotLinearizable<I, O>(
             Order<I, O> order,
@@ -112,7 +114,7 @@ public sealed interface Verdict<I, O> {
      * A linearization of one key's operations.
      *
      * @param key their key in the model
-     * @param operations an order that respects the model and real time; it includes the open operations that are
+     * @param operations an order that respects the model and real time; it includes the unanswered operations that are
      *     assumed to have taken effect
      */
     record Order<I, O>(Object key, List<Operation<I, O>> operations) {

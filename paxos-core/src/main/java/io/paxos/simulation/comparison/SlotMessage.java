@@ -15,7 +15,7 @@ public sealed interface SlotMessage {
     /** Returns the approximate size on the wire. */
     int bytes();
 
-    /** A message of one slot's instance of Paxos. */
+    /** A message of the single-decree Paxos instance that decides one slot (log index). */
     record InSlot(int slot, SynodMessage message) implements SlotMessage {
         @Override
         public int bytes() {
@@ -24,7 +24,7 @@ public sealed interface SlotMessage {
         }
     }
 
-    /** Asks for the chosen values from a slot on. */
+    /** Asks for the chosen (committed) values, starting at {@code firstSlot}. */
     record FetchSlots(int firstSlot) implements SlotMessage {
         @Override
         public int bytes() {

@@ -5,7 +5,10 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Value;
 import io.paxos.synod.Memory;
 
-/** The machine on which a {@link SynodLog} runs. No method may call the log before it returns. */
+/**
+ * The clock, network, disk and state machine that a {@link SynodLog} uses. These methods must not call back into the
+ * log.
+ */
 public interface SynodPorts {
 
     long nowMicros();
@@ -19,12 +22,12 @@ public interface SynodPorts {
     /** Queues a write. */
     void write(int slot, Memory memory);
 
-    /** Sends a message when all queued writes are forced. */
+    /** Sends a message once all queued writes are durable. */
     void sendAfterWrites(MemberId to, SlotMessage message);
 
     /** Applies the next slot. */
     void apply(int slot, Value value);
 
-    /** Counts a prepare or accept of another member. */
+    /** Counts a prepare or accept request received from another member, for the rejection rate. */
     void countProposal(MemberId proposer, boolean refused);
 }

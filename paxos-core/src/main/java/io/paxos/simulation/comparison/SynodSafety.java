@@ -16,8 +16,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Checks {@link SynodLog}s from their durable votes. A slot has at most one chosen value, nodes apply only that value,
- * and each operation is chosen at most once.
+ * Checks the safety of {@link SynodLog}s. A value is <em>chosen</em> once a quorum has durably voted for it at one
+ * ballot. Each slot (log index) has at most one chosen value, and nodes apply only that value. Each operation is chosen
+ * at most once.
  */
 public final class SynodSafety {
 

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Checks the clients' view of a counter whose commands each add 1 and return the sum, their ticket. Tickets reveal the
- * order of commands, so linearizability needs no search.
+ * Checks that a counter is linearizable. Each command adds 1 and returns the new sum, which is the command's
+ * <em>ticket</em>. Tickets reveal the order of the commands, so the check needs no search.
  */
 public final class TicketCheck {
 

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the answers to operators. A change that is done has created its version, and is complete. A refused change
- * never takes effect. So two different changes of one version are never both done.
+ * Checks the answers to requests for a membership change. If the answer is "done", the requested membership must exist,
+ * and the transition to it must be complete. A refused change must never take effect. Two conflicting requests for the
+ * same membership version are therefore never both done.
  */
 public final class ChangeAnswersAreTrue implements Property {
 
@@ -75,7 +76,7 @@ public final class ChangeAnswersAreTrue implements Property {
         return null;
     }
 
-    /** Returns whether a change of another base version has created the same membership. */
+    /** Returns whether another request, which started from a different version, has created the same membership. */
     private boolean hasOtherCause(TraceEvent.ChangeRequested request) {
         return requests.values().stream()
                 .anyMatch(other -> other.base().version() != request.base().version()

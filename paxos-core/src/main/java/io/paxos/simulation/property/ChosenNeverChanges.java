@@ -9,8 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that once a value is chosen in a slot, all votes at higher ballots are for that value (Paxos Made Simple,
- * section 2.2, P2).
+ * Checks that a chosen (committed) value is never replaced. In its slot, all votes at higher ballots (Raft: terms) must
+ * be for that value (Paxos Made Simple, section 2.2, P2).
  */
 public final class ChosenNeverChanges implements Property {
 

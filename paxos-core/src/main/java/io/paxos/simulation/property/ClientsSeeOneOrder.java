@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Checks the clients' reads and writes with the {@link ClientOracle}. The version of a key is the log position of its
  * last write.
  *
- * <p>It covers initially empty registers, with or without compare-and-set, and maps of them. Each write must write its
- * operation number, as in the supplied workloads. After any other write, a value no longer identifies its writer, and
- * the property stops checking.
+ * <p>The check covers initially empty registers, with or without compare-and-set, and maps of such registers. Each
+ * write must use its unique operation number as the value, as the supplied workloads do. If a write uses another value,
+ * the property stops checking, because values no longer identify their writes.
  */
 public final class ClientsSeeOneOrder implements Property {
 

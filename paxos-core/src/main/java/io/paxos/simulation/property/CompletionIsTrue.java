@@ -10,8 +10,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a change completes only after a phase-2 quorum of the new voters has stored all slots of the previous
- * voters. It also checks each report of progress, because a leader decides by these reports.
+ * Checks that a change of voters is not declared complete too early. A phase-2 (commit) quorum of the new voters must
+ * first store all log slots that the previous voters decided.
+ *
+ * <p>The leader relies on {@link Message.DurableProgress} reports for that decision, so each report is also checked
+ * against its sender's disk.
  */
 public final class CompletionIsTrue implements Property {
 

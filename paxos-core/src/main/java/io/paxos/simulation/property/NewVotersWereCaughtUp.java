@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that a leader proposes a new voter only if that voter has caught up, unless the operator forces the change.
  *
- * <p>The leader requires the slots that it knew one election timeout before its decision. The trace does not show that
- * moment, but it follows the proposal of the previous slot. The check counts back two timeouts from there, which allows
- * for a slow clock. It skips a leader that was paused in this time, because a pause does not count as time there.
+ * <p>A voter has caught up if it stores the log up to the leader's commit index of one election timeout ago. The trace
+ * does not show when the leader tested this, so the check uses an earlier time: the proposal of the previous slot. From
+ * there it counts back two timeouts instead of one, because the leader's clock may be slow. The check skips a leader
+ * that was paused since then, because a leader does not count a pause as elapsed time.
  */
 public final class NewVotersWereCaughtUp implements Property {
 
@@ -82,7 +83,8 @@ public final class NewVotersWereCaughtUp implements Property {
         }
         Membership next = MembershipCommands.membershipOf(command);
         Membership before = memberships.version(next.version() - 1);
-        // Only the first proposal is a decision. A later leader must repeat a value that it finds in phase 1.
+        // Check only the first proposal of a membership. A later leader has no choice: it must propose again any value
+        // that it finds during its election (phase 1).
         if (!proposed.add(next) || before == null || forcedChanges.stream().anyMatch(change -> change.isMetBy(next))) {
             return null;
         }

@@ -114,7 +114,7 @@ public final class NothingGoesBack implements Property {
         for (Proposal vote : recovered.votes()) {
             votes.put(vote.slot(), vote.ballot());
         }
-        for (Proposal chosen : recovered.chosen()) { // damage may have left only this record of the vote
+        for (Proposal chosen : recovered.chosen()) { // a chosen value also counts, as damage may erase the vote
             votes.merge(chosen.slot(), chosen.ballot(), Ballot::max);
         }
         for (var before : expected.votes.tailMap(recovered.knownChosen(), false).entrySet()) {
@@ -143,11 +143,11 @@ public final class NothingGoesBack implements Property {
 
     /**
      * Returns whether recovery accounts for every slot up to {@code mark}, the commit index before the restart. Each
-     * slot above the recovered commit index must be marked unknown. On a damaged disk, an intact vote or chosen value
-     * suffices, because only the record of the commit index may be lost.
+     * such slot above the recovered commit index must be marked unknown. On a damaged disk, an intact vote or chosen
+     * value suffices, because the damage may have hit only the record of the commit index.
      *
-     * <p>Losing the record of the floor is harmless if the recovered commit index covers it. The node never reports a
-     * committed slot as empty.
+     * <p>Losing the record of the floor is harmless if the recovered commit index is at least the lost floor. The
+     * trimmed slots then count as committed, and the node never reports a committed slot as empty.
      */
     private static boolean knowsUpTo(long mark, DurableState recovered, boolean damaged) {
         TreeSet<Long> remembered = new TreeSet<>();

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /** Remembers the memberships that the {@link QuorumObserver} has reported, for a property that needs them by slot. */
 final class ObservedMemberships {
 
-    /** Each history, by the slot that created it. */
+    /** Each {@link MembershipHistory} so far, by the log slot of the command that created it. */
     private final TreeMap<Long, MembershipHistory> histories = new TreeMap<>();
 
     private final TreeMap<Long, Membership> byFirstSlot = new TreeMap<>();
 
-    /** Returns these kinds, and the ones that {@link #observe} needs. */
+    /** Returns the given event kinds, plus those that {@link #observe} needs. */
     static Set<TraceEvent.Kind> kindsAnd(TraceEvent.Kind... others) {
         Set<TraceEvent.Kind> kinds = EnumSet.of(TraceEvent.Kind.RUN_BEGAN, others);
         kinds.add(TraceEvent.Kind.MEMBERSHIP_CHANGED);
@@ -45,7 +45,7 @@ final class ObservedMemberships {
         return !histories.isEmpty();
     }
 
-    /** Returns whether the log has raised the feature level. Until then the members are fixed. */
+    /** Returns whether a command in the log has enabled membership changes. Until then the members are fixed. */
     boolean allowsChanges() {
         return histories.size() > 1;
     }
@@ -54,7 +54,7 @@ final class ObservedMemberships {
         return asOf(Long.MAX_VALUE);
     }
 
-    /** Returns the history of a node that knows all slots up to this one. */
+    /** Returns the membership history that results from the log up to and including {@code slot}. */
     MembershipHistory asOf(long slot) {
         return Objects.requireNonNull(histories.floorEntry(slot)).getValue();
     }
@@ -71,7 +71,7 @@ final class ObservedMemberships {
                 .orElse(null);
     }
 
-    /** Returns whether the member is a voter of any slot above this one. */
+    /** Returns whether the member is a voter for any slot after {@code slot}. */
     boolean votesAbove(long slot, MemberId member) {
         return forSlot(slot + 1).isVoter(member)
                 || byFirstSlot.tailMap(slot + 1).values().stream().anyMatch(membership -> membership.isVoter(member));

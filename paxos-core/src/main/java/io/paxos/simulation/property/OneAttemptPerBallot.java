@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a proposer uses each ballot for only one attempt, even across restarts (Paxos Made Simple, section 2.5).
- * Two attempts could propose different values at the same ballot.
+ * Checks that a candidate uses each ballot (Raft: term) for only one election attempt, even across restarts (Paxos Made
+ * Simple, section 2.5). Two attempts could propose different values at the same ballot.
  */
 public final class OneAttemptPerBallot implements Property {
 

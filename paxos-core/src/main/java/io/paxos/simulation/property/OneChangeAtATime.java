@@ -9,7 +9,10 @@ import io.paxos.simulation.trace.TraceEvent;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that each change that a node stores raises the version by one, and follows a complete change. */
+/**
+ * Checks that membership changes do not overlap. Each new membership that a node stores must raise the membership
+ * version by one, and the previous change must be complete.
+ */
 public final class OneChangeAtATime implements Property {
 
     private final ObservedMemberships memberships = new ObservedMemberships();

@@ -17,20 +17,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that all nodes use the observer's membership in each slot (Reconfiguring a State Machine, section 2.1).
- * <ul>
- *   <li>A leader proposes only where the membership is known, and only where it is a voter.
- *   <li>A stored history equals the observer's, and covers the stored commit index.
- *   <li>The first change waits until the voters that lack the feature level cannot elect a leader. A leader of an older
- *       release would count the founding voters in all slots.
- * </ul>
+ * Checks that all nodes use the same membership for each log slot (Reconfiguring a State Machine, section 2.1). The
+ * {@link QuorumObserver} derives the correct membership from the committed log.
+ *
+ * <p>A leader may propose in a slot only if the slot's membership is already decided, and has the leader as a voter.
+ *
+ * <p>A node's stored {@link MembershipHistory} must equal the observer's, and include all changes up to the node's
+ * stored commit index.
+ *
+ * <p>A command in the log enables membership changes by raising the <em>feature level</em>. Voters that have not stored
+ * that level may run an older release, which counts the initial voters in all slots. The first change must therefore
+ * wait until those voters are too few to elect a leader.
  */
 public final class OneMembershipPerSlot implements Property {
 
     private final ObservedMemberships memberships = new ObservedMemberships();
     private final BitSet chosen = new BitSet();
 
-    /** For each directory with a stored history, the slot that created this history. */
+    /** For each member that has stored a membership history, the slot of that history's last change. */
     private final Map<MemberId, Long> stored = new TreeMap<>();
 
     private boolean changeRequested;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OnlyMembersVote implements Property {
 
-    /** The running directories that have never had a vote. */
+    /** The started nodes that have never been voters with their current data directory. */
     private final TreeMap<NodeId, MemberId> nonVoters = new TreeMap<>();
 
     /** The voters of all memberships so far. {@link RemovedMembersAreSilent} checks the former ones. */

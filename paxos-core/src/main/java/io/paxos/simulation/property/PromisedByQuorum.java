@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a node proposes at a ballot only after durable promises of a phase-1 quorum (Paxos Made Simple, section
- * 2.2). In Raft's terms, the node must have won the election. The quorum must be one of the slot's own membership.
+ * 2.2). In Raft's terms, the node must have won the election. The quorum is counted in the membership that applies to
+ * the proposed slot.
  *
  * <p>The check runs when an accept message is sent. It therefore finds a premature proposal even if no other leader
  * proposes a conflicting value.

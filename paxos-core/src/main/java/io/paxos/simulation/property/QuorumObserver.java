@@ -17,12 +17,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives chosen values from durable votes, independently of the nodes' own conclusions. A value is chosen when a
- * phase-2 quorum has voted for it at one ballot (Paxos Made Simple, section 2.2). The observer reports each pair of
- * slot and ballot once.
+ * Derives chosen (committed) values from durable votes, independently of the nodes' own conclusions. A value is chosen
+ * when a phase-2 quorum has voted for it at one ballot (Paxos Made Simple, section 2.2). The observer reports each pair
+ * of slot and ballot once.
  *
- * <p>A vote counts when its force completes, or when recovery finds it on the disk. Only the voters of the slot's
- * own membership count. {@link OneMembershipPerSlot} checks that no vote is cast before that membership is known.
+ * <p>A vote counts when its force (fsync) completes, or when recovery finds it on the disk. The vote must come from a
+ * voter of the membership that applies to the slot. {@link OneMembershipPerSlot} checks that no vote is cast before
+ * that membership is known.
  */
 public final class QuorumObserver {
 
@@ -56,7 +57,7 @@ public final class QuorumObserver {
         }
     }
 
-    /** Returns the history that results from the chosen slots up to this one. The run must have begun. */
+    /** Returns the membership history after the chosen slots up to {@code slot}. The run must have begun. */
     public MembershipHistory historyAsOf(long slot) {
         return memberships.asOf(slot);
     }
@@ -91,7 +92,7 @@ public final class QuorumObserver {
     }
 
     /**
-     * Returns the history after the command, or null if it has no effect. This repeats the rules of
+     * Returns the membership history after the command, or null if the command has no effect. This repeats the rules of
      * {@link MembershipHistory#after} on purpose: an observer that called that method would share its bugs.
      */
     private static @Nullable MembershipHistory effectOf(Command command, long slot, MembershipHistory before) {

@@ -14,9 +14,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a former voter disturbs no election. A node starts no canvass (pre-vote) if it has no vote above its
- * stored commit index. Once a node has stored the completion of a change, it promises and votes only if it is still a
- * voter, and only at the ballot of a voter.
+ * Checks that a former voter disturbs no election. A node may start a canvass (pre-vote) only if it is a voter for some
+ * log slot after its stored commit index.
+ *
+ * <p>Once a node has stored that a membership change is complete, it may promise and vote only if it is still a voter.
+ * The candidate or leader that it supports must be a voter too.
  */
 public final class RemovedMembersAreSilent implements Property {
 
@@ -76,7 +78,8 @@ public final class RemovedMembersAreSilent implements Property {
         if (known == null) {
             return null;
         }
-        // The previous voters take part until the change is complete. A later change may also return a vote.
+        // The previous voters take part until the change is complete. A later change may also make a removed node a
+        // voter again.
         long slot = known.previous() == null ? known.effectiveFrom() - 1 : known.lastChangeSlot() - 1;
         for (MemberId each : List.of(member, ballot.owner())) {
             if (!memberships.votesAbove(slot, each)) {

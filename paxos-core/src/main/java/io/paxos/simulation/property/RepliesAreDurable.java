@@ -51,8 +51,9 @@ public final class RepliesAreDurable implements Property {
     private final TreeMap<NodeId, Disk> disks = new TreeMap<>();
 
     /**
-     * Whether the members may change. Any node then also sends {@link Message.Learned} as a hint to a node that lags.
-     * {@link CompletionIsTrue} checks the reports on which a change relies.
+     * Whether membership changes are enabled. Nodes then also send {@link Message.Learned} merely to notify a peer that
+     * it lags. That message need not match the sender's disk, so it is no longer checked. {@link CompletionIsTrue}
+     * checks the progress reports on which a membership change relies.
      */
     private boolean learnedIsHint;
 

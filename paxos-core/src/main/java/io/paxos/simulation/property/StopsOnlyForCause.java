@@ -9,8 +9,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a node stops or refuses to start only because of an injected fault. A damaged node may start if it marks
- * the affected slots as unknown. {@link NothingGoesBack} and {@link ChosenNeverChanges} check that case.
+ * Checks that a node stops or refuses to start only because of an injected fault. A node with a damaged disk may also
+ * start, if it records which log slots may have lost their contents. {@link NothingGoesBack} and
+ * {@link ChosenNeverChanges} check that case.
  */
 public final class StopsOnlyForCause implements Property {
 

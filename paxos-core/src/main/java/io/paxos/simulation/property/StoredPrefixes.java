@@ -11,7 +11,10 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Tracks for each directory the slot up to which it durably holds the chosen log, without a damaged slot. */
+/**
+ * Tracks how much of the committed log each data directory holds durably. A directory's <em>prefix</em> ends at its
+ * stored commit index, or before its first damaged slot. A {@link MemberId} identifies a directory.
+ */
 final class StoredPrefixes {
 
     private static final class StoredLog {
@@ -50,7 +53,7 @@ final class StoredPrefixes {
     private final Map<MemberId, StoredLog> logs = new TreeMap<>();
     private final Map<NodeId, MemberId> running = new TreeMap<>();
 
-    /** Needs the events {@link TraceEvent.Forced} and {@link TraceEvent.Started}. */
+    /** Updates the prefixes. The caller must pass every {@link TraceEvent.Forced} and {@link TraceEvent.Started}. */
     void observe(TraceEvent event) {
         if (event instanceof TraceEvent.Forced forced) {
             forced.records().forEach(logOf(forced.member())::add);
@@ -73,7 +76,10 @@ final class StoredPrefixes {
         return logOf(member).prefix();
     }
 
-    /** Returns the longest prefix that the directory has held. A fault may have damaged it after it was reported. */
+    /**
+     * Returns the last slot of the longest prefix that the directory has ever held. Disk damage can shorten a prefix
+     * after the node has correctly reported it.
+     */
     long highest(MemberId member) {
         return logOf(member).highestPrefix;
     }

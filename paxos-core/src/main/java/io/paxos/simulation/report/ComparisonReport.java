@@ -64,7 +64,7 @@ public final class ComparisonReport {
         this.replay = replay;
     }
 
-    /** Returns whether no variant violated a property. */
+    /** Returns whether all compared protocol variants passed their correctness checks. */
     public boolean isGood() {
         return results.stream().allMatch(result -> result.violation() == null);
     }
@@ -114,7 +114,9 @@ public final class ComparisonReport {
         return isGood() ? "every property held" : "a property was violated";
     }
 
-    /** Returns the regions that have their own figures. Those of a single region would repeat the overall ones. */
+    /**
+     * Returns the regions to list separately. Empty if there is only one, because its figures equal the overall ones.
+     */
     private List<String> regionNames() {
         List<String> names = comparison.regions().names();
         return names.size() > 1 ? names : List.of();

@@ -25,7 +25,7 @@ final class EventMarks {
         this.out = out;
     }
 
-    /** Returns whether the mark of this event always has a label. */
+    /** Returns whether the symbol of this event always has a label. */
     static boolean needsLabel(TraceEvent event) {
         return !(event instanceof TraceEvent.Chosen
                 || event instanceof TraceEvent.Applied
@@ -111,7 +111,7 @@ final class EventMarks {
         out.close();
     }
 
-    /** Draws a short line next to the lane: on the right for applied slots, on the left for forces. */
+    /** Draws a short line next to the lane: on the right for an applied slot, on the left for a force (fsync). */
     private void tick(TraceEvent event, NodeId node, String name, int side) {
         String y = px(scale.y(event.atMicros()));
         String kind = name.equals("applied") ? "slots applied" : "forced to disk";

@@ -55,8 +55,8 @@ final class EventTimeline {
     /**
      * A client's operation.
      *
-     * @param answered null if it is still open
-     * @param execution its first execution; null if the window has none
+     * @param answered null if the operation has no answer yet
+     * @param execution the first time that a node applied the operation; null if the window has no such event
      */
     record Request(
             TraceEvent.ClientInvoked invoked,

@@ -52,7 +52,10 @@ final class FigureCounters {
         return toFigures(windows.whole());
     }
 
-    /** Returns the figures for at most {@code pointsMax} equal periods, each a whole number of windows. */
+    /**
+     * Splits the run into at most {@code pointsMax} periods, and returns the figures of each. The length of a period is
+     * a multiple of {@link #WINDOW_MILLIS}.
+     */
     List<Point> curve(int pointsMax) {
         long count = windows.windowCount();
         long step = (count + pointsMax - 1) / pointsMax;

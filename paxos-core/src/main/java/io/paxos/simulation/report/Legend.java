@@ -35,7 +35,7 @@ final class Legend {
         return style.toString();
     }
 
-    /** Draws a checkbox that shows or hides one kind of mark. */
+    /** Draws a checkbox that shows or hides one kind of symbol. */
     static void box(Markup out, String kind, String text, String colour) {
         out.open("label").leaf("input", "type", "checkbox", "checked", "checked", "data-f", kind);
         out.open("i", "style", "background:" + colour).close().text(text).close();

@@ -4,7 +4,10 @@ package io.paxos.simulation.report;
 import io.paxos.model.NodeId;
 import java.util.List;
 
-/** The horizontal layout, in pixels: time axis, chosen slots, one lane per node, and the clients' columns. */
+/**
+ * The horizontal layout of the {@link SpaceTimeDiagram}, in pixels. From left to right: the time axis, the chosen
+ * (committed) slots, one lane (vertical line) per node, and the clients' columns.
+ */
 final class PageLayout {
 
     static final double TOP = 14;

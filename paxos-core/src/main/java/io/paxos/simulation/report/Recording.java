@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Records a run for a report. It keeps the first events, the last events, and the state in which the last ones began.
- * It implements {@link Property} to receive all events, and never reports a violation. Not thread-safe.
+ * Records a run for a {@link RunReport}. It keeps the first and the last events of the run. Of the other events, it
+ * keeps those that still affect the last ones, such as the start of a partition. The class implements {@link Property}
+ * only to receive all events, and never reports a violation. Not thread-safe.
  * <pre>{@code
  * Recording recording = new Recording(5_000);
  * SimulationResult result = simulation.alsoJudging(() -> List.of(recording)).run(seed);
@@ -72,7 +73,7 @@ public final class Recording implements Property {
         return null;
     }
 
-    /** Returns the figures of the whole run. */
+    /** Returns the performance figures of the whole run. */
     public Figures figures() {
         return figures.whole();
     }

@@ -39,7 +39,7 @@ public final class RunReport {
         END
     }
 
-    /** The failure from which the reported run was reduced. */
+    /** The run that failed first. The reported run is a smaller one with the same violation. */
     private record OriginalFailure(long seed, String replay) {}
 
     private static final double SHOWN_ABOVE_VIOLATION = 400;
@@ -88,10 +88,10 @@ public final class RunReport {
     }
 
     /**
-     * Returns a copy that explains that this run is the reduced form of another failure.
+     * Returns a copy that presents this run as a smaller reproduction of another failed run.
      *
-     * @param seed the seed that failed first
-     * @param line replays that failure
+     * @param seed the seed of the run that failed first
+     * @param line the command that replays that first run
      */
     public RunReport reducedFrom(long seed, String line) {
         return new RunReport(result, recording, options, replay, part, new OriginalFailure(seed, line));

@@ -13,7 +13,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Draws the SVG diagram: time runs downwards, each node has a lane, and messages are arrows. */
+/**
+ * Draws a run as an SVG diagram. Time runs downwards, each node has a lane (vertical line), and messages are arrows.
+ */
 final class SpaceTimeDiagram {
 
     private static final String[] BALLOT_COLOURS = {

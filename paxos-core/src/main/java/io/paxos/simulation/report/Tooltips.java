@@ -5,7 +5,7 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.simulation.trace.TraceEvent;
 
-/** Writes the tooltips of the diagram's marks. */
+/** Writes the tooltips for the symbols and arrows of the {@link SpaceTimeDiagram}. */
 final class Tooltips {
 
     private static final int RECORDS_SHOWN_MAX = 12;

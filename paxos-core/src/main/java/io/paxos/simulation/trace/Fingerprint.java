@@ -9,7 +9,7 @@ import io.paxos.model.Proposal;
  * An order-sensitive 64-bit hash of a run. It avoids the hash codes of enums and records, which can differ between
  * JVMs.
  */
-@SuppressWarnings("EnumOrdinal") // only runs of one version are compared
+@SuppressWarnings("EnumOrdinal") // fingerprints are compared only within one library version
 public final class Fingerprint {
 
     private static final long PRIME = 0x9E3779B97F4A7C15L;
