@@ -5,7 +5,10 @@ import io.paxos.model.SnapshotId;
 import io.paxos.storage.Crc32c;
 import java.nio.ByteBuffer;
 
-/** Reads a snapshot file chunk by chunk, and verifies each chunk before exposing it. The file may still be growing. */
+/**
+ * Reads a snapshot file chunk by chunk, and verifies each chunk before exposing it. The file may still be growing.
+ * {@link SnapshotLayout} describes the format.
+ */
 final class ChunkReader {
 
     private final SnapshotFile file;
@@ -137,7 +140,7 @@ final class ChunkReader {
         return buffer.array();
     }
 
-    /** Returns the current chunk with its head and checksum. */
+    /** Returns the whole current chunk: kind, length, payload and checksum. */
     ByteBuffer chunk() {
         return ByteBuffer.wrap(
                 buffer.array(),

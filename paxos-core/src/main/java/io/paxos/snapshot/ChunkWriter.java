@@ -36,7 +36,10 @@ final class ChunkWriter {
         buffer.position(SnapshotLayout.BUFFER_PAYLOAD);
     }
 
-    /** Appends bytes of any kind but the end. The caller passes the kinds in the order of the layout. */
+    /**
+     * Appends payload for any kind of chunk except the end chunk. The caller must pass the kinds in the order that
+     * {@link SnapshotLayout} defines.
+     */
     void append(byte payloadKind, byte[] bytes, int from, int length) throws SnapshotException {
         if (payloadKind != kind) {
             flush();

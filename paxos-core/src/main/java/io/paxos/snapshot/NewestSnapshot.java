@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of searching for the newest intact snapshot. Internal: applications must not depend on this class.
  *
- * @param id that snapshot, or null
+ * @param id the newest intact snapshot, or null if there is none
  * @param damaged the unusable snapshots. If there are some and {@code id} is null, <b>the state is lost, not empty</b>,
  *     and must come from a peer
  */

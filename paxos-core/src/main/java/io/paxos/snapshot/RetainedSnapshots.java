@@ -77,7 +77,7 @@ final class RetainedSnapshots {
         return older == null ? 0 : older;
     }
 
-    /** Adds a holder. Returns false if the snapshot is not kept. */
+    /** Marks the snapshot as held until the matching {@link #release}. Returns false if the snapshot is not kept. */
     synchronized boolean hold(SnapshotId id) {
         if (!contains(id)) {
             return false;

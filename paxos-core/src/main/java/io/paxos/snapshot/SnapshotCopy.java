@@ -36,7 +36,10 @@ public final class SnapshotCopy {
         chunks.append(source.kind(), source.array(), source.payloadOffset(), source.payloadLength());
     }
 
-    /** Appends a slot to the log of a {@linkplain SnapshotMeta#isRestored restored} snapshot, after any source. */
+    /**
+     * Appends a log entry to a {@linkplain SnapshotMeta#isRestored restored} snapshot. If there is a
+     * {@link SnapshotSource}, copy its content first.
+     */
     public void appendSlot(long slot, Value value) throws SnapshotException {
         byte[] entry = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + value.length())
                 .putLong(slot)

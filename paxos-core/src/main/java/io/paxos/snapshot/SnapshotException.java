@@ -22,7 +22,7 @@ public final class SnapshotException extends IOException {
         STALE,
         /** The store does not keep this snapshot. */
         GONE,
-        /** The received file is not the announced snapshot. */
+        /** The received file is not the snapshot that the sender announced. */
         MISMATCH,
         /** The received bytes do not follow the previous ones, and were not stored. */
         OUT_OF_ORDER,

@@ -13,7 +13,10 @@ import java.nio.ByteBuffer;
  */
 final class SnapshotFile implements Closeable {
 
-    /** Free space that snapshots leave on a copy-on-write file system, where the log cannot reserve any. */
+    /**
+     * Bytes that snapshots leave free for the log. This applies only to copy-on-write file systems, where the log
+     * cannot reserve space in advance.
+     */
     private static final long FREE_BYTES_MIN = 16 << 20;
 
     private final Storage storage;
@@ -116,7 +119,10 @@ final class SnapshotFile implements Closeable {
         }
     }
 
-    /** Fills the buffer. A file that ends early is damaged, but a failed read is no proof of damage. */
+    /**
+     * Fills the buffer. Reports the file as damaged if it ends early. An I/O error does not count as damage, because
+     * the file may be intact.
+     */
     void read(ByteBuffer target, long position) throws SnapshotException {
         long at = position;
         while (target.hasRemaining()) {

@@ -13,7 +13,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first page of a snapshot file. The layout is big-endian and fixed; see {@code docs/snapshot-format.md}.
+ * The first 4 KiB page of a snapshot file. {@link SnapshotMeta} explains the fields. The layout is big-endian and
+ * fixed; see {@code docs/snapshot-format.md}.
  * <pre>
  * magic u64 | formatVersion u16 | flags u16 (1 restored) | 0 u32 | founding u128 | slot u64 | agreedTime u64
  * | chain u64 | membershipLength u32 | membership | pendingLength u32 | pending
@@ -50,7 +51,7 @@ final class SnapshotHeader {
         return out.rewind();
     }
 
-    /** Returns the checksum of an encoded header, which begins the chain of checksums. */
+    /** Returns the checksum of an encoded header. The checksum of the file's first chunk covers this value. */
     static int checksum(ByteBuffer header) {
         return header.getInt(CRC_OFFSET);
     }

@@ -38,7 +38,7 @@ public record SnapshotInspection(String file, long slot, long bytes, State state
     }
 
     /**
-     * Inspects all snapshot files of a stopped node on the calling thread. Returns the reports by file name.
+     * Inspects all snapshot files of a stopped node on the calling thread. Returns the reports, sorted by file name.
      *
      * @throws IOException if the directory cannot be read
      */
@@ -46,7 +46,9 @@ public record SnapshotInspection(String file, long slot, long bytes, State state
         return of(new FileStorage(directory));
     }
 
-    /** Inspects an internal storage. Applications use {@link #of(Path)}. */
+    /**
+     * Inspects the snapshot files of a {@link Storage}, which is an internal type. Applications use {@link #of(Path)}.
+     */
     public static List<SnapshotInspection> of(Storage storage) throws IOException {
         List<SnapshotInspection> found = new ArrayList<>();
         for (String name : storage.list()) {

@@ -9,22 +9,25 @@ package io.paxos.snapshot;
  * end    payload = chunks u64 | session bytes u64 | state bytes u64 | file length u64
  * </pre>
  *
- * <p>Each chunk's checksum covers the previous checksum, its head and its payload. This detects chunks that are
- * swapped, missing or from another file. The last checksum therefore covers the whole file. A separate CRC of the file
- * would add nothing, because the CRC of data followed by its own CRC is constant.
+ * <p>Each chunk's checksum covers the previous checksum, and the chunk's own head (kind and length) and payload. This
+ * detects chunks that are swapped, missing or from another file. The last checksum therefore covers the whole file. A
+ * separate CRC of the file would add nothing, because the CRC of data followed by its own CRC is constant.
  */
 final class SnapshotLayout {
 
     static final int FORMAT_VERSION = 1;
     static final int HEADER_BYTES = 4096;
 
-    /** Session chunks come first, then state chunks, then log chunks, then one end chunk. */
+    /** Chunks with the client sessions come first. State chunks follow, then log chunks, then one end chunk. */
     static final byte KIND_SESSIONS = 1;
 
     static final byte KIND_STATE = 2;
     static final byte KIND_END = 3;
 
-    /** Only in a restored snapshot. The payloads form a sequence of {@code slot u64 | length u32 | value}. */
+    /**
+     * Log entries, which only a {@linkplain SnapshotMeta#isRestored restored} snapshot contains. The payloads form a
+     * sequence of {@code slot u64 | length u32 | value}.
+     */
     static final byte KIND_LOG = 4;
 
     static final int HEAD_BYTES = 8;

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * The metadata of a snapshot. Internal: applications must not depend on this class.
  *
  * @param founding the id that the cluster received at its first start; never {@link FoundingId#NONE}
- * @param membership the membership in force after the slot
+ * @param membership the membership in force after {@code slot}
  * @param slot the last included slot, 1..{@link Slots#MAX}
- * @param agreedTimeMillis the cluster's clock, as recorded in {@code stateSlot}
+ * @param agreedTimeMillis the value of the cluster's replicated clock at {@code stateSlot}
  * @param chain the hash of all applied slots and their results
- * @param pending the membership that is chosen and not in force yet, or null
+ * @param pending the membership that is chosen (committed) but not in force yet, or null
  * @param cluster the name of the cluster in a backup file; null in the snapshots that a node writes
- * @param stateSlot the slot of the stored state and session table. It equals {@code slot}, except in a
- *     {@linkplain #isRestored restored} snapshot. There, 0 stands for the state of a fresh state machine
+ * @param stateSlot the last slot that was applied to the stored state and client sessions, or 0 if none was. It equals
+ *     {@code slot}, except in a {@linkplain #isRestored restored} snapshot
  */
 public record SnapshotMeta(
         FoundingId founding,
@@ -60,8 +60,8 @@ public record SnapshotMeta(
     }
 
     /**
-     * Returns whether this is the first snapshot of a restored cluster. Such a snapshot holds a state of the old
-     * cluster, and the log that followed this state.
+     * Returns whether this is the first snapshot of a cluster that was restored from an old cluster's data. Such a
+     * snapshot holds a state of the old cluster, and the log entries that followed this state.
      */
     public boolean isRestored() {
         return stateSlot < slot;

@@ -60,7 +60,7 @@ public final class SnapshotStore {
         return open(storage, FORCE_EVERY_BYTES);
     }
 
-    /** Opens the store with another interval between forces. */
+    /** Opens the store with a custom number of written bytes between two forces (fsyncs). */
     static SnapshotStore open(Storage storage, long forceEveryBytes) throws SnapshotException {
         SnapshotStore store = new SnapshotStore(storage, forceEveryBytes);
         boolean isEmpty = true;
@@ -83,7 +83,7 @@ public final class SnapshotStore {
         return store;
     }
 
-    /** Takes the id from the end of the file, without the cost of verifying it. */
+    /** Registers a snapshot under the length and checksum at the end of its file. Does not verify the content. */
     private void readIdUnchecked(String name, long slot) {
         try (SnapshotFile file = SnapshotFile.open(storage, name)) {
             long bytes = file.size();
@@ -288,7 +288,7 @@ public final class SnapshotStore {
         }
     }
 
-    /** Publishes a complete, forced file as a snapshot. Deletes the file if that fails. */
+    /** Gives a complete, forced file its final name, and verifies it. Deletes the file if a step fails. */
     synchronized void publish(SnapshotId id, String from, WriteThrottle throttle) throws SnapshotException {
         String name = SnapshotFileNames.snap(id.slot());
         String currentName = from;
@@ -407,8 +407,8 @@ public final class SnapshotStore {
     }
 
     /**
-     * Protects a snapshot from deletion until the matching {@link #release}. Besides the two newest, only the oldest
-     * held snapshot is protected.
+     * Protects a snapshot from deletion until the matching {@link #release}. The two newest snapshots always stay. If
+     * several older ones are held, only the oldest of them is protected.
      *
      * @return whether the snapshot is currently kept
      */

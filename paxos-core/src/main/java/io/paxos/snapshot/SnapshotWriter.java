@@ -57,7 +57,7 @@ public final class SnapshotWriter implements Closeable {
     }
 
     /**
-     * Publishes the file durably and reads it back. Then deletes obsolete snapshots.
+     * Makes the file durable under its final name, and verifies it. Then deletes obsolete snapshots.
      *
      * @throws SnapshotException if a step fails; the file is then deleted, and the other snapshots remain
      */

@@ -12,7 +12,8 @@ public interface WriteThrottle {
     WriteThrottle NONE = () -> {};
 
     /**
-     * Blocks until the next step may begin. The writing thread calls it after each MiB that it has forced or read back.
+     * Blocks until the writing thread may continue. That thread calls this method after each MiB that it has synced to
+     * disk, or read back for verification.
      */
     void stepDone();
 }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * A file of a file system.
+ * A {@link StorageFile} on a real file system.
  *
  * <p>A {@link FileChannel} closes itself when an interrupted thread uses it, and application code may leave a thread
  * interrupted. Each operation therefore clears the interrupt status and restores it afterwards.

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>This class first takes a <i>guard</i>, a shared lock on the directory itself. The JVM refuses a second guard
  *       across all class loaders, so a second node in the process never opens the lock file.
- *   <li>{@link #renew} locks the file again, in case other code has opened it. The lock consists of two regions that
- *       are renewed in turn, so renewal never leaves the file unlocked.
+ *   <li>{@link #renew} locks the file again, in case other code has opened and closed it. The lock consists of two
+ *       regions that are renewed one after the other, so renewal never leaves the file unlocked.
  * </ul>
  */
 final class DirectoryLock implements Closeable {
@@ -38,7 +38,10 @@ final class DirectoryLock implements Closeable {
     private static final String THIS_PROCESS = "this process has it open already";
     private static final String OTHER_PROCESS = "another process has it open";
 
-    /** Attempts to lock a region. One attempt can fail because {@link #isHeld} in another process locks it briefly. */
+    /**
+     * Maximum number of attempts to lock a region. An attempt can fail because {@link #isHeld} in another process locks
+     * the file briefly.
+     */
     private static final int ATTEMPTS_MAX = 10;
 
     private static final long ATTEMPT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -95,7 +98,7 @@ final class DirectoryLock implements Closeable {
         }
     }
 
-    /** The guard lasts until its channel is closed. */
+    /** Takes the shared lock on the directory itself. The lock lasts until {@link #directoryChannel} is closed. */
     private void takeGuard() throws DirectoryLockedException {
         try {
             directoryChannel.tryLock(0, Long.MAX_VALUE, true);
@@ -196,7 +199,7 @@ final class DirectoryLock implements Closeable {
         return directoryChannel.isOpen();
     }
 
-    /** Forces the directory without a new descriptor. */
+    /** Makes the directory's entries durable, without opening a new file descriptor. */
     void forceDirectory() throws IOException {
         new ChannelFile(directoryChannel).force(true);
     }

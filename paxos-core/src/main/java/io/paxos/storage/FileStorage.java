@@ -30,7 +30,7 @@ public class FileStorage implements Storage {
     private volatile @Nullable DirectoryLock lock;
     private volatile @Nullable FileStore fileStore;
 
-    /** Creates a storage that uses direct writes where possible. */
+    /** Creates a storage whose {@linkplain #openInBlocks block writes} bypass the page cache where possible. */
     public FileStorage(Path directory) {
         this(directory, true);
     }
@@ -117,7 +117,10 @@ public class FileStorage implements Storage {
         return store == null ? 0 : store.getUsableSpace();
     }
 
-    /** Caches the result, because the lookup needs a descriptor. Returns null if the mount table cannot be read. */
+    /**
+     * Returns the directory's file system, or null if the mount table cannot be read. Caches the result, because the
+     * lookup needs a file descriptor.
+     */
     private @Nullable FileStore fileStore() {
         if (fileStore == null) {
             try {

@@ -20,7 +20,7 @@ public final class ReadOnlyStorage implements Storage {
     /**
      * Wraps a storage.
      *
-     * @param onProgress receives the sum of the highest offsets read in all files
+     * @param onProgress receives the progress in bytes: the highest offset read in each file, summed over all files
      */
     public ReadOnlyStorage(Storage storage, LongConsumer onProgress) {
         this.storage = storage;

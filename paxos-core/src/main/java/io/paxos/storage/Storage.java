@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One flat directory of files, on a disk or simulated. Any thread may call its methods.
  *
- * <p>A crash may undo any sector that no {@link StorageFile#force} covered. It may also undo any create, rename or
- * delete that no {@link #force} covered. A rename is atomic.
+ * <p>A crash may undo the write of any sector since the file's last {@link StorageFile#force} (fsync). It may also undo
+ * any create, rename or delete since the last {@link #force}. A rename is atomic.
  */
 public interface Storage {
 
@@ -61,8 +61,8 @@ public interface Storage {
     Closeable lock(String name) throws IOException;
 
     /**
-     * Returns whether any process holds the lock. The default briefly takes it. An implementation on a disk must not
-     * change any file.
+     * Returns whether any process holds the lock. The default implementation briefly takes the lock. An implementation
+     * on a disk must not change any file.
      */
     default boolean isLocked(String name) throws IOException {
         try {
@@ -90,7 +90,10 @@ public interface Storage {
         }
     }
 
-    /** Returns whether overwriting needs free space, as on btrfs and ZFS. Written zeros reserve nothing there. */
+    /**
+     * Returns whether overwriting needs free space, as on btrfs and ZFS. On such a file system, filling a file with
+     * zeros reserves no space for later writes.
+     */
     default boolean isCopyOnWrite() {
         return false;
     }

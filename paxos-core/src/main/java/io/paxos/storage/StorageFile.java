@@ -5,7 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** An open file of a {@link Storage}. Closing it does not force it. */
+/** An open file of a {@link Storage}. Closing the file does not make its bytes durable; {@link #force} does. */
 public interface StorageFile extends Closeable {
 
     /**

@@ -6,8 +6,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Writes a large file from its start. {@link #flush} makes the bytes durable. The stream also forces the file at
- * intervals, so that the log of a node on the same disk never waits for all of it. Not thread-safe.
+ * Writes a large file from its start. {@link #flush} makes the bytes durable. The stream also flushes at intervals.
+ * Otherwise a node's fsync on the same disk could have to wait for the whole file. Not thread-safe.
  */
 public final class StorageOutputStream extends OutputStream {
     private static final int BUFFER_BYTES = 1 << 20;

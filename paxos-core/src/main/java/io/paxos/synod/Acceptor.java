@@ -12,7 +12,8 @@ import io.paxos.synod.SynodMessage.Rejected;
 import java.util.List;
 
 /**
- * The acceptor of Paxos Made Simple, section 2.2. It never votes below its promise.
+ * The acceptor of Paxos Made Simple, section 2.2. It never votes at a ballot (Raft: term) below the one that it has
+ * promised.
  * <pre>
  *   promised b ──Prepare(b' ≥ b)──▶ promised b'         answers Promise with its last vote
  *              ──Accept(b' ≥ b, v)──▶ promised b', voted (b', v)   answers Accepted
@@ -40,7 +41,10 @@ public record Acceptor(Memory memory) {
         return remembers(Memory.voted(vote), from, new Accepted(ballot, accept.value()));
     }
 
-    /** Answers after the write. A repeated request writes nothing, but its answer still waits for earlier writes. */
+    /**
+     * Stores the new state, and answers once it is durable. A repeated request writes nothing, but its answer still
+     * waits for earlier writes.
+     */
     private Step<Acceptor> remembers(Memory next, MemberId to, SynodMessage answer) {
         Effects write = next.equals(memory) ? Effects.NONE : Effects.write(next);
         Effects reply = Effects.afterWrites(List.of(new Envelope(to, answer)));

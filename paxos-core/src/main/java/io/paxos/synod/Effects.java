@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The output of one step. As in {@code protocol}, the caller must execute it in a safe order:
+ * The writes and messages that result from one {@link Step}. The caller must execute them in this safe order:
  * <ol>
  *   <li>{@code writes} go to the disk in list order, after the writes of all earlier steps.
- *   <li>{@code sendNow} may be sent at once. It depends on no unforced write of any step.
+ *   <li>{@code sendNow} may be sent at once. These messages depend on no write that still awaits its force (fsync).
  *   <li>{@code sendAfterWrites} waits until the writes of this step <em>and all earlier steps</em> are forced, even if
  *       this step writes nothing. This includes the member's messages to itself.
  * </ol>

@@ -40,7 +40,7 @@ public record FastMember(Member classic, FastVotes answers, FastVotes reported) 
         return new FastMember(new Member(self, member.acceptor(), proposer, member.learner()), none, none);
     }
 
-    /** Returns the fast ballot. Its owner has no special role. */
+    /** Returns the fast ballot. Every ballot needs an owner, so it names the first voter, which has no special role. */
     public static Ballot fastBallot(Membership group) {
         return new Ballot(1, group.voters().get(0));
     }
@@ -64,7 +64,7 @@ public record FastMember(Member classic, FastVotes answers, FastVotes reported) 
         return withClassic(classic.begin(preferredValue), FastVotes.none(group()));
     }
 
-    /** Whether this member's fast proposal collided, and it knows of no recovery. */
+    /** Whether the votes that this member received are too split for a fast quorum, and it knows of no recovery. */
     public boolean needsRecovery() {
         return classic.chosen() == null
                 && answers.haveCollided()
@@ -109,8 +109,8 @@ public record FastMember(Member classic, FastVotes answers, FastVotes reported) 
     }
 
     /**
-     * Hides fast votes from the classic proposer, because it expects one value per ballot. With the last promise of the
-     * quorum, it receives the one fast vote that it must respect.
+     * Hides fast votes from the classic proposer, which expects one value per ballot. If the fast ballot may have
+     * chosen a value, the promise that completes the quorum is rewritten to report that value.
      */
     private Step<FastMember> onPromise(MemberId from, Promise promise) {
         Proposer proposer = classic.proposer();

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The known votes of the fast ballot. Unlike the votes of a classic ballot, they can be for different values.
+ * The known votes of the fast ballot; see {@link FastMember}. Unlike the votes of a classic ballot, they can be for
+ * different values.
  *
  * @param group the voters and their classic quorums
  * @param values the value of each voter whose vote is known
@@ -27,8 +28,8 @@ public record FastVotes(Membership group, Map<MemberId, Value> values) {
     }
 
     /**
-     * Returns the smallest size Qf with Q1 + 2 Qf > 2 N. Any two fast quorums and any phase-1 quorum then share a
-     * voter.
+     * Returns the size of a fast quorum: the smallest Qf with Q1 + 2 Qf > 2 N. Q1 is the size of a phase-1 quorum, and
+     * N is the number of voters. Any two fast quorums and any phase-1 quorum then share a voter.
      */
     public static int quorumSize(QuorumSystem classic, int voters) {
         int phase1 = classic instanceof QuorumSystem.FlexibleSizes sizes ? sizes.phase1() : voters / 2 + 1;
@@ -48,8 +49,8 @@ public record FastVotes(Membership group, Map<MemberId, Value> values) {
     }
 
     /**
-     * Returns a value that has a fast quorum if all silent voters voted for it, or null. Once a phase-1 quorum has
-     * answered, at most one value qualifies.
+     * Returns a value that may have a fast quorum, or null. Voters that have not answered count as votes for the value.
+     * Once a phase-1 quorum has answered, at most one value qualifies.
      *
      * @param answered the number of voters that answered, with or without a vote
      */

@@ -14,9 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The learner of Paxos Made Simple, section 2.3. A value is chosen when a phase-2 quorum has voted for it at
- * <em>one</em> ballot, even if no member knows it. The learner counts only the votes of the highest ballot that it has
- * seen.
+ * The learner of Paxos Made Simple, section 2.3. A value is chosen (committed) when a phase-2 quorum has voted for it
+ * at <em>one</em> ballot. This holds even before any member has counted those votes. The learner counts only the votes
+ * of the highest ballot that it has seen.
  *
  * @param group the voters and the quorum system
  * @param ballot the ballot whose votes are counted, or {@link Ballot#NONE}

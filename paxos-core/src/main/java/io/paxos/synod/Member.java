@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable state of one member with its three roles. Routes each message to its role. The proposer's requests
- * reach the local acceptor directly, and the answers return as messages after the force.
+ * reach the local acceptor directly. The acceptor answers with ordinary messages, once its state is durable.
  *
  * @param self this member
  * @param acceptor promises and votes
@@ -86,7 +86,7 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
         throw new IllegalStateException("no role for " + message);
     }
 
-    /** Only the owner of a ballot may send requests at it. */
+    /** Only the member that created a ballot, its owner, may send requests with that ballot. */
     private static boolean isOwnedBy(Ballot ballot, MemberId from) {
         return ballot.owner().equals(from);
     }
@@ -108,7 +108,7 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
         return new Step<>(new Member(self, acceptor, proposer, step.next()), step.effects());
     }
 
-    /** When phase 2 begins, the local acceptor votes in the same step. Its vote counts only after the force. */
+    /** When phase 2 begins, the local acceptor votes in the same step. Its vote counts only once it is durable. */
     private Step<Member> withProposer(Step<Proposer> step) {
         Proposer next = step.next();
         Value value = next.value();

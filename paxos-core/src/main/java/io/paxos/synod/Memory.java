@@ -19,7 +19,10 @@ public record Memory(Ballot promised, @Nullable Vote vote) {
         return new Memory(ballot, vote);
     }
 
-    /** A vote also raises the promise. Both are in one write, so a crash cannot separate them. */
+    /**
+     * Returns the state after a vote, which also promises the vote's ballot. One write stores both, so a crash cannot
+     * separate them.
+     */
     static Memory voted(Vote vote) {
         return new Memory(vote.ballot(), vote);
     }

@@ -52,7 +52,7 @@ public record Proposer(
         PREPARING,
         /** Asked for votes; the learner counts them. */
         PROPOSING,
-        /** A read that found no vote. */
+        /** The attempt had no value of its own (a read), and phase 1 found no vote. */
         FOUND_EMPTY
     }
 
@@ -60,7 +60,10 @@ public record Proposer(
         return new Proposer(group, Phase.IDLE, Ballot.NONE, Ballot.NONE, null, VoterSet.EMPTY, null);
     }
 
-    /** Sends prepares to the others after the local promise is forced. Otherwise a restart could reuse the ballot. */
+    /**
+     * Begins phase 1 at a new ballot. The prepare messages wait until the local acceptor's promise is durable.
+     * Otherwise this member could reuse the ballot after a restart.
+     */
     Step<Proposer> begin(MemberId self, Ballot promisedHere, @Nullable Value preferredValue) {
         Ballot known = Ballot.max(ballot, Ballot.max(highestSeen, promisedHere));
         Ballot next = new Ballot(known.round() + 1, self);

@@ -2,7 +2,7 @@
 package io.paxos.synod;
 
 /**
- * The result of one step of a role.
+ * The result of passing one input to a Paxos role, such as an {@link Acceptor}.
  *
  * @param next the role's state after the step
  * @param effects the writes and messages that the caller must execute

@@ -24,9 +24,11 @@ public final class WriteOnceRegister {
     private Member member;
 
     /**
+     * Creates a member's register, for a first start or after a crash.
+     *
      * @param self one of the group's voters
      * @param group the voters and the quorum system
-     * @param remembered the last forced write, or {@link Memory#BLANK} if there is none
+     * @param remembered the last of the {@link Effects#writes} that became durable, or {@link Memory#BLANK} if none did
      */
     public WriteOnceRegister(MemberId self, Membership group, Memory remembered) {
         this.member = Member.start(self, group, remembered);

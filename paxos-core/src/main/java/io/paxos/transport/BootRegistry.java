@@ -27,7 +27,7 @@ final class BootRegistry {
         this.owner = owner;
     }
 
-    /** Remembers the peer and returns null, or returns why it is a copy. */
+    /** Returns a refusal if the peer runs on a copied directory. Otherwise remembers the peer and returns null. */
     @Nullable
     CopyRefusal admit(TransportStart peer) {
         TransportStart known = latest.get(peer.introduction().self().node());

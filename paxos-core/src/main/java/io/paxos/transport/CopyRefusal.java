@@ -4,8 +4,8 @@ package io.paxos.transport;
 import io.paxos.model.NodeId;
 
 /**
- * Reports that a peer has seen another process of this member, so the directory was copied or restored. Each process
- * lacks the other's promises. The refused process must therefore stop.
+ * Reports that a peer has seen another process of this member, so the data directory was copied or restored. Neither
+ * process knows the other's promises and votes, and could contradict them. The refused process must therefore stop.
  *
  * @param by the peer that refuses
  * @param why the peer's evidence

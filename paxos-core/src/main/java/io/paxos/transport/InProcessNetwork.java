@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InProcessNetwork {
 
-    /** Default limit of the bytes queued from one node to another between two flushes. */
+    /** Default limit of the bytes queued from one node to another between two calls of {@link Transport#flush}. */
     public static final long LINK_BYTES_MAX_DEFAULT = 16L << 20;
 
     private static final long LINK_BYTES_LOWER_BOUND = 1_024;

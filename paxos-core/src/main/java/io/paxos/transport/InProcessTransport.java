@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
  * <p>It has no thread. {@link #flush} calls the other nodes' receivers on the sender's thread. Frames are immutable, so
  * they pass without encoding. Frames beyond the link's capacity are dropped and counted.
  *
- * <p>It reaches every running node of its cluster, so it needs neither addresses nor the list of members.
+ * <p>The transport reaches every running node of its cluster, so it needs neither addresses nor the list of members.
  *
- * <p>The transport remembers the boot numbers of its peers. It refuses a peer that repeats or lowers its number,
- * because that peer runs on a copied or restored directory.
+ * <p>The transport remembers each peer's boot number, which counts the starts on the peer's data directory. It refuses
+ * a peer that repeats or lowers its number, because that peer runs on a copied or restored directory.
  */
 public final class InProcessTransport implements Transport {
 
@@ -45,7 +45,7 @@ public final class InProcessTransport implements Transport {
     /** Deliveries hold the read lock. Closing takes the write lock to wait for them. */
     private final ReentrantReadWriteLock deliveryLock = new ReentrantReadWriteLock();
 
-    /** Frames queued since the last flush. Belongs to the thread that runs the core. */
+    /** Frames queued since the last flush. Only the thread that calls {@link #send} and {@link #flush} uses them. */
     private final Map<NodeId, UnflushedFrames> queues = new TreeMap<>();
 
     private volatile boolean closed;
@@ -134,7 +134,7 @@ public final class InProcessTransport implements Transport {
         try {
             return FrameCodec.encodedLength(frame);
         } catch (IllegalArgumentException longerThanAnInt) {
-            return Long.MAX_VALUE >> 1; // more than any budget; send never throws
+            return Long.MAX_VALUE >> 1; // exceeds any link's capacity, so send drops the frame
         }
     }
 

@@ -9,7 +9,8 @@ import io.paxos.model.MemberId;
  *
  * @param cluster the cluster's name; peers of another cluster are refused
  * @param self the node id, and the random id (incarnation) that its directory received when it was formatted
- * @param boot number of this start, from 1. A connection with a higher number replaces the member's earlier one
+ * @param boot counts the node's starts on its directory, from 1. A connection with a higher number replaces the
+ *     member's earlier connection
  */
 public record Introduction(ClusterId cluster, MemberId self, long boot) {
 

@@ -31,13 +31,17 @@ public interface Transport extends AutoCloseable {
      * Queues a frame. Never blocks or throws. If the peer's send queue is full, the peer is not connected, or the
      * transport is closed, it drops and counts the frame.
      *
-     * <p>One thread at a time calls this method. That can be a transport thread inside {@link Receiver#receive(List)}.
+     * <p>One thread at a time calls this method. The caller can be one of the transport's own threads, from inside
+     * {@link Receiver#receive(List)}.
      *
      * @param to any node of the cluster except the sender
      */
     void send(NodeId to, Frame frame);
 
-    /** Sends the queued frames. The thread that calls {@link #send} calls this once per iteration of the core. */
+    /**
+     * Sends the queued frames. The thread that calls {@link #send} calls this method once per iteration of the node's
+     * event loop.
+     */
     void flush();
 
     /**
@@ -67,16 +71,16 @@ public interface Transport extends AutoCloseable {
      * Replaces the list of members. The node calls this after {@link #start} as soon as it knows its cluster's members,
      * and again when a member or an address changes. Any thread may call it. Must not block or throw.
      *
-     * <p>The list can be out of date, because the node may have missed a change. A transport should therefore also
-     * exchange frames with a node that finds itself in its own list.
+     * <p>The list can be out of date, because the local node may have missed a change. A transport should therefore
+     * also exchange frames with an unlisted peer, if that peer's own list includes the peer.
      *
      * @param peers one entry for each member and each recently removed node, including the local node
      */
     default void members(List<Peer> peers) {}
 
     /**
-     * Declares that this node waits to be added to a running cluster. Until {@link #members} lists it, refusals by
-     * members are expected and need no warning. Called before {@link #start}.
+     * Declares that this node waits to be added to a running cluster. Until {@link #members} lists this node, members
+     * are expected to refuse its connections, which needs no warning. Called before {@link #start}.
      */
     default void joining() {}
 
@@ -122,8 +126,9 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns whether the node may block the receiver's thread for a fast fsync, a fraction of a millisecond. This
-     * saves a thread switch. Return true only for threads that the transport owns. Called once.
+     * Returns whether the node may run a fast fsync on the thread that calls the {@link Receiver}. This blocks the
+     * thread for a fraction of a millisecond, and saves a thread switch. Return true only if the transport owns that
+     * thread. Called once.
      */
     default boolean lendsThreads() {
         return false;
@@ -154,8 +159,9 @@ public interface Transport extends AutoCloseable {
         }
 
         /**
-         * Reports that a peer refuses this process as a copy. The node then stops. Any thread may call this,
-         * repeatedly. Must not block or throw. A transport that cannot detect copies never calls it.
+         * Reports that a peer refuses this process, because the process runs on a copied or restored data directory.
+         * The node then stops. Any thread may call this method, repeatedly. Must not block or throw. A transport that
+         * cannot detect copies never calls it.
          */
         default void refusedAsCopy(CopyRefusal refusal) {}
     }

@@ -7,7 +7,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Counts and hashes all events of a run, and keeps the first ones. Not thread-safe. */
+/** Counts and hashes all events of a simulated run, and keeps the first ones. Not thread-safe. */
 @SuppressWarnings("EnumOrdinal") // indexes a private array
 public final class Trace {
 
@@ -36,7 +36,7 @@ public final class Trace {
         }
     }
 
-    /** Adds other data to the fingerprint, such as the checksum of a disk. */
+    /** Adds data that is not an event, such as the checksum of a disk, to the {@link #fingerprint()}. */
     public void seal(long number) {
         fingerprint.add(number);
     }

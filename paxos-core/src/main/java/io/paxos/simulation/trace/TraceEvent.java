@@ -26,7 +26,7 @@ public sealed interface TraceEvent {
     /** Returns the virtual time of the event, in microseconds. */
     long atMicros();
 
-    /** Returns the kind by which properties subscribe to this event. */
+    /** Returns the kind of this event. The simulator's checks subscribe to events by kind. */
     Kind kind();
 
     /** One constant per event type. */
@@ -100,7 +100,7 @@ public sealed interface TraceEvent {
             int frameBytesMax,
             long snapshotBytesMax) {}
 
-    /** Fault injection ended. All links work, and every node that is not lost is running or starting. */
+    /** Fault injection ended. All links work. Every node is running or starting, unless it is {@link LostForGood}. */
     record FaultsEnded(long atMicros) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -165,7 +165,7 @@ public sealed interface TraceEvent {
     /**
      * A node was killed.
      *
-     * @param powerLost whether unforced bytes were lost with it
+     * @param powerLost whether the power failed too, so that bytes without an fsync may be lost
      */
     record Crashed(long atMicros, NodeId node, boolean powerLost) implements TraceEvent {
         @Override
@@ -315,7 +315,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** These records of a node became durable, after all earlier ones. */
+    /** These journal records of a node became durable, after all its earlier records. */
     record Forced(long atMicros, MemberId member, List<DurableRecord> records) implements TraceEvent {
         @Override
         public Kind kind() {
@@ -348,9 +348,9 @@ public sealed interface TraceEvent {
      * A client's operation took effect in a node's state machine.
      *
      * @param boot counts the starts of the node with its current directory
-     * @param operation its number in the run
-     * @param position its position in the log
-     * @param resultChecksum the checksum of its result
+     * @param operation the operation's number in the run
+     * @param position the operation's position in the log
+     * @param resultChecksum the checksum of the operation's result
      */
     record Executed(long atMicros, NodeId node, long boot, long operation, Position position, int resultChecksum)
             implements TraceEvent {
@@ -396,8 +396,8 @@ public sealed interface TraceEvent {
     /**
      * A client submitted an operation to a node.
      *
-     * @param operation its number in the run, from 1
-     * @param input the input for the workload's model
+     * @param operation the operation's number in the run, from 1
+     * @param input the operation, in the form that the linearizability check uses
      */
     record ClientInvoked(long atMicros, long operation, int client, NodeId node, Object input) implements TraceEvent {
         @Override
@@ -424,8 +424,8 @@ public sealed interface TraceEvent {
      * A node forwarded a remote client's operation for the first time. All retries carry the same sequence number.
      *
      * @param session the client's session
-     * @param sequence at least 2, because 1 opens the session
-     * @param operation its number in the run
+     * @param sequence the command's number in the session; at least 2, because command 1 opens the session
+     * @param operation the operation's number in the run
      */
     record SessionCommanded(long atMicros, SessionId session, long sequence, long operation) implements TraceEvent {
         @Override
@@ -469,8 +469,8 @@ public sealed interface TraceEvent {
     // ---- membership -----------------------------------------------------------------------------------------
 
     /**
-     * A chosen command raised the feature level, changed the membership or completed a change. All earlier slots are
-     * chosen too. The simulator derives this from the votes.
+     * A chosen command enabled membership changes, changed the membership or completed a change. All earlier slots are
+     * chosen too. The simulator derives this event from the nodes' durable votes.
      */
     record MembershipChanged(long atMicros, MembershipHistory history) implements TraceEvent {
         @Override
@@ -482,9 +482,10 @@ public sealed interface TraceEvent {
     /**
      * An operator asked a node for a membership change.
      *
-     * @param change its number in the run, from 1; a repeated request has the same number
+     * @param change the change's number in the run, from 1; a repeated request has the same number
      * @param base the membership that the operator edited
-     * @param wanted the intended result. A new voter that loses its directory may get its vote in another incarnation
+     * @param wanted the intended result. If a new voter loses its data directory meanwhile, the actual result may name
+     *     another incarnation (directory id) for that voter
      * @param forced whether the leader skips its checks of the new voters
      */
     record ChangeRequested(long atMicros, long change, NodeId node, Membership base, Membership wanted, boolean forced)

@@ -55,7 +55,9 @@ public final class AdminOptions {
         }
     }
 
-    /** Opens the admin port, if it is enabled. Otherwise the process loads no class of Micrometer. */
+    /**
+     * Opens the admin port, if it is enabled. With a disabled port, the metrics library (Micrometer) is never loaded.
+     */
     public Optional<AdminServer> open(Supplier<ServerHealth> health, Supplier<InfoWriter> info) throws IOException {
         return port == 0 ? Optional.empty() : Optional.of(AdminServer.open(host, port, health, info));
     }

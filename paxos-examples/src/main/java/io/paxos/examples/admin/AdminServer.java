@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The read-only HTTP port of a server. It opens before the node starts, and closes after the node has stopped. The
- * event loop answers the probes itself. A second thread writes the larger replies, so that they delay no probe.
+ * event loop answers the health probes {@code /live} and {@code /ready} itself. A second thread, the renderer, builds
+ * the larger replies, so that they delay no probe.
  */
 public final class AdminServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
@@ -50,7 +51,7 @@ public final class AdminServer implements AutoCloseable {
         this.info = info;
         InfoFields fields = fields();
         this.nodeTags = Tags.of("cluster", fields.text("cluster"), "node", fields.text("node"));
-        // These two gauges cover a long startup. PaxosMetrics replaces them.
+        // These two gauges report "live, but not ready" while the node starts. PaxosMetrics replaces them in watch().
         Gauge.builder("paxos.live", () -> 1).tags(nodeTags).register(registry);
         Gauge.builder("paxos.ready", () -> 0).tags(nodeTags).register(registry);
     }
@@ -98,7 +99,7 @@ public final class AdminServer implements AutoCloseable {
                 TimeUnit.SECONDS);
     }
 
-    /** Publishes the number of connections of a port for clients, and the bytes that wait in them. */
+    /** Publishes two gauges for a client port: the number of connections, and the bytes buffered for them. */
     public void watchClients(int port, Supplier<Number> connections, Supplier<Number> bytes) {
         Tags tags = nodeTags.and("port", Integer.toString(port));
         Gauge.builder("paxos.clients", connections)

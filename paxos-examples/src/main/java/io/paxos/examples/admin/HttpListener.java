@@ -22,11 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Accepts HTTP connections on one non-blocking thread, so that a slow client delays no probe. The JDK's server would
- * block a thread for each such client. At the connection limit, a new connection replaces the oldest.
+ * Accepts HTTP connections on one non-blocking thread, so that a slow client delays no health check. The JDK's server
+ * would block a thread for each such client. At the connection limit, a new connection replaces the oldest.
  */
 final class HttpListener implements AutoCloseable {
-    /** Maximum number of connections. A low limit of open files reduces it. */
+    /** Maximum number of connections. The actual limit is lower if the process may open only few files. */
     static final int CONNECTIONS_MAX = 256;
 
     private static final int CONNECTIONS_MIN = 20;

@@ -15,10 +15,10 @@ import java.net.UnknownHostException;
 import java.util.Map;
 
 /**
- * The result of asking one server for {@code INFO}.
+ * The result of sending the Redis command {@code INFO} to one server.
  *
- * @param info has no fields if the request failed
- * @param failure the reason, or an empty string
+ * @param info the reply, which has no fields if the request failed
+ * @param failure why the request failed, or an empty string if it succeeded
  */
 record InfoAnswer(Address address, InfoFields info, String failure) {
     private static final int LINE_BYTES_MAX = 200;
@@ -28,7 +28,8 @@ record InfoAnswer(Address address, InfoFields info, String failure) {
     static InfoAnswer fetch(Address address, int timeoutMillis) {
         try (Socket socket = connect(address, timeoutMillis)) {
             socket.setSoTimeout(timeoutMillis);
-            // A Redis port ignores the empty line. It makes an HTTP port answer at once.
+            // A Redis port ignores the extra empty line. If the user named an HTTP port by mistake, that line makes the
+            // port answer at once.
             socket.getOutputStream().write("INFO\r\n\r\n".getBytes(UTF_8));
             InfoFields info = InfoFields.parse(readReply(new BufferedInputStream(socket.getInputStream())));
             return info.has("paxos_kv_version") ? new InfoAnswer(address, info, "") : failed(address, OTHER_SERVICE);

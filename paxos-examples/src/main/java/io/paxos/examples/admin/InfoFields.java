@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** The parsed fields of an {@code INFO} reply. Any field can be absent, because the node starts or is older. */
+/**
+ * The parsed fields of an {@code INFO} reply. Any field can be absent, because the node may still be starting or may
+ * run an older release.
+ */
 record InfoFields(Map<String, String> values) {
     /** The placeholder for an absent or unknown value. */
     static final String ABSENT = "-";

@@ -6,7 +6,10 @@ import io.paxos.PaxosNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The health of a server, which exists longer than its node. The probes, the page and {@code INFO} report it. */
+/**
+ * The health of a server process, even before its node has started and after the node has stopped. {@code /live},
+ * {@code /ready}, the status page and {@code INFO} report this health.
+ */
 public record ServerHealth(boolean live, boolean ready, List<String> reasons) {
     /**
      * Determines the health without waiting for the node.

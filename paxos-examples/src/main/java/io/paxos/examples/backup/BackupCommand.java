@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 public final class BackupCommand implements Callable<Integer> {
     private static final int WAIT_SECONDS_MAX = 86_400;
 
-    // Not marked as required, because picocli would then require them for the subcommand too.
+    // --data and --to are not marked as required, because picocli would then require them for "backup verify" too.
     @Option(names = "--data", paramLabel = "DIR", description = "The node's directory. Required.")
     private @Nullable Path data;
 

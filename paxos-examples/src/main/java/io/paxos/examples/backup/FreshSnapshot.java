@@ -10,13 +10,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Asks a running server for a snapshot, and waits until its directory has one with all earlier writes. */
+/** Asks a running server for a snapshot, and waits until the server has a snapshot that includes all earlier writes. */
 final class FreshSnapshot {
     private static final int REPLY_MILLIS = 30_000;
     private static final int REPLY_BYTES_MAX = 1 << 20;
     private static final long POLL_MILLIS = 100;
 
-    /** {@code BGSAVE} reports no result. It is repeated after this many polls that show no snapshot in progress. */
+    /**
+     * Number of polls without a snapshot in progress after which {@code BGSAVE} is sent again. That command only starts
+     * a snapshot, and does not report whether the snapshot succeeded.
+     */
     private static final int IDLE_POLLS_PER_REQUEST = 20;
 
     private static final int REQUESTS_MAX = 4;
@@ -42,7 +45,7 @@ final class FreshSnapshot {
             console.warning(name + " cannot confirm that it is up to date; the backup may lack recent writes");
         }
         long wanted = number(ask("INFO"), "applied_slot");
-        // INFO can lag behind the state. The snapshot must therefore be requested even if one seems to be fresh.
+        // INFO may report an outdated applied_slot. So request a snapshot even if an existing one includes that slot.
         int idlePolls = 0;
         while (true) {
             String info = ask("INFO");

@@ -16,7 +16,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code journal inspect}. It exits with 0 after any findings, and with 3 if it cannot check the log. */
+/**
+ * The command {@code journal inspect}. It exits with 0 even if it finds damage, and with 3 if it cannot check the log.
+ */
 @Command(
         name = "inspect",
         sortOptions = false,

@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Prints an inspection. */
+/** Prints the result of inspecting a node's journal and snapshots. */
 final class Report {
 
     private static final int RANGES_SHOWN_MAX = 10;
@@ -31,7 +31,7 @@ final class Report {
     private final @Nullable String onlyFile;
 
     /**
-     * Prepares the report. Also inspects the snapshots, if the report covers a whole stopped node.
+     * Prepares the report. If the node is stopped and all segments are listed, this also inspects the snapshots.
      *
      * @param onlyFile the only segment to list, or null for all
      */

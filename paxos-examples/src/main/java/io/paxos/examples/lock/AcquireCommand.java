@@ -12,7 +12,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code lock acquire}: prints the token. The lock stays held after the command ends. */
+/** {@code lock acquire}: acquires a lock and prints its fencing token. The lock stays held after the command ends. */
 @Command(
         name = "acquire",
         sortOptions = false,

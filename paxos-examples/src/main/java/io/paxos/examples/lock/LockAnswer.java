@@ -14,7 +14,8 @@ import java.io.UncheckedIOException;
  * @param kind the outcome
  * @param owner the current holder; empty if there is none
  * @param token the holder's token, or {@link FencingToken#NONE}
- * @param leftMillis the remaining lease at the time of the last applied command; 0 without a holder, and in a watch
+ * @param leftMillis the remaining lease at the time of the last applied command. It is 0 if there is no holder, and in
+ *     every answer to {@link LockCommand#watch}
  */
 record LockAnswer(Kind kind, String owner, FencingToken token, long leftMillis) {
 

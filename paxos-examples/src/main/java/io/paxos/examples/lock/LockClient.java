@@ -122,7 +122,10 @@ public final class LockClient implements AutoCloseable {
         return execute(LockCommand.release(name, token).encode()).kind() == LockAnswer.Kind.GRANTED;
     }
 
-    /** Returns the holder by a linearizable query. On an idle service, the lease may already have expired. */
+    /**
+     * Returns the holder by a linearizable query. An idle service may report a holder whose lease has already expired;
+     * see {@link #currentHolder}.
+     */
     LockAnswer holder(String name) throws InterruptedException {
         try {
             return LockAnswer.decode(client.queryAndWait(

@@ -29,7 +29,10 @@ record LockCommand(Kind kind, String name, String owner, long leaseMillis, Fenci
 
     private static final byte VERSION = 1;
 
-    /** Marks a {@code LOOK} as a watch. Older servers ignore the owner, but would refuse a new kind. */
+    /**
+     * The owner that marks a {@code LOOK} as a {@link #watch}. Older servers ignore the owner of a {@code LOOK}, but
+     * would refuse a new {@link Kind}.
+     */
     private static final String WATCH_OWNER = "watch";
 
     /** The operations. The codes are part of the format and must never be reused. */
@@ -38,8 +41,8 @@ record LockCommand(Kind kind, String name, String owner, long leaseMillis, Fenci
         RENEW(2),
         RELEASE(3),
         /**
-         * Reads the holder. It is usually sent as a query. As a command, it also advances the clock by which leases
-         * expire.
+         * Reads the holder. It is usually sent as a query, which bypasses the log. If it is sent through the log, it
+         * also advances the clock by which leases expire.
          */
         LOOK(4);
 

@@ -72,8 +72,9 @@ public final class LockTable implements StateMachine {
     }
 
     /**
-     * Omits the remaining lease, which changes with every command. The end of the lease follows the answer, so that a
-     * renewal changes the bytes. Clients do not decode it.
+     * Answers a watch, which notifies its client whenever these bytes change. The answer omits the remaining lease,
+     * which changes with every command. The lease's end time is appended only so that a renewal changes the bytes.
+     * Clients do not decode that time.
      */
     private byte[] watchedState(String name) {
         Held held = unexpiredLock(name);

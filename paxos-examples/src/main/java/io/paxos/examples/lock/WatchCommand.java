@@ -24,7 +24,7 @@ final class WatchCommand implements Callable<Integer> {
 
     private static final int UNPRINTED_MAX = 1_024;
 
-    /** How often the command checks its own timer and connection. A check sends nothing. */
+    /** Interval between checks for an expired lease or a lost connection. The check itself sends no request. */
     private static final long CHECK_MILLIS = 100;
 
     @Parameters(paramLabel = "LOCK", description = "The lock's name.")
@@ -71,9 +71,9 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     /**
-     * Prints changes until a request fails. The cluster's clock advances only with commands, so an idle service
-     * shows an expired lease indefinitely. This method therefore sends a command at the start, and when a lease should
-     * have ended.
+     * Prints changes until a request fails. The cluster's clock advances only with commands in the log, so an idle
+     * service shows an expired lease indefinitely. {@link LockClient#currentHolder} sends such a command. This method
+     * calls it if the lock is held at the start, and whenever a lease should have ended.
      */
     private void follow(LockClient client) throws InterruptedException {
         if (client.holder(name).kind() == LockAnswer.Kind.HELD) {

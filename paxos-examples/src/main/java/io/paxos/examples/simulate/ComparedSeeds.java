@@ -27,7 +27,10 @@ final class ComparedSeeds {
         this.variants = flags.variants(run);
     }
 
-    /** Prints the figures of a single seed. Of several seeds, it prints only the first that fails. */
+    /**
+     * Runs {@code count} consecutive seeds. Prints the measurements of the first failing seed, or of the only seed if
+     * {@code count} is 1.
+     */
     Finding run(long first, long count) throws BadFlagException {
         InterruptSummary summary = new InterruptSummary(output.out(), () -> passed + " of " + count + " seeds passed");
         try {

@@ -3,11 +3,11 @@ package io.paxos.examples.simulate;
 
 import io.paxos.simulation.SimulationResult;
 
-/** The overall result of the command, with its exit code. */
+/** The overall result of the {@code simulate} command, with its exit code. */
 enum Finding {
-    /** Every property held in every run. */
+    /** Every safety and liveness property held in every run. */
     GOOD(0),
-    /** No property failed, but a linearizability check reached its limit. */
+    /** No property failed, but a linearizability check reached its step limit without a result. */
     UNDECIDED(3),
     /** A property did not hold. */
     VIOLATION(1);

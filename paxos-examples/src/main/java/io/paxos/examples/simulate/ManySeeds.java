@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs consecutive seeds on several threads until one fails. All lower seeds still finish, so the reported failure does
- * not depend on the number of threads.
+ * Simulates consecutive seeds on several threads until a seed fails. All lower seeds still finish, so the reported
+ * failure does not depend on the number of threads.
  */
 final class ManySeeds {
 
@@ -149,7 +149,7 @@ final class ManySeeds {
                     failed(offset, result, null);
                 }
             } catch (RuntimeException | Error e) {
-                // An exception is a finding too, and the seed reproduces it.
+                // An exception also counts as a failure of this seed, which reproduces the exception.
                 failed(offset, null, e);
             }
             synchronized (lock) {
@@ -189,7 +189,10 @@ final class ManySeeds {
         return number + " seeds/s";
     }
 
-    /** Prints the seed, its replay command, the reduced failure and the report on one line. */
+    /**
+     * Shrinks the failing run to a smaller one that still fails. Prints one line with the seed, the replay commands of
+     * both runs and the path of the report.
+     */
     private void reportFailure() {
         String line = resultSoFar();
         try {

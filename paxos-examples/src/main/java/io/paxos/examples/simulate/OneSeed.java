@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one seed, and prints its figures and its verdict. */
+/** Runs the simulation with one seed, and prints the measurements and the verdict. */
 final class OneSeed {
 
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);

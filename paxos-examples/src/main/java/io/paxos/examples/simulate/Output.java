@@ -12,13 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The destinations of the command's output.
+ * The destinations of the {@code simulate} command's output.
  *
  * @param out receives results
  * @param err receives progress
- * @param file the requested report, or null
+ * @param file the path that the user gave for the HTML report, or null
  * @param eventsMax the maximum number of events in a report
- * @param part the part of the run to draw; null draws the beginning of a good run, and otherwise the end
+ * @param part the part of the run that the report draws. If null, it draws the beginning of a run that passed, and the
+ *     end of any other run
  */
 record Output(PrintWriter out, PrintWriter err, @Nullable Path file, int eventsMax, RunReport.@Nullable Part part) {
 
@@ -41,7 +42,7 @@ record Output(PrintWriter out, PrintWriter err, @Nullable Path file, int eventsM
         return target.toAbsolutePath().normalize();
     }
 
-    /** Returns the file of the report. The seed names it unless the user has named one. */
+    /** Returns the path of the report: the one that the user gave, or otherwise {@code simulation-SEED.html}. */
     Path target(long seed) {
         return file == null ? Path.of("simulation-" + seed + ".html") : file;
     }

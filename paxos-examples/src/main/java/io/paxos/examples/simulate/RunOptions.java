@@ -138,7 +138,11 @@ final class RunOptions {
                 EnumSet.allOf(FaultClass.class));
     }
 
-    /** @param drawable limits the classes of {@code --faults drawn} */
+    /**
+     * Applies the flags to the given defaults.
+     *
+     * @param drawable the fault classes from which the seed may choose with {@code --faults drawn}
+     */
     SimulationOptions toOptions(SimulationOptions defaults, Set<FaultClass> drawable) throws BadFlagException {
         try {
             String[] range = (nodes == null ? defaults.nodesMin() + "-" + defaults.nodesMax() : nodes).split("-", 2);
@@ -165,7 +169,8 @@ final class RunOptions {
     }
 
     private SimulationOptions withTiming(SimulationOptions defaults) {
-        // Regions lengthen the default heartbeat. That must not invalidate an election timeout from the flags.
+        // With --regions, the given defaults have a longer heartbeat interval. It could be too long for an election
+        // timeout from the flags. So if any timing flag is set, start from the standard interval.
         Timing timing = protocol.timing(new Timing(
                 protocol.hasTiming() ? Timing.DEFAULT.heartbeatMillis() : defaults.heartbeatMillis(),
                 defaults.electionTimeoutMinMillis(),

@@ -85,7 +85,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        // Hides the expected warnings about torn journals. It must be set before the first logger exists.
+        // Hides the expected warnings about incomplete journal writes after simulated crashes. The property must be set
+        // before the first logger exists.
         System.setProperty("paxos.log.level", "ERROR");
         Output output = new Output(
                 spec.commandLine().getOut(), spec.commandLine().getErr(), report, checkedEvents(), checkedPart());

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The subject alternative names of a certificate, and the rule that maps them to members.
  *
- * <p>If the certificate contains a {@code paxos:} URI, only these URIs count. Otherwise a DNS name or an IP address
- * must equal the member's host in the peer list or in the log. Common names, wildcards and DNS lookups play no part.
+ * <p>If the certificate contains URIs such as {@code paxos://CLUSTER/NODE}, only these URIs count. Otherwise a DNS name
+ * or an IP address must equal the member's host. That host comes from the configured peer list or from the replicated
+ * log. Common names, wildcards and DNS lookups play no part.
  */
 record CertificateNames(List<String> paxosUris, List<String> dnsNames, List<String> ipAddresses) {
     // Tags of GeneralName in RFC 5280.

@@ -16,7 +16,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes {@link ControlFrame}s. The layout is big-endian and never changes:
+ * Encodes and decodes {@link ControlFrame}s. {@link HandshakeInfo} explains the fields of a hello and a welcome. The
+ * layout is big-endian and never changes:
  * <pre>
  * magic u32      f1 'P' 'X' 'C'
  * version u16    1
@@ -220,7 +221,10 @@ final class ControlCodec {
                 readAnnouncement(body));
     }
 
-    /** An address is only a hint, so one that this release cannot parse counts as absent. */
+    /**
+     * Reads the sender's optional status and address. The address is only a hint, so it counts as absent if this
+     * release cannot parse it.
+     */
     private static Announcement readAnnouncement(ByteBuffer body) {
         if (!body.hasRemaining()) {
             return Announcement.NONE;

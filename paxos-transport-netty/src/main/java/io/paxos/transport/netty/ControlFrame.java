@@ -5,8 +5,8 @@ import io.paxos.transport.CopyRefusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message about the connection itself. The connecting end sends a hello, and receives a welcome or a refusal. After a
- * welcome, it sends frames and probes, and receives receipts.
+ * A message about the connection itself. The connecting end sends a {@link Hello}, and receives a {@link Welcome} or a
+ * {@link Refusal}. After a welcome, that end sends protocol frames and {@link Probe}s, and receives {@link Receipt}s.
  */
 sealed interface ControlFrame {
 
@@ -35,7 +35,7 @@ sealed interface ControlFrame {
 
     /** Requests a receipt on an idle connection. */
     record Probe() implements ControlFrame {
-        /** Nodes that read this frame version also read probes. */
+        /** The lowest frame version that a peer must support to understand probes. */
         static final int FRAME_VERSION_MIN = 2;
     }
 
