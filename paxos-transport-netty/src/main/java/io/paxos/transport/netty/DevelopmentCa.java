@@ -68,7 +68,7 @@ public final class DevelopmentCa {
         return issue(directory, node.toString(), names, now.minus(CLOCK_SKEW), now.plus(VALIDITY));
     }
 
-    /** @param names URIs, IP addresses and DNS names */
+    /** @param names the certificate's subject alternative names: URIs, IP addresses and DNS names */
     TlsFiles issue(Path directory, String subject, List<String> names, Instant from, Instant until) throws IOException {
         Files.createDirectories(directory);
         try {

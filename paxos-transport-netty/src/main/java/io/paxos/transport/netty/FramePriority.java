@@ -18,7 +18,7 @@ enum FramePriority {
      */
     VALUES,
 
-    /** Snapshot pieces and catch-up pages, which tolerate delay. */
+    /** Snapshot pieces, and log entries for a node that is catching up. Both tolerate delay. */
     BULK;
 
     /** @param bytes the length of the message's frame */

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The accepting end of a connection. It checks the peer's hello, decodes its frames and sends receipts.
+ * {@link ControlFrame} describes the hello and the receipts.
  * <pre>
  * UNIDENTIFIED --hello accepted--> IDENTIFIED
  *      |                                |
@@ -37,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Memory grows only with bytes that have arrived, never with an announced length. Before the hello, the limit is 4
- * KiB plus one read. After it, the limit is one frame plus one read. The receiver gets decoded frames, never buffers.
+ * KiB plus one socket read. After the hello, it is one frame plus one socket read. The node's
+ * {@linkplain TransportContext#receiver receiver} gets decoded frames, never buffers.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class InboundConnection extends ByteToMessageDecoder implements PeerRegistry.AdmittedConnection {
@@ -76,7 +78,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     /** Length of the current frame, or 0 until its header is complete. */
     private int arrivingLength;
 
-    /** Decoded frames of the current read. The receiver gets them in one call. */
+    /** Decoded frames of the current socket read. The receiver gets them in one call. */
     private List<Frame> arrived = new ArrayList<>();
 
     private volatile long lastReadNanos = System.nanoTime();

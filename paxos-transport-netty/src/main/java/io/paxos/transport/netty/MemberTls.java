@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the TLS handlers of a running transport and authenticates peers. Thread-safe.
  *
- * <p>Handshakes run on the thread {@code paxos-<node>-tls}, so that they do not delay heartbeats. Another thread reads
- * the files, so that a stalled file system does not stop handshakes.
+ * <p>Handshakes run on the thread {@code paxos-<node>-tls}, so that they do not delay heartbeats. Another thread
+ * reloads the {@link TlsFiles}, so that a stalled file system does not stop handshakes.
  */
 final class MemberTls {
     /** A dead peer never reads the TLS close notice, so closing waits only briefly for it. */
@@ -108,7 +108,7 @@ final class MemberTls {
             }
         });
         SslHandler handler = new SslHandler(engine, whileOpen);
-        handler.setHandshakeTimeoutMillis(0); // the hello timeout includes the handshake
+        handler.setHandshakeTimeoutMillis(0); // helloTimeoutMillis already limits the TLS handshake
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS_MAX);
         return handler;
     }
@@ -134,7 +134,8 @@ final class MemberTls {
                 reloader.current().trust().checkClientTrusted(chain, MemberTrust.AUTH_TYPE);
             }
             CertificateNames names = CertificateNames.of(chain[0]);
-            // An announced address never counts. Otherwise any host with a certificate could claim to be any node.
+            // Ignore the address that the peer announces for itself. Otherwise any host with a certificate could claim
+            // to be any node.
             boolean named = names.matches(cluster, claimed, directory.configuredAddress(claimed))
                     || names.matches(cluster, claimed, directory.addressInLog(claimed));
             return named ? null : "its certificate names " + names.describe(cluster);

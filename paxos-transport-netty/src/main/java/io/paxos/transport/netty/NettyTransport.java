@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries frames between members over TCP, with or without mutual TLS.
+ * Carries protocol messages ({@linkplain Frame frames}) between members over TCP, with or without mutual TLS.
  * <pre>{@code
  * Transport transport = NettyTransport.builder()
  *         .peers("n1=10.0.0.1:7101,n2=10.0.0.2:7101,n3=10.0.0.3:7101")
@@ -49,10 +49,11 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>Each node opens one connection to each peer and sends frames only on that connection. A connection begins with a
- * hello, in which both ends identify themselves. A frame with another sender closes the connection.
+ * handshake (the <em>hello</em>), in which both ends identify themselves. If a later frame names a different sender,
+ * the transport closes the connection.
  *
- * <p>The peer list is a starting point. The transport also connects to the {@linkplain #members members in the log},
- * and to the address that a peer {@linkplain NettyTransportBuilder#advertise announces} in its hello.
+ * <p>The configured peer list is only a starting point. The transport also connects to the {@linkplain #members members
+ * in the log}, and to the address that a peer {@linkplain NettyTransportBuilder#advertise announces} in its hello.
  *
  * <p>Each peer has a budget of bytes in flight. If the budget is used up or no connection is open, the transport drops
  * and counts frames. The protocol retransmits them.
@@ -193,7 +194,7 @@ public final class NettyTransport implements Transport {
                 .channelFactory(local.sockets().listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, SERVER_BACKLOG)
-                .option(ChannelOption.AUTO_READ, false) // a welcome needs the bound port
+                .option(ChannelOption.AUTO_READ, false) // accept nothing yet: the answer to a hello needs the port
                 .childOption(ChannelOption.ALLOCATOR, local.allocator())
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
@@ -305,7 +306,7 @@ public final class NettyTransport implements Transport {
         return link != null && link.isOpen();
     }
 
-    /** Returns the frame version of the latest connection to the peer, or 1 before the first. */
+    /** Returns the version of the frame format on the latest connection to the peer, or 1 if there has been none. */
     @Override
     public int frameVersion(NodeId peer) {
         OutboundLink link = linkTo(peer);

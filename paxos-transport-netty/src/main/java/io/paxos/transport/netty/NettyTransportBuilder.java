@@ -67,8 +67,8 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Adds a peer. The transport tries all addresses of the host in turn. An entry for the local node is allowed, so
-     * all nodes can use the same list.
+     * Adds a peer. The transport tries all addresses of the host one after another. An entry for the local node is
+     * allowed, so all nodes can use the same list.
      */
     public NettyTransportBuilder peer(NodeId node, String host, int port) {
         if (node.isNone()) {
@@ -141,8 +141,9 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Sets the maximum bytes per peer that the operating system has not accepted yet. Minimum: {@link #frameBytesMax}
-     * plus 64 KiB. Default: 16 MiB. The last 64 KiB are reserved for small, urgent frames.
+     * Sets the maximum number of outgoing bytes per peer that the operating system has not accepted yet. The transport
+     * drops further frames. Minimum: {@link #frameBytesMax} plus 64 KiB. Default: 16 MiB. The last 64 KiB are reserved
+     * for small, urgent frames.
      */
     public NettyTransportBuilder peerBudgetBytesMax(long bytes) {
         peerBudgetBytesMax = bytes;
@@ -160,8 +161,8 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Sets the maximum number of inbound connections that have sent no hello. A further one closes the oldest. Range: 1
-     * to 65,536. Default: 64.
+     * Sets the maximum number of inbound connections whose sender has not identified itself yet. At the limit, a new
+     * connection evicts the oldest. Range: 1 to 65,536. Default: 64.
      */
     public NettyTransportBuilder unidentifiedConnectionsMax(int connections) {
         unidentifiedConnectionsMax = connections;
@@ -185,7 +186,10 @@ public final class NettyTransportBuilder {
         return this;
     }
 
-    /** Sets the time limit for TLS handshake, hello and answer together. Range: 10 ms to 1 hour. Default: 3 s. */
+    /**
+     * Sets the time limit for both ends of a new connection to identify themselves, including the TLS handshake. Range:
+     * 10 ms to 1 hour. Default: 3 s.
+     */
     public NettyTransportBuilder helloTimeout(Duration timeout) {
         return helloTimeoutMillis(millisOf("helloTimeout", timeout, TransportLimits.TIMEOUT_MILLIS_MIN));
     }
@@ -245,7 +249,7 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Reads the TLS files, if any, and creates the transport. The node starts it.
+     * Reads the TLS files, if any, and creates the transport. The node starts the transport.
      *
      * @throws IllegalArgumentException if no address is set, a number is out of range, or a TLS file is unusable
      */

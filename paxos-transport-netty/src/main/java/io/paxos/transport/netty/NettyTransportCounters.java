@@ -6,15 +6,15 @@ package io.paxos.transport.netty;
  *
  * @param framesSent frames passed to the operating system
  * @param bytesSent bytes of these frames, without TLS overhead
- * @param framesReceived frames passed to the receiver
+ * @param framesReceived frames passed to the local node
  * @param bytesReceived bytes of these frames, without TLS overhead
- * @param framesDropped frames not sent, because no connection was open, the budget was used up, or the peer does not
- *     accept their size or version
- * @param connectionsOpened outbound connections that received a welcome
- * @param connectionsAccepted inbound connections that received a welcome
+ * @param framesDropped frames not sent, because no connection was open,
+ *     {@link NettyTransportBuilder#peerBudgetBytesMax} was reached, or the peer does not accept their size or version
+ * @param connectionsOpened outbound connections that the peer accepted after the identity check
+ * @param connectionsAccepted inbound connections that this node accepted after the identity check
  * @param hellosRefused connections in either direction on which one end refused the other's identity
- * @param strangersClosed inbound connections closed because of a failed TLS handshake, a missing hello, or an invalid
- *     frame
+ * @param strangersClosed inbound connections closed because of a failed TLS handshake, a sender that did not identify
+ *     itself, or an invalid frame
  * @param framesSkipped received frames of a kind that this release does not know
  */
 public record NettyTransportCounters(

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>With TLS, this node sends its hello only after it has checked the name in the peer's certificate. An impostor
- * therefore never sees the hello, and cannot refuse it. That matters because a node can stop if a refusal claims that
- * its data directory is a copy.
+ * therefore never sees the hello, and cannot refuse it. A forged refusal could otherwise stop this node, by claiming
+ * that it runs on a copied data directory.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class OutboundConnection extends ByteToMessageDecoder {
@@ -167,7 +167,7 @@ final class OutboundConnection extends ByteToMessageDecoder {
         }
         closeRefused(ctx, "refused by " + wanted + " (" + refusal.reason() + "): " + refusal.text());
         CopyRefusal.Why why = refusal.reason().whyCopy();
-        // A removed or unknown node must not be able to stop a member.
+        // This refusal can stop the local node, so ignore it if it comes from a removed or unknown node.
         if (why != null && local.directory().activePeers().contains(wanted)) {
             local.receiver().refusedAsCopy(new CopyRefusal(wanted, why, refusal.text()));
         }

@@ -62,7 +62,7 @@ final class OutboundLink implements PeerConnector.Listener {
     private volatile @Nullable OpenConnection open;
     private volatile int frameVersion = FrameCodec.VERSION;
 
-    /** The hello of the peer's open connection to this node, or null. */
+    /** The peer's {@linkplain ControlFrame.Hello hello} on its open connection to this node, or null without one. */
     private volatile @Nullable HandshakeInfo inbound;
 
     // Belongs to the thread that runs the core.
@@ -157,8 +157,9 @@ final class OutboundLink implements PeerConnector.Listener {
     }
 
     /**
-     * Returns the lower frame version of the two directions. They differ briefly when the peer restarts with another
-     * release. Without a connection, returns the version of the latest one, or 1 before the first.
+     * Returns the lower of the frame versions of the connections to and from the peer. The versions differ briefly when
+     * the peer restarts with another release. Without a connection, returns the version of the latest one, or 1 before
+     * the first.
      */
     int frameVersion() {
         HandshakeInfo hello = inbound;
@@ -178,7 +179,7 @@ final class OutboundLink implements PeerConnector.Listener {
         connector.onPeerConnected(hello, announced);
     }
 
-    @SuppressWarnings("ReferenceEquality") // a newer connection of the same process has an equal hello
+    @SuppressWarnings("ReferenceEquality") // a reconnecting process sends an equal hello, so compare by identity
     void onPeerDisconnected(HandshakeInfo hello) {
         if (inbound == hello) {
             inbound = null;

@@ -10,17 +10,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the next address of one peer. Belongs to one event loop. A round tries each address once, in this order:
- *
+ * Chooses the address for the next attempt to connect to one peer. Belongs to one event loop. A round tries each
+ * address once, in this order:
  * <ol>
  *   <li>the address that worked last, or the new address of a peer that has moved
  *   <li>the configured address
- *   <li>the address that the peer announced in its hello
- *   <li>the address in the log
+ *   <li>the address that the peer announced for itself in the latest handshake
+ *   <li>the address that the replicated log records for the peer
  * </ol>
  *
  * <p>The configured address can be a proxy or a tunnel. If it leads to a peer that announces another address, this
- * class skips that other address from then on. An outage of the tunnel therefore does not send traffic around it.
+ * class skips that other address from then on. An outage of the tunnel therefore does not make this node connect to the
+ * peer directly.
  */
 final class PeerAddresses {
 
@@ -43,7 +44,7 @@ final class PeerAddresses {
         announced = address;
     }
 
-    /** Records that an address led to the peer, which announced the other address in its welcome. */
+    /** Records that {@code used} led to the peer, and that the peer announced {@code inWelcome} as its address. */
     void onConnected(Address used, @Nullable Address inWelcome) {
         preferred = used;
         announced = inWelcome;

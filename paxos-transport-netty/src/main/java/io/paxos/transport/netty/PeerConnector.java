@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a connection to one peer open. All state belongs to one event loop.
- *
  * <pre>
  * WAITING --backoff ends, or the peer connects to this node--> CONNECTING --welcome--> OPEN
  *    ^                                                             |                    |
@@ -45,8 +44,9 @@ import org.slf4j.LoggerFactory;
  * any state --close()--> CLOSED
  * </pre>
  *
- * <p>Each round tries the {@link PeerAddresses} in turn. It looks up each host again, and tries all of its IP
- * addresses. In mode {@link TlsMode#OPTIONAL}, a rejected TLS attempt is followed by a plain one to the same address.
+ * <p>The {@linkplain ControlFrame.Welcome welcome} is the peer's acceptance of the connection. A <em>round</em> tries
+ * each of the {@link PeerAddresses} once. It looks up each host again, and tries all of its IP addresses. In mode
+ * {@link TlsMode#OPTIONAL}, a rejected TLS attempt is followed by a plain one to the same address.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class PeerConnector implements OutboundConnection.Owner {
@@ -123,7 +123,8 @@ final class PeerConnector implements OutboundConnection.Owner {
     }
 
     /**
-     * Starts a round at once, or after the attempt in progress if that fails. Any thread may call it.
+     * Starts a round at once, unless the connection is open. If an attempt is in progress, the round starts when that
+     * attempt fails. Any thread may call this method.
      *
      * <p>This does not reset the backoff. Each node calls this method when its peer connects. With a reset, two nodes
      * whose connections break immediately would reconnect without a pause.
@@ -325,7 +326,7 @@ final class PeerConnector implements OutboundConnection.Owner {
     private void waitForNextRound(String reason) {
         long openMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNanos);
         if (state == State.OPEN && openMillis > local.limits().reconnectMillisMax()) {
-            backoff.reset(); // a connection that breaks immediately continues to back off
+            backoff.reset(); // only after a lasting connection; otherwise the pauses keep growing
         }
         if (outageLogged) {
             LOG.debug("{}: {} at {} is still unreachable: {}", local.name(), peer, address, reason);

@@ -14,8 +14,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the configured peers with the members in the log. Thread-safe.
- *
+ * Combines the configured peers with the members that the replicated log records. Thread-safe.
  * <pre>
  * peer                                         this node connects to it      it may connect to this node
  * configured or in the log, and not removed    always                        yes
@@ -33,7 +32,7 @@ final class PeerDirectory {
     private volatile Map<NodeId, Peer> listed = Map.of();
     private volatile @Nullable Address ownAddress;
 
-    /** @param joining whether this node was started to wait until it is added */
+    /** @param joining whether this node was started to join an existing cluster, which must first add it as a member */
     PeerDirectory(NodeId self, Map<NodeId, Address> configured, boolean joining) {
         this.self = self;
         this.configured = configured;
@@ -62,7 +61,7 @@ final class PeerDirectory {
         return !node.equals(self) && (configured.containsKey(node) || listed.containsKey(node));
     }
 
-    /** Returns whether the log gives the node's vote to this data directory. */
+    /** Returns whether the log lists the node as a voter with this incarnation (the identity of its data directory). */
     boolean isVoter(MemberId member) {
         Peer peer = listed.get(member.node());
         return peer != null && !peer.removed() && peer.incarnation().equals(member.incarnation());

@@ -19,24 +19,24 @@ import org.jspecify.annotations.Nullable;
  * <em>incarnation</em>, which identifies the data directory. <em>Boot</em> counts the starts from that directory, and
  * <em>run</em> is a random number per process.
  *
- * <p>Cluster, node ids, group and frame versions must match. This class then compares the hello with the last admitted
- * one of that node. Admitting a connection closes the previous one.
+ * <p>Cluster, node ids, consensus group and frame versions must match. This class then compares the hello with the last
+ * admitted one of that node. Admitting a connection closes the previous one.
  * <pre>
  * first hello of the node                admitted
  * same member, higher boot               admitted: a restart
  * same member, same boot, same run       admitted: the process reconnects
  * same member, same boot, another run    refused: a node never repeats a boot number, so this is a copy
  * same member, lower boot                refused: an older copy
- * another incarnation of the node        refused while the previous connection is alive, unless it has the vote
+ * another incarnation of the node        admitted only if it is a voter, or the previous connection is not alive
  * </pre>
  *
- * <p>A node that the {@link PeerDirectory} does not know is admitted only if its own log lists it as a member. Suppose
- * that A was down while D replaced B. D can be the only node from which A can learn of the change. An unknown node has
- * an entry only while it is connected.
+ * <p>A node that the {@link PeerDirectory} does not know is admitted only if it reports that its own log lists it as a
+ * member. Suppose that A was down while D replaced B. A does not know D, but D may be the only node from which A can
+ * learn of the change. An unknown node has an entry only while it is connected.
  *
- * <p>A connection is alive if it is open and delivered bytes within {@code deadPeerMillis}. Without this limit, the
- * half-open connection of a machine that lost power could keep out its replacement. The entries exist only in memory,
- * so a restart forgets them.
+ * <p>A connection is alive if it is open and delivered bytes within {@code deadPeerMillis}. Without this time limit,
+ * the half-open connection of a machine that lost power could keep out its replacement. The entries exist only in
+ * memory, so a restart forgets them.
  */
 final class PeerRegistry {
 
@@ -47,7 +47,7 @@ final class PeerRegistry {
     interface AdmittedConnection {
         boolean isAlive();
 
-        /** Returns the remote address for messages. */
+        /** Returns the remote address for log and error messages. */
         String remote();
 
         ConnectionSecurity security();
@@ -108,10 +108,10 @@ final class PeerRegistry {
     }
 
     /**
-     * Checks that a welcome comes from the wanted node, and that a hello of the same process would be admitted. Returns
-     * null if so.
+     * Checks the answer to this node's own hello. The answer must come from the wanted node, and pass the same identity
+     * checks as a hello. Returns null if it does, or else the refusal.
      *
-     * @param remoteAddress the remote address for messages
+     * @param remoteAddress the remote address for log and error messages
      */
     @Nullable
     Refusal verify(HandshakeInfo answer, NodeId wanted, String remoteAddress) {
@@ -158,7 +158,10 @@ final class PeerRegistry {
         }
     }
 
-    /** Records a node that waits to be added. Returns true once for each node, and for a bounded number of nodes. */
+    /**
+     * Records a node that waits to be added as a member, so that the caller logs it only once. Returns false if the
+     * node is already recorded, or if {@link #UNKNOWN_NODES_MAX} nodes are.
+     */
     boolean noteJoiner(NodeId node) {
         synchronized (reportedJoiners) {
             reportedJoiners.removeIf(directory::isKnown);
@@ -166,7 +169,7 @@ final class PeerRegistry {
         }
     }
 
-    /** Returns the protection of the peer's inbound connection. */
+    /** Returns whether the peer's inbound connection uses TLS. */
     ConnectionSecurity security(NodeId node) {
         synchronized (registrations) {
             Registration known = registrations.get(node);

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * so reconnecting recovers faster.
  *
  * <p>On an idle connection, the watchdog sends probes for the peer to confirm. Unlike TCP keepalive, they also reveal a
- * stalled process or proxy. Peers of frame version 1 do not understand probes, so their idle connections rely on TCP
- * keepalive.
+ * stalled process or proxy. Peers that support only version 1 of the frame format do not understand probes, so their
+ * idle connections rely on TCP keepalive.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class PeerWatchdog {

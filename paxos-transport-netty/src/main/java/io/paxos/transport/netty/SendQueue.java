@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * Queues the frames of one {@link FramePriority}, and limits how many of their bytes are in the channel. Urgent frames
- * bypass this queue, but cannot overtake bytes that are already in the channel. The limit thus bounds their delay on a
- * slow link. Belongs to the event loop.
+ * bypass this queue, but cannot overtake bytes that are already in the channel. The limit thus bounds the delay of
+ * urgent frames on a slow link. Belongs to the event loop.
  */
 final class SendQueue {
 

@@ -67,7 +67,10 @@ record TlsCredentials(
         }
     }
 
-    /** Follows the chain up to a trusted CA. Other CAs in the file do not count, nor does one that has been renewed. */
+    /**
+     * Returns the certificate that expires first on the path from the node's certificate to a trusted CA. If that CA
+     * was renewed and has several certificates, only the one that expires last counts.
+     */
     static X509Certificate firstToExpire(List<X509Certificate> chain, List<X509Certificate> cas) {
         Comparator<X509Certificate> byExpiry = Comparator.comparing(X509Certificate::getNotAfter);
         List<X509Certificate> path = new ArrayList<>();

@@ -8,8 +8,8 @@ import io.netty.handler.ssl.SslHandler;
 import io.paxos.transport.netty.guard.TlsHandshakeLimit;
 
 /**
- * Adds TLS to an accepted connection if its first byte begins a TLS handshake. A silent connection costs no TLS engine.
- * {@link InboundConnection} decides whether plain TCP is allowed.
+ * Adds TLS to an accepted connection if its first byte begins a TLS handshake. No TLS engine is created for a
+ * connection that sends nothing. {@link InboundConnection} decides whether plain TCP is allowed.
  */
 final class TlsDetector extends ChannelInboundHandlerAdapter {
     private static final byte HANDSHAKE_RECORD = 0x16;

@@ -7,8 +7,8 @@ public enum TlsMode {
     OFF,
 
     /**
-     * Accepts TLS and plain TCP. Connects with TLS, and uses plain TCP if the peer does not accept it. This mode lets a
-     * running cluster move between the other two. It gives no protection.
+     * Accepts TLS and plain TCP. Connects with TLS, and uses plain TCP if the peer does not accept TLS. This mode lets
+     * a running cluster move between {@link #OFF} and {@link #REQUIRED}. It gives no protection.
      */
     OPTIONAL,
 

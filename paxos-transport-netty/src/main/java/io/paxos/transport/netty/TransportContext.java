@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state that all connections of a running transport share.
  *
- * @param greeting this node's identity, without a recipient
+ * @param greeting this node's identity for handshakes; {@link #greetingFor} adds the recipient
  * @param directory the known peers and their addresses
  * @param registry decides which connections to admit
- * @param unidentified inbound connections that have sent no hello yet
+ * @param unidentified inbound connections whose sender has not identified itself yet
  * @param warnings logs warnings that other processes can trigger
  * @param tls null in mode {@link TlsMode#OFF}
  */
@@ -36,7 +36,7 @@ record TransportContext(
         return greeting.self().node().toString();
     }
 
-    /** Returns the content of a hello or welcome for the peer. */
+    /** Returns the content of a {@link ControlFrame.Hello} or {@link ControlFrame.Welcome} for the peer. */
     HandshakeInfo greetingFor(NodeId peer) {
         return greeting.to(peer, directory.announcement());
     }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The live counters behind {@link NettyTransportCounters}. Thread-safe. */
+/** The live counters from which {@link NettyTransportCounters} are copied. Thread-safe. */
 final class TransportMetrics {
     final LongAdder framesSent = new LongAdder();
     final LongAdder bytesSent = new LongAdder();

@@ -150,7 +150,7 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         return new CommandCompletion(limiter, completer, bytes);
     }
 
-    /** Returns whether too many callbacks are blocked to accept further requests. */
+    /** Returns whether the client must refuse new requests, because too many application callbacks are blocked. */
     boolean isSaturated() {
         return completer.isSaturated();
     }
@@ -190,7 +190,10 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
         return settings.nowMillis();
     }
 
-    /** Waits up to the timeout for open commands, and then stops. The future completes on the event loop. */
+    /**
+     * Waits up to the timeout for the outcomes of pending commands, and then stops. The future completes on the event
+     * loop.
+     */
     CompletableFuture<Void> close(Duration timeout) {
         try {
             loop.execute(() -> {
@@ -415,7 +418,8 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     @Override
     public void send(int node, ReadRequest read) {
-        // A linearizable read satisfies every bound on the age.
+        // Nodes too old for watches also lack ReadLevel.notOlderThan. Send them a linearizable read, which is at least
+        // as fresh.
         boolean unsupported =
                 read.level().ageMillisMax() > 0 && !links.get(node).supportsWatches();
         unsentReads

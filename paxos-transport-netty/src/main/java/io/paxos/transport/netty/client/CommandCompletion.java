@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Receives the outcome of a command, releases its capacity, and then completes its future on a callback thread. */
+/**
+ * Receives the outcome of a command, and releases the command's reservation in the {@link InFlightLimiter}. Then
+ * completes the command's future on a callback thread.
+ */
 final class CommandCompletion implements Consumer<CommandOutcome>, Runnable {
     private final InFlightLimiter limiter;
     private final FutureCompleter completer;

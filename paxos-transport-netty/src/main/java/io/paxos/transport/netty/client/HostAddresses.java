@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Tries the IP addresses of one host name in turn, and remembers why each of them failed. Not thread-safe. */
+/**
+ * Tries the IP addresses of one host name one after another, and remembers why each of them failed. Not thread-safe.
+ */
 final class HostAddresses {
 
     /** Looks up all IP addresses of a host. May block. */
@@ -21,8 +23,8 @@ final class HostAddresses {
     }
 
     /**
-     * The addresses tried in this round. A position in the list would not work, because name servers return the
-     * addresses in changing order.
+     * The addresses already tried; cleared once all have been tried. An index into the lookup result would not work,
+     * because name servers return the addresses in changing order.
      */
     private final Set<InetAddress> tried = new HashSet<>();
 
@@ -56,7 +58,7 @@ final class HostAddresses {
         return resolved.size() > 1;
     }
 
-    /** Records that the selected address failed. Without a selected address, the lookup failed. */
+    /** Records that the selected address failed. If no address is selected, records that the name lookup failed. */
     void onFailure(String reason) {
         if (current == null) {
             resolved = List.of();

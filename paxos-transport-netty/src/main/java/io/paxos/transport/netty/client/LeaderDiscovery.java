@@ -9,8 +9,8 @@ import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Connects to the leaders that nodes report, and drops these addresses again when they stop answering. Configured
- * addresses stay. Runs on the event loop.
+ * Connects to the leader addresses that nodes report. Drops such a <em>discovered</em> address when it stops answering,
+ * but never drops a configured one. Runs on the event loop.
  */
 final class LeaderDiscovery {
 
@@ -39,7 +39,8 @@ final class LeaderDiscovery {
                 follow(links.get(i).reportedLeader());
             }
         }
-        // During an outage of the whole cluster, a discovered address may be the only one that returns.
+        // Drop addresses only while some node is connected. After an outage of the whole cluster, a discovered address
+        // may be the only one that works again.
         for (int i = settings.addresses().size(); connected && i < links.size(); i++) {
             NodeConnection link = links.get(i);
             boolean dead =
@@ -70,7 +71,10 @@ final class LeaderDiscovery {
         }
     }
 
-    /** At the limit, chooses the discovered address that has been down longest. */
+    /**
+     * Returns the index for a new connection, or {@link NodeSelector#NONE}. At {@link #DISCOVERED_MAX}, reuses the
+     * index of the discovered address that has been down longest.
+     */
     private int freeIndex() {
         int configured = settings.addresses().size();
         if (links.size() < configured + DISCOVERED_MAX) {

@@ -174,8 +174,8 @@ public final class NettyClientEndpoint implements AutoCloseable {
     }
 
     /**
-     * Notifies the clients, closes their connections and releases the port. Waits for that, at most five seconds for
-     * each step. Idempotent.
+     * Notifies the clients, closes their connections and releases the port. Waits up to five seconds for each step of
+     * the shutdown. Idempotent.
      */
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // the method waits for the channels instead

@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection to one host and port. It sends the hello, pings an idle node, and reconnects after a failure.
- * Runs on the client's event loop.
+ * A client's connection to one host and port. It sends a {@link ClientMessage.Hello}, waits for the
+ * {@link ClientMessage.Welcome}, pings an idle node, and reconnects after a failure. Runs on the client's event loop.
  * <pre>
  * WAITING ── pause over ──▶ CONNECTING ── hello sent ──▶ GREETING ── welcome received ──▶ OPEN
  *
@@ -62,7 +62,7 @@ final class NodeConnection {
         @Nullable
         String admit(int link, ClientMessage.Welcome welcome);
 
-        /** Called when a removed node names the leader instead of welcoming the client. */
+        /** Called when a node that was removed from the cluster names the leader instead of welcoming the client. */
         void onRedirected(LeaderHint leader);
 
         void onOpened(int link, ClientMessage.Welcome welcome);
@@ -139,7 +139,10 @@ final class NodeConnection {
         return reportedLeader;
     }
 
-    /** Returns whether the node supports watches, and therefore also reads of bounded age. */
+    /**
+     * Returns whether the node supports {@linkplain PaxosClient#watch watches}. The same protocol version introduced
+     * {@code ReadLevel.notOlderThan}.
+     */
     boolean supportsWatches() {
         return version >= ClientCodec.VERSION_WITH_WATCHES;
     }

@@ -22,7 +22,7 @@ final class NodeSelector {
         private NodeId node = NodeId.NONE;
         private NodeId leader = NodeId.NONE;
 
-        /** The serial number of this node's last claim to be leader. If several nodes claim it, the highest wins. */
+        /** Orders the claims to be leader by their arrival. If several nodes claim to lead, the latest claim wins. */
         private long claimNumber;
 
         private long avoidedUntilMillis = Long.MIN_VALUE;

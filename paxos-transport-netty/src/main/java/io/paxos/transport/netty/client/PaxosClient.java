@@ -38,14 +38,16 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>Each command takes effect at most once, and in the order of the calls. If a connection, a node or the leader
- * fails, the client retries until the command's deadline. If its session expires, it repeats the commands that
- * certainly had no effect in a new session. It reports the others as unknown.
+ * fails, the client retries until the command's deadline. The cluster detects duplicates through a <em>session</em>
+ * that it keeps for each client. If the session expires, the client opens a new one, and repeats the commands that
+ * certainly had no effect. It reports the others as unknown.
  *
  * <p>The client connects to every node that it knows. It prefers the leader for commands and for reads that the leader
  * must confirm. It spreads other reads over all nodes.
  *
- * <p>If a restored cluster of another name takes over the configured addresses, the client starts a new session there.
- * It reports the commands in flight as unknown. {@link PaxosClientBuilder#cluster} prevents this change.
+ * <p>A cluster restored from a backup under another name may take over the configured addresses. The client then starts
+ * a new session there. It reports the commands in flight as unknown. {@link PaxosClientBuilder#cluster} prevents this
+ * change.
  *
  * <p>Thread-safe: share one client in the whole application. Futures complete on the
  * {@link PaxosClientBuilder#executor}. Their callbacks may block, and may call the client. A timeout outside the range
@@ -87,7 +89,6 @@ public final class PaxosClient implements AutoCloseable {
      *
      * <p>Beyond {@link PaxosClientBuilder#inFlightCommandsMax} or {@link PaxosClientBuilder#inFlightBytesMax}, the
      * client refuses a command at once as {@code OVERLOADED}. Limit a loop over many commands with a semaphore:
-     *
      * <pre>{@code
      * Semaphore inFlight = new Semaphore(1_000);
      * for (byte[] command : commands) {
@@ -100,10 +101,11 @@ public final class PaxosClient implements AutoCloseable {
      * }</pre>
      *
      * <p>A command that {@link io.paxos.StateMachine#validate} rejects is refused as {@code INVALID}. If the client has
-     * sent it over more than one connection, its outcome is unknown instead.
+     * sent it over more than one connection, its outcome is unknown instead, because another node may have accepted it.
      *
      * @param command copied before the method returns
-     * @param timeout from 1 ms to 1 day. After it, a queued command is refused, and a sent one is reported as unknown
+     * @param timeout from 1 ms to 1 day. When it expires, a queued command is refused, and a sent one is reported as
+     *     unknown
      * @return never completes exceptionally. Cancelling it does not withdraw the command
      */
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
@@ -159,8 +161,8 @@ public final class PaxosClient implements AutoCloseable {
     }
 
     /**
-     * Same as {@link #execute(byte[], Duration)}, but returns only the state machine's result. That method also shows
-     * how to limit a loop with a semaphore.
+     * Same as {@link #execute(byte[], Duration)}, but returns only the state machine's result. The documentation of
+     * {@code execute} shows how to limit a loop with a semaphore.
      *
      * @return fails with a {@link PaxosException} for every outcome except {@link Outcome.Done}
      */
@@ -197,7 +199,7 @@ public final class PaxosClient implements AutoCloseable {
 
     /**
      * Asks for the outcome of a command that this client reported as unknown. The client keeps sending such commands,
-     * and stores the last 1,024 late outcomes.
+     * and stores the last 1,024 outcomes that arrived after their timeout.
      *
      * @param token from {@link Outcome.Unknown}
      * @return never completes exceptionally. It is {@link Outcome.Unknown} again if the client learns nothing in time
@@ -235,7 +237,8 @@ public final class PaxosClient implements AutoCloseable {
 
     /**
      * Queries the state machine of a node, without writing to the log. A query can overtake commands in flight. To see
-     * the effect of a command, wait for its outcome, and then read linearizably or {@code atLeast} its position.
+     * the effect of a command, wait for its outcome, and then read linearizably or with {@code ReadLevel.atLeast} and
+     * the command's log position.
      *
      * @param query copied before the method returns. It must fit into a frame of the node, 4 MiB by default
      * @return fails with a {@link RemoteReadException} if there is no answer
@@ -277,17 +280,16 @@ public final class PaxosClient implements AutoCloseable {
 
     /**
      * Calls the listener with the current answer to a query, and again whenever the answer changes. Never blocks.
-     *
      * <pre>{@code
      * QueryWatch watch = client.watch(query, result -> show(result.value()));
      * }</pre>
      *
-     * <p>The first answer is linearizable. Each later one has other bytes and comes from a later slot. A watch follows
-     * the state, not the commands: it skips answers that last only briefly, or that change again while the listener is
-     * busy. It continues after reconnects and leader changes.
+     * <p>The first answer is linearizable. Each later one differs from the previous one, and comes from a later slot
+     * (log index). A watch follows the state, not the commands: it skips answers that last only briefly, or that change
+     * again while the listener is busy. It continues after reconnects and leader changes.
      *
      * <p>A node runs the query again after it has applied commands, so the query should be cheap. The node pushes the
-     * answers. If its release has no watches, the client polls it five times a second.
+     * answers. If the node runs an older release without watches, the client polls it five times a second.
      *
      * <p>A client can have 1,024 watches. Together, their queries must fit into a frame of the node.
      *
@@ -343,8 +345,8 @@ public final class PaxosClient implements AutoCloseable {
     }
 
     /**
-     * Refuses new commands, waits for the open ones, and closes the session and the connections. After the timeout,
-     * queued commands are refused, and sent ones are reported as unknown. Open reads fail. Idempotent.
+     * Refuses new commands, waits for the pending ones, and closes the session and the connections. After the timeout,
+     * queued commands are refused, and sent ones are reported as unknown. Pending reads fail. Idempotent.
      *
      * <p>On the client's I/O thread, the method returns at once, and the client closes in the background.
      */

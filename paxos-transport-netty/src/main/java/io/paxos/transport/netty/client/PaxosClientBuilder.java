@@ -50,7 +50,7 @@ public final class PaxosClientBuilder {
 
     /**
      * Adds the address of a node's {@link NettyClientEndpoint}. Add all nodes, so that the client can start while one
-     * is down. If the host has several IP addresses, the client tries them in turn.
+     * is down. If the host has several IP addresses, the client tries them one after another.
      */
     public PaxosClientBuilder address(String host, int port) {
         addresses.add(Address.checked("address", host, port, 1));
@@ -100,8 +100,8 @@ public final class PaxosClientBuilder {
 
     /**
      * Sets the executor that completes futures. By default, a thread of the client completes them in order. While a
-     * callback blocks, another thread takes over. The client's threads also replace an executor that rejects tasks or
-     * stalls.
+     * callback blocks, another thread takes over. If the given executor rejects tasks or stalls, the client's own
+     * threads complete the futures.
      *
      * <p>The I/O thread never calls the executor, not even {@code Runnable::run}. See {@link #completeInline}.
      */
@@ -162,8 +162,9 @@ public final class PaxosClientBuilder {
     }
 
     /**
-     * Sets how long the cluster keeps the session of a disconnected client. After a longer outage, the outcomes of
-     * commands in flight are unknown. Range: 1 s to 1 day. Default: 2 minutes.
+     * Sets how long the cluster keeps the session of a disconnected client. The session lets the cluster detect resent
+     * commands. After a longer outage, the outcomes of commands in flight are unknown. Range: 1 s to 1 day. Default: 2
+     * minutes.
      */
     public PaxosClientBuilder sessionTimeout(Duration timeout) {
         this.sessionTimeout = timeout;
@@ -182,8 +183,8 @@ public final class PaxosClientBuilder {
     }
 
     /**
-     * Sets how long the client waits for an answer before it retries. Reads then go to another node, and commands do so
-     * after the second timeout. It should be longer than an election. Range: 10 ms to 1 hour. Default: 1 s.
+     * Sets how long the client waits for an answer before it retries. A read moves to another node after one timeout,
+     * and a command after two. The timeout should be longer than an election. Range: 10 ms to 1 hour. Default: 1 s.
      */
     public PaxosClientBuilder answerTimeout(Duration timeout) {
         return answerMillis(SettingRange.requireMillis("answerTimeout", timeout, Duration.ofMillis(10), HOUR));

@@ -26,7 +26,7 @@ public final class QueryWatch implements AutoCloseable {
     private boolean delivering;
     private boolean closed;
 
-    /** The listener's last answer. Belongs to the thread that delivers. */
+    /** The last answer passed to the listener. Only the thread that runs {@link #deliver} uses it. */
     private byte @Nullable [] delivered;
 
     QueryWatch(byte[] query, Consumer<ReadResult<byte[]>> listener, Consumer<QueryWatch> onClose) {
@@ -35,14 +35,15 @@ public final class QueryWatch implements AutoCloseable {
         this.onClose = onClose;
     }
 
-    /** Returns whether a node that knows a leader serves this watch. Otherwise the last answer may be out of date. */
+    /** Returns whether this watch is served by a node that knows a leader. If not, the last answer may be stale. */
     public boolean isConnected() {
         return connected && !isClosed();
     }
 
     /**
-     * Returns a future that completes when the watch or its client is closed. It fails with the listener's exception.
-     * It fails with a {@link RemoteReadException} if the state machine throws, or the watch exceeds a limit.
+     * Returns a future that completes when the watch or its client is closed. If the listener throws, the future fails
+     * with that exception. It fails with a {@link RemoteReadException} if the state machine throws, or the watch
+     * exceeds a limit.
      */
     public CompletableFuture<Void> ended() {
         return ended;

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
  * Sends reads to nodes, and retries them at other nodes. A read has no effect, so it is always safe to repeat.
  *
  * <p>Reads that the leader must confirm go to the leader. Another node would have to ask the leader, which costs the
- * leader as much as answering. Other reads go to the node with the fewest reads in flight. They go in groups, because a
- * node serves a group almost as fast as one read.
+ * leader as much as answering. Other reads go to the node with the fewest reads in flight. Consecutive reads go to the
+ * same node as a group, because a node serves a group almost as fast as one read.
  *
  * <p>Not thread-safe. The caller passes the time in milliseconds.
  */
@@ -63,7 +63,7 @@ final class RemoteReads {
 
     private boolean allLimitsKnown;
 
-    /** How many more reads of this iteration may go to the node that was chosen last. */
+    /** How many more reads of the current {@link #flush} may go to the node that was chosen last. */
     private int groupLeft;
 
     /**

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps a client's watches subscribed at one node, their <em>source</em>. The leader is best, because it learns of
- * changes first. A node that knows no leader is never the source, because it may be cut off from the others.
+ * Keeps a client's {@linkplain PaxosClient#watch watches} subscribed at one node, their <em>source</em>. The leader is
+ * best, because it learns of changes first. A node that knows no leader is never the source, because it may be cut off
+ * from the others.
  *
- * <p>If the source's protocol version has no watches, this class polls with linearizable reads. Its ids are negative,
- * which distinguishes their answers from those of {@link RemoteReads}. Runs on the event loop.
+ * <p>If the source's protocol version has no watches, this class polls with linearizable reads. The request ids of
+ * subscriptions and polls are negative, which distinguishes their answers from those of {@link RemoteReads}. Runs on
+ * the event loop.
  */
 final class RemoteWatches {
 
@@ -163,7 +165,9 @@ final class RemoteWatches {
         if (refusal == ReadRefusal.THREW || refusal == ReadRefusal.TOO_LARGE) {
             fail(state.watch, PendingRead.failureOf(answer));
         } else if (refusal != null || answer.slot() < state.slot) {
-            // Ignoring an older answer is not enough. The node would stay silent if a later state had the same answer.
+            // The node refused, or its state is older than that of the previous answer. Subscribe again in both cases.
+            // The node sends only changes, so it would not repeat an ignored answer that is still true once it has
+            // caught up.
             withdraw(state);
             state.notBeforeMillis = nowMillis + PAUSE_MILLIS;
             sourceFailed = true;
@@ -187,7 +191,7 @@ final class RemoteWatches {
         }
     }
 
-    /** Accepts any slot again, because slots of different clusters need not be related. */
+    /** Forgets the slot (log index) of each watch's last answer, because the new cluster's slots may be lower. */
     void onClusterReplaced() {
         all.values().forEach(state -> state.slot = 0);
     }

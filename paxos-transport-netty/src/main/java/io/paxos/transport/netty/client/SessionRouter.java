@@ -51,7 +51,7 @@ final class SessionRouter implements ClientSession.Port {
         return session;
     }
 
-    /** Selects the home node, and queues the commands that are ready to send on its connection. */
+    /** Selects the home node. Queues all commands that are ready to send on the connection to that node. */
     void flush(long nowMillis) {
         int next = selector.choose(home, nowMillis);
         if (next != home) {

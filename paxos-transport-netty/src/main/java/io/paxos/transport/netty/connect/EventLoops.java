@@ -104,9 +104,9 @@ public final class EventLoops {
     /**
      * Stops the event loops and closes their channels. Waits for the threads, unless the caller is one of them.
      *
-     * <p>A Netty loop checks for shutdown twice per iteration: first to close its channels, then to exit. A request
-     * between the two checks would leave the channels open. A shutdown hook and a quiet period of one nanosecond force
-     * another iteration.
+     * <p>A Netty loop checks for shutdown twice per iteration: first to close its channels, then to exit. A shutdown
+     * request between the two checks would leave the channels open. A shutdown hook and a quiet period of one
+     * nanosecond force another iteration.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the method waits for the termination below
     public static void shutDown(EventLoopGroup group, long secondsMax) {

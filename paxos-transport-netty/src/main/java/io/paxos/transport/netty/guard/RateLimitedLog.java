@@ -16,7 +16,7 @@ public final class RateLimitedLog {
     private static final long INTERVAL_NANOS = INTERVAL_SECONDS * 1_000_000_000L;
 
     public enum Kind {
-        /** A connection sent no valid hello. */
+        /** A connection did not begin with a valid hello, the message that identifies its sender. */
         UNIDENTIFIED,
         /** An identified peer violated the protocol. */
         MISBEHAVING_PEER,

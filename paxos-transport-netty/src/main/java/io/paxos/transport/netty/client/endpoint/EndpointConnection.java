@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server side of a client's connection.
+ * The server side of a client's connection. {@link ClientMessage} describes the hello and the other messages.
  * <pre>
  * AWAITING_HELLO ── hello accepted ──▶ SERVING ── protocol violation, unread answers ──▶ CLOSED
  * AWAITING_HELLO ── hello refused, missing or malformed ───────────────────────────────▶ CLOSED
@@ -246,7 +246,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     }
 
     /**
-     * Clients of older versions stay connected to a removed node, because only then do they learn the leader's address.
+     * Returns whether to send the client to the leader, because this node was removed from the cluster. Clients of
+     * older protocol versions stay connected, because they cannot learn the leader's address from a redirect.
      */
     private boolean mustRedirect() {
         return version >= ClientCodec.VERSION_WITH_WATCHES && endpoint.gateway().isRemoved();
@@ -280,7 +281,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             frames.add(new ClientMessage.Pong(ping.nonce(), endpoint.gateway().agreedTimeMillis()));
         } else if (message instanceof ClientMessage.Attach attach) {
             sessions.detach(attach.session());
-            submitBatch(); // commands of other sessions need not wait for the attachment
+            submitBatch(); // commands of other sessions need not wait until this one is attached
             refuseIfViolation(ctx, sessions.attach(attach.session(), attach.boot()));
         } else if (message instanceof ClientMessage.Detach detach) {
             sessions.detach(detach.session());

@@ -29,7 +29,7 @@ public final class EndpointContext {
     /**
      * Creates the state of an endpoint without connections.
      *
-     * @param addresses the client addresses of other nodes, for nodes that have none in the log
+     * @param addresses where clients reach each node; used if the replicated log has no such address for the node
      */
     public EndpointContext(
             ClientGateway gateway, EndpointLimits limits, Map<NodeId, Address> addresses, RateLimitedLog warnings) {

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Guards a connection until its hello arrives, and checks the hello. Runs on the event loop. */
+/**
+ * Limits the wait for a client's first message, the {@link ClientMessage.Hello}, and checks that message. Runs on the
+ * event loop.
+ */
 final class EndpointHandshake {
 
     /** Four bytes distinguish this protocol from all others. */
@@ -54,7 +57,7 @@ final class EndpointHandshake {
         }
     }
 
-    /** Returns whether the magic number has arrived. Closes the connection if other bytes have. */
+    /** Returns whether the magic number has arrived. Closes the connection if it begins with other bytes. */
     boolean checkMagic(ByteBuf in) {
         if (in.readableBytes() < MAGIC_BYTES) {
             return false;

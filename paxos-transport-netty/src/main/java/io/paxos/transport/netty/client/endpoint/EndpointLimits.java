@@ -33,7 +33,7 @@ public record EndpointLimits(
     /** How long a read may wait at the node. This limits how long the reads of a disconnected client remain there. */
     static final int READ_MILLIS_MAX = 10_000;
 
-    /** The interval of the pongs that an overloaded node sends. */
+    /** How often an overloaded node, which reads no pings, sends a pong to show that it is alive. */
     public static final int BUSY_MILLIS = 250;
 
     public EndpointLimits {

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The open reads of one connection. Consecutive reads with the same level and similar timeouts go to the node as a
- * group. A group costs the node about as much as one read.
+ * The unanswered reads of one connection. Consecutive reads with the same consistency level and similar timeouts go to
+ * the node as a group. A group costs the node about as much as one read.
  *
  * <p>If the answers of a group grow too large, the node skips the group's remaining reads. This class <em>defers</em>
  * them: it forwards them again when the client can receive more answers. Runs on the event loop.

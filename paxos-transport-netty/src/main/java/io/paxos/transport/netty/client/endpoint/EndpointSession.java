@@ -47,12 +47,12 @@ final class EndpointSession implements SessionReceiver {
     private final EndpointConnection connection;
     private final ArrayDeque<Run> inFlight = new ArrayDeque<>();
 
-    /** The highest sequence that was counted as in flight. A command at or below it is a resend. */
+    /** The highest command sequence number that was counted as in flight. A command at or below it is a resend. */
     private long lastSent;
 
     private final RejectionFence fence = new RejectionFence();
 
-    /** The next sequence that the log expects, as far as it has been reported to the client. */
+    /** The sequence number of the session's next command to apply, according to the reports sent to the client. */
     private long due;
 
     /**
@@ -102,7 +102,7 @@ final class EndpointSession implements SessionReceiver {
     /**
      * Counts a command as in flight, unless it is a resend.
      *
-     * @param beginsRun whether the command begins a new run
+     * @param beginsRun whether the command begins a new {@link Run}
      */
     void sent(long sequence, int bytes, boolean beginsRun, Load load) {
         if (sequence <= lastSent) {

@@ -91,7 +91,7 @@ final class EndpointSessions {
 
     /**
      * Accepts the commands of one frame. Drops those of sessions that are not attached, and those after a rejected
-     * command. The client resends them after its next attachment.
+     * command. The client resends them when it attaches the session again.
      *
      * @return a description of the client's protocol violation, or null
      */
@@ -164,7 +164,7 @@ final class EndpointSessions {
         return highest;
     }
 
-    /** Converts a report into messages. Ignores it if its attachment has ended. */
+    /** Converts the node's report into messages. Ignores the report if its session has since been detached. */
     void report(EndpointSession.Update update, ResponsePacker answers) {
         EndpointSession session = update.session();
         if (sessions.get(session.id()) != session) {

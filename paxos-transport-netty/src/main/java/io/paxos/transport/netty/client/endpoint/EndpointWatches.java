@@ -21,8 +21,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of one connection. After the node has applied a slot, a <em>round</em> runs their queries again, and
- * sends the answers that differ. A round with a new watch is linearizable. All others read the local state.
+ * The <em>watches</em> of one connection: queries whose answer the client receives whenever it changes. After the node
+ * has applied a slot (log entry), a <em>round</em> runs the queries again, and sends the answers that differ. A round
+ * with a new watch is linearizable. All other rounds read the local state.
  *
  * <p>One round runs at a time, and only while the client reads its answers. A slow client therefore skips states, and
  * nothing accumulates. A pause after each round leaves time for commands. Runs on the event loop.

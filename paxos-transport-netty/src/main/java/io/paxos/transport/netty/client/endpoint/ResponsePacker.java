@@ -15,8 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Packs the answers for one client into as few frames as possible. A result that exceeds the client's frame limit
- * becomes {@code RESULT_GONE}, and such an answer to a read becomes {@code TOO_LARGE}.
+ * Packs the answers for one client into as few frames as possible. If a command's result exceeds the client's frame
+ * limit, the client gets {@link SessionResult.Status#RESULT_GONE} instead. For an oversized answer to a read, it gets
+ * {@code TOO_LARGE}.
  */
 final class ResponsePacker {
     private static final byte[] NOTHING = {};
@@ -53,7 +54,7 @@ final class ResponsePacker {
                 : new SessionResult(result.sequence(), SessionResult.Status.RESULT_GONE, result.position(), NOTHING);
     }
 
-    /** Adds the stored results of the session, followed by the confirmation of its attachment. */
+    /** Adds the stored results of the session, followed by {@link ClientMessage.Attached}. */
     void attached(SessionId session, long due, List<SessionResult> cached) {
         results(session, cached);
         frames.add(new ClientMessage.Attached(session, due, agreedTimeMillis));

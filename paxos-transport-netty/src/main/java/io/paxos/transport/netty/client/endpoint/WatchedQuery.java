@@ -6,7 +6,10 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A query, and a fingerprint of its last answer. Its size does not depend on the size of the answers. */
+/**
+ * A query whose answer a client receives whenever it changes. Keeps only a fingerprint of the last answer, so that
+ * large answers need no additional memory.
+ */
 final class WatchedQuery {
 
     /** Longer answers are remembered by their SHA-256 hash. */

@@ -32,7 +32,10 @@ public final class ClientCodec {
     /** The first protocol version with {@link ClientMessage.Rejected}. */
     public static final int VERSION_WITH_REJECTED = 2;
 
-    /** The first protocol version with watches, reads of bounded age and {@link ClientMessage.Reason#REMOVED}. */
+    /**
+     * The first protocol version with {@link ClientMessage.Subscribe}, {@code ReadLevel.notOlderThan} and
+     * {@link ClientMessage.Reason#REMOVED}.
+     */
     public static final int VERSION_WITH_WATCHES = 3;
 
     /** The newest protocol version. */

@@ -112,7 +112,7 @@ public final class ClientFields {
             return SESSION_BYTES + 8 + 1;
         }
         if (message instanceof ClientMessage.Detach || message instanceof ClientMessage.Pong) {
-            return SESSION_BYTES; // a pong is two longs, like a session
+            return SESSION_BYTES; // a pong is two longs, like a session id
         }
         if (message instanceof ClientMessage.Subscribe subscribe) {
             return 8L + 4 + subscribe.query().length;

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages between a remote client and a node's endpoint. The client begins with a hello. After the welcome, both
  * ends may send at any time. {@code docs/client-protocol.md} specifies the protocol.
+ *
+ * <p>A client numbers its commands within a <em>session</em>, so that the cluster can detect duplicates. A command's
+ * number is its <em>sequence</em>. A <em>slot</em> is a log index.
  */
 public sealed interface ClientMessage {
 
@@ -63,7 +66,11 @@ public sealed interface ClientMessage {
      */
     record Refusal(Reason reason, String text) implements ClientMessage {}
 
-    /** Subscribes this connection to the results of a session. The subscription is called an attachment. */
+    /**
+     * Subscribes this connection to the results of a session. The subscription is called an attachment.
+     *
+     * @param boot how often the session's owner has started; always 1, because a restarted client uses a new session
+     */
     record Attach(SessionId session, long boot) implements ClientMessage {}
 
     /**

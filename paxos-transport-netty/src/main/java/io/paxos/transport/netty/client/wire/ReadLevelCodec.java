@@ -6,7 +6,10 @@ import io.paxos.message.MalformedFrameException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/** Encodes a {@link ReadLevel} as a code {@code u8}, and a slot or an age {@code u64}. The codes never change. */
+/**
+ * Encodes a {@link ReadLevel} as a one-byte code and an eight-byte bound. The bound is the minimum slot (log index),
+ * the maximum age in milliseconds, or 0 if the level has neither. The codes never change.
+ */
 final class ReadLevelCodec {
 
     private static final byte LINEARIZABLE = 1;
