@@ -19,8 +19,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code bench}: measures the library and the raw limits of this machine. The exit code is 0 for success, 1 for a
- * failure, and 2 for invalid flags.
+ * {@code bench}: measures the library, and for comparison this machine's disk and network ({@link RawLimits}). The exit
+ * code is 0 for success, 1 for a failure, and 2 for invalid flags.
  */
 @Command(
         name = "bench",
@@ -69,7 +69,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         BenchOptions options = checkedOptions();
-        // Hides the expected warnings about killed leaders. It must be set before the first logger exists.
+        // Hides the expected warnings about killed leaders. Set this property before the first logger is created.
         System.setProperty("paxos.log.level", "ERROR");
         Progress progress = new Progress(spec.commandLine().getErr(), Progress.errorStreamIsTerminal());
         Path data = options.data() == null ? Path.of(System.getProperty("java.io.tmpdir")) : options.data();

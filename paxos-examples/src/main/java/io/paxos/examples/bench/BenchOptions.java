@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The validated options of a benchmark.
+ * The validated options of a benchmark. A <em>load</em> is one measured workload; see {@link LoadSpec}.
  *
  * @param nodes the cluster size
  * @param protocol the quorums and the timing of the nodes
@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param seconds the measured time per load
  * @param warmUpSeconds the maximum warm-up time
  * @param rounds the number of repetitions
- * @param rates operations per second for open loops; empty for closed loops
+ * @param rates fixed rates in operations per second, one load per value; if empty, {@code outstanding} applies
  * @param reads whether to measure reads too
  * @param place the process that generates the load
  * @param kills the number of leader kills; 0 for none
  * @param soakMinutes the duration of a soak test; 0 for none
  * @param prefills the log lengths, in commands, at which to run the loads; may be empty
  * @param snapshotEvery bytes of log between snapshots; 0 for no snapshots
- * @param memberTls one entry per cluster of a round: whether its members use TLS
+ * @param memberTls whether the members use TLS; each round measures one cluster per entry
  * @param jvmOptions the options of the nodes' JVMs
  * @param data the parent of the data directories; null for the temporary directory
  * @param out the path of the result files, without extension

@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a fixed number of operations in flight. The thread that delivers an answer sends the next operation. After a
- * failure, the next one follows two milliseconds later.
+ * Keeps a fixed number of operations in flight. The thread that delivers an answer sends the next operation. If an
+ * operation fails, a timer sends the next operation two milliseconds later.
  *
- * <p>The target must sometimes answer asynchronously. Otherwise {@link #start} never returns.
+ * <p>If the target always answers synchronously, {@link #start} keeps sending and never returns.
  */
 final class ClosedLoop implements Loop {
 

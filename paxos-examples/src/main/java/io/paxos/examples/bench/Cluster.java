@@ -134,7 +134,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Returns the total compilation time of all nodes. */
+    /** Returns the total JIT compilation time of all nodes. */
     long compiledMillis() throws IOException {
         long sum = 0;
         for (NodeProcess node : nodes) {
@@ -151,7 +151,7 @@ final class Cluster implements AutoCloseable {
         return nodes.size();
     }
 
-    /** Connects a client to all nodes, with limits that fit every load. */
+    /** Connects a client to all nodes. Its in-flight limits are high enough for every load. */
     PaxosClient connect() {
         var builder = PaxosClient.builder()
                 .cluster(BenchNode.CLUSTER)

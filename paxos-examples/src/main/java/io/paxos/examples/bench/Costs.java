@@ -9,10 +9,12 @@ import java.util.List;
  * @param leaderMicros the leader's CPU time per operation
  * @param followerMicros the mean CPU time of a follower per operation; NaN without followers
  * @param clientMicros the client's CPU time per operation; NaN if a node generates the load
- * @param allMicros the sum over all processes
+ * @param allMicros the total CPU time of the nodes and the client per operation
  * @param otherPercent the share of the machine's CPU that other processes used
- * @param deviceFactor bytes written to the whole block device, per payload byte and replica; NaN for reads
- * @param processFactor the same ratio for the bytes that the kernel charges to the nodes, in whole pages
+ * @param deviceFactor the write amplification: bytes written to the block device, divided by the payload bytes of all
+ *     replicas; NaN for reads
+ * @param processFactor like {@code deviceFactor}, but only for the node processes' writes. The kernel counts those in
+ *     whole pages
  * @param leaderResidentBytes the leader's resident memory at the end
  */
 record Costs(

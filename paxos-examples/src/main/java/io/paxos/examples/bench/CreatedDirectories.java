@@ -15,7 +15,7 @@ final class CreatedDirectories {
     /** The deepest directory comes first. */
     private final List<Path> created = new ArrayList<>();
 
-    /** Creates the missing directories. Even after a failure, {@link #deleteEmpty} removes them. */
+    /** Creates the missing directories. If this fails halfway, {@link #deleteEmpty} still removes those created. */
     void create(Path directory) throws IOException {
         Path absolute = WorkingDirectory.resolve(directory);
         for (Path each = absolute; each != null; each = each.getParent()) {
@@ -34,7 +34,7 @@ final class CreatedDirectories {
             try {
                 Files.deleteIfExists(directory);
             } catch (IOException inUse) {
-                // It holds results or the files of another program.
+                // Keep the directory: it holds results or the files of another program.
             }
         }
     }

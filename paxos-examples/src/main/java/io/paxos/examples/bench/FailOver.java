@@ -7,6 +7,6 @@ package io.paxos.examples.bench;
  * @param number counts the kills from 1
  * @param leader the killed node
  * @param successor the next leader
- * @param millis the time from the kill to the end of the longest gap between answers
+ * @param millis the time from the kill until the client receives answers again, as {@link Gaps} measures it
  */
 record FailOver(int number, String leader, String successor, double millis) {}

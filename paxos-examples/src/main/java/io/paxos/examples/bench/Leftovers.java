@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Removes the benchmark's processes and directories, at its end or in a shutdown hook. After SIGKILL, the nodes exit
- * because their input ends, and only the directory remains.
+ * Removes the benchmark's processes and directories when the benchmark ends, or in a shutdown hook. If this process
+ * receives SIGKILL, the directory remains. The nodes still exit, because their standard input closes.
  */
 final class Leftovers implements AutoCloseable {
 

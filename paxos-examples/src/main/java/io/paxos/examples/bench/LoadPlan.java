@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The loads of a benchmark: every size with every concurrency or rate, followed by reads.
+ * The loads of a benchmark. There is one write load for each combination of command size and concurrency (or rate). Any
+ * read loads come last.
  *
  * @param loads the loads of one round, in order
  * @param rounds the number of repetitions
  * @param warmUpMillis the maximum warm-up time per cluster
- * @param prefills the ascending log lengths, in commands, at which to run the loads; may be empty
+ * @param prefills ascending log lengths, in commands; may be empty. The benchmark fills the log to each length and then
+ *     runs all loads
  */
 record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> prefills) {
 

@@ -38,7 +38,7 @@ record LoadResult(long nanos, long failures, String lastFailure, Histogram laten
         return operations() == 0 ? Double.NaN : latencies.getMaxValue() / NANOS_PER_MICRO;
     }
 
-    /** Encodes the result as one line for a node's control channel. */
+    /** Encodes the result as one line, which a {@link BenchNode} prints for its parent process. */
     String encode() {
         ByteBuffer bytes = ByteBuffer.allocate(latencies.getNeededByteBufferCapacity());
         int length = latencies.encodeIntoCompressedByteBuffer(bytes);

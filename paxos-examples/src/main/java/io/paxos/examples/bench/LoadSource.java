@@ -5,7 +5,7 @@ import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Generates loads against a cluster, from the chosen process. Not thread-safe. */
+/** Runs loads against a cluster, from a client in this process or from inside a node. Not thread-safe. */
 final class LoadSource implements AutoCloseable {
 
     /** The result and the costs of a load. */
@@ -57,7 +57,7 @@ final class LoadSource implements AutoCloseable {
         return new Measured(result, costs, leader != leaderBefore);
     }
 
-    /** Returns the total compilation time of all JVMs that the load passes through. */
+    /** Returns the total JIT compilation time of the nodes, plus that of this JVM if it runs the client. */
     long compiledMillis() throws IOException {
         return cluster.compiledMillis() + (place == LoadPlace.CLIENT ? BenchNode.compilationMillis() : 0);
     }

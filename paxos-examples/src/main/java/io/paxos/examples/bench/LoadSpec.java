@@ -54,7 +54,7 @@ record LoadSpec(
                 + (isOpen() ? "at " + loadLabel() : outstanding + " outstanding");
     }
 
-    /** Encodes the load without spaces, for a node's control channel. */
+    /** Encodes the load without spaces, as the argument of {@link BenchNode}'s {@code load} request. */
     String encode() {
         return operation.label() + ":" + sizeBytes + ":" + outstanding + ":" + ratePerSecond + ":" + settleMillis + ":"
                 + spanMillis;

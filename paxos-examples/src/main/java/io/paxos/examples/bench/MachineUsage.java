@@ -14,7 +14,7 @@ import java.util.List;
  */
 record MachineUsage(double busyMicros, double deviceBytes) {
 
-    /** The length of a USER_HZ tick on common platforms. */
+    /** The time unit of {@code /proc/stat} (one USER_HZ tick) on common platforms. */
     private static final double MICROS_PER_TICK = 10_000;
 
     private static final int SECTOR_BYTES = 512;

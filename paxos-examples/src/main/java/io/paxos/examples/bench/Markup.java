@@ -29,7 +29,7 @@ final class Markup {
         void run() throws XMLStreamException;
     }
 
-    /** Converts the checked exception, which writing to memory cannot cause. */
+    /** Runs the step and wraps its checked exception. Writing to memory should never throw that exception. */
     private Markup runUnchecked(Step step) {
         try {
             step.run();

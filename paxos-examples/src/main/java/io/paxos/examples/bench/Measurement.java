@@ -4,17 +4,17 @@ package io.paxos.examples.bench;
 /**
  * One load with its results.
  *
- * @param round counts from 1
+ * @param round the repetition of the benchmark, from 1
  * @param number identifies the load across rounds, from 0
  * @param spec the load
- * @param place the process that generated it
+ * @param place the process that generated the load
  * @param memberTls whether the members used TLS
- * @param prefill the requested log length, in commands; 0 without a prefill
+ * @param prefill the number of commands that the log had to contain before the load; 0 for no minimum
  * @param inLog the number of commands applied before the load
  * @param result throughput and latencies
- * @param costs the resource usage; the leader's share is that of the node that led at the end
- * @param leaderChanged whether another node led at the end
- * @param limitMicros the lower bound of the latency; NaN if there is none
+ * @param costs the resource usage; the node that led at the end counts as the leader
+ * @param leaderChanged whether the leader at the end differed from the leader at the start
+ * @param limitMicros the lowest latency that disk and network allow ({@link PathLimit}); NaN if there is no bound
  * @param rawForcesPerSecond the disk's fsync rate per file, measured with one file per node
  */
 record Measurement(
@@ -31,7 +31,10 @@ record Measurement(
         double limitMicros,
         double rawForcesPerSecond) {
 
-    /** Returns the median latency as a multiple of its lower bound. NaN unless one operation is in flight. */
+    /**
+     * Returns the median latency as a multiple of {@code limitMicros}. Returns NaN unless the load keeps exactly one
+     * operation in flight.
+     */
     double latencyToLimitRatio() {
         return spec.outstanding() == 1 ? result.percentileMicros(50) / limitMicros : Double.NaN;
     }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
-/** Combines the rounds of a load by the median of each figure. */
+/** Combines repeated measurements of the same load by taking the median of each figure. */
 final class Medians {
 
     private Medians() {}

@@ -139,7 +139,7 @@ final class NodeProcess {
         return Long.parseLong(ask(BenchNode.HEAP, ANSWER_SECONDS));
     }
 
-    /** Returns the node's total compilation time. */
+    /** Returns the node's total JIT compilation time. */
     synchronized long compiledMillis() throws IOException {
         return Long.parseLong(ask(BenchNode.COMPILED, ANSWER_SECONDS));
     }
@@ -167,7 +167,7 @@ final class NodeProcess {
             answers.clear();
             out.write(request + "\n");
             out.flush();
-            // Count polls instead of time, so that a suspended machine causes no timeout.
+            // Count polls instead of elapsed time, so that suspending the machine does not cause a timeout.
             for (long pollsLeft = TimeUnit.SECONDS.toMillis(seconds) / WAIT_MILLIS; pollsLeft > 0; pollsLeft--) {
                 String answer = answers.poll(WAIT_MILLIS, TimeUnit.MILLISECONDS);
                 if (answer != null) {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the loads of a plan, on new clusters in each round. It writes each result to the TSV at once. */
+/** Runs the loads of a {@link LoadPlan}, on new clusters in each round. Appends each result to the TSV file at once. */
 final class PlanRun {
 
     private final BenchOptions options;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Renders loads, kills or a soak test as a self-contained HTML page without scripts. */
+/** Renders the results of a load, failover or soak benchmark as a self-contained HTML page without scripts. */
 final class ResultPage {
 
     private final List<String> facts;

@@ -77,7 +77,7 @@ final class ResultTable {
         return Figure.text(value, 0, true);
     }
 
-    /** Compares the latency of single operations with its lower bound. */
+    /** For each load with one operation in flight, compares the median latency with its {@link PathLimit}. */
     static List<String> ratios(List<List<Measurement>> groups, int nodes) {
         List<String> lines = new ArrayList<>();
         for (List<Measurement> group : groups) {
@@ -95,7 +95,7 @@ final class ResultTable {
         return lines;
     }
 
-    /** Compares each load's throughput at the shortest and the longest log. */
+    /** If a load ran at several log lengths, compares its throughput at the shortest and the longest one. */
     static List<String> growth(List<List<Measurement>> groups) {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < groups.size(); i++) {

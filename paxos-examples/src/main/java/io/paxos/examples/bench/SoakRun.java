@@ -109,7 +109,7 @@ final class SoakRun {
         return Figure.text(bytes / Figure.MIB, 1, false);
     }
 
-    /** Compares the medians of the first and the last third, for throughput and for each node's memory. */
+    /** Compares the first third of the run with the last third, by median throughput and each node's median memory. */
     static List<String> summary(List<SoakMinute> all) {
         List<String> lines = new ArrayList<>();
         if (all.isEmpty()) {

@@ -4,12 +4,12 @@ package io.paxos.examples.bench;
 import java.io.IOException;
 
 /**
- * Loads a cluster until its throughput is stable, or until the time limit. The load runs in windows of at most two
- * seconds. Throughput is stable after five high-concurrency windows in a row with at most 5 % improvement and almost no
- * JIT compilation.
+ * Keeps a cluster under load until its throughput is stable, or until the time limit. The load runs in windows of at
+ * most two seconds, most of them with high concurrency. Such a window is stable if it beats the best throughput by at
+ * most 5 %, with almost no JIT compilation. The warm-up ends after five stable windows in a row.
  *
- * <p>Every third window uses the plan's lowest concurrency instead, which runs other code paths. Otherwise the JVM
- * would compile those paths during the measurement.
+ * <p>Every third window uses the lowest concurrency in the {@link LoadPlan}, which runs other code paths. Otherwise the
+ * JVM would compile those paths during the measurement.
  */
 final class WarmUp {
 

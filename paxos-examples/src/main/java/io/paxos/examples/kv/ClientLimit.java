@@ -14,7 +14,7 @@ final class ClientLimit {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientLimit.class);
 
-    /** Descriptors for the JVM, the log, snapshots, members, and clients that are being refused. */
+    /** Descriptors reserved for the JVM, the log, snapshots, member connections, and clients that are being refused. */
     private static final int RESERVED_MIN = 112;
 
     private static final String LABEL = "Max open files";

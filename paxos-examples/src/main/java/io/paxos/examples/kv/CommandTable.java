@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates a request into an {@link Action}, and checks its arity and limits. The translation has no side effects, so
- * a transaction or {@code ONCE} can still refuse the action. The table is immutable and thread-safe.
+ * an enclosing {@link Transaction} or {@link OnceCommand ONCE} can still refuse the action. The table is immutable and
+ * thread-safe.
  */
 final class CommandTable {
 
@@ -45,7 +46,7 @@ final class CommandTable {
         /** Transfers leadership to the target, or to any node if it is null. */
         record TransferLeadership(@Nullable NodeId target) implements Action {}
 
-        /** Sets the level of the connection's reads. */
+        /** Sets the consistency level of the connection's reads. */
         record SetReadLevel(ReadLevel level) implements Action {}
 
         /** Lists the members. */
@@ -89,10 +90,10 @@ final class CommandTable {
     }
 
     /**
-     * One command. The numbers of arguments exclude its name.
+     * The definition of one command. The argument counts exclude the command's name.
      *
-     * @param layout {@code k} for a key, {@code v} for a value and {@code -} for another argument; a final {@code *}
-     *     repeats the layout
+     * @param layout one character per argument: {@code k} for a key, {@code v} for a value and {@code -} for anything
+     *     else; a final {@code *} repeats the layout
      */
     private record Entry(int argumentsMin, int argumentsMax, String layout, ActionParser parser) {
 
@@ -215,7 +216,7 @@ final class CommandTable {
         return Set.copyOf(entries.keySet());
     }
 
-    /** Translates a name and its arguments, at most {@link KvCommand#ARGUMENTS_MAX} in all. */
+    /** Translates a request: a command name and its arguments, at most {@link KvCommand#ARGUMENTS_MAX} elements. */
     Action interpret(List<byte[]> call) {
         String name = keyword(call.get(0));
         List<byte[]> arguments = call.subList(1, call.size());

@@ -65,7 +65,7 @@ final class DemoNode {
      */
     void start(Consumer<DemoNode> onExit) throws IOException {
         List<String> child = new ArrayList<>(command);
-        // The node watches this process, so it stops even if the demo is killed.
+        // The node watches the demo's process, so that the node stops even if the demo is killed.
         child.addAll(List.of("--parent", Long.toString(ProcessHandle.current().pid())));
         Process started = new ProcessBuilder(child)
                 .redirectErrorStream(true)
@@ -126,7 +126,7 @@ final class DemoNode {
         return current;
     }
 
-    /** Asks the node. Returns whether it serves reads, or reports that it was removed from the cluster. */
+    /** Queries the node. Returns true if the node either serves reads or was removed from the cluster. */
     boolean probe() {
         removed = RespProbe.field(RespProbe.ask(clientPort, "INFO"), "role").equals("removed");
         return removed || RespProbe.ask(clientPort, "DBSIZE").startsWith(":");

@@ -25,7 +25,9 @@ final class HandshakeCommands {
     private final String version;
     private final Supplier<String> info;
 
-    /** The Redis settings that describe every node. A write is on disk before its reply. */
+    /**
+     * The fixed values for {@code CONFIG GET}. They state in Redis's terms that a write is on disk before its reply.
+     */
     private static final Map<String, String> SETTINGS =
             new TreeMap<>(Map.of("save", "", "appendonly", "yes", "appendfsync", "always", "databases", "1"));
 

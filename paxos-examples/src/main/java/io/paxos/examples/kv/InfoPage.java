@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the reply to {@code INFO}: {@code name:value} lines under headings, as in Redis. Thread-safe. */
 final class InfoPage {
 
-    /** The Redis release whose command options this server follows. Clients choose their commands by it. */
+    /** The Redis release whose command options this server follows. Clients read it to decide which commands to use. */
     private static final String REDIS_VERSION = "7.0.0";
 
     private static final int DAMAGE_SHOWN_MAX = 16;
@@ -121,7 +121,7 @@ final class InfoPage {
         return page;
     }
 
-    /** Returns the addresses of the members. The command line supplies what the log does not contain. */
+    /** Returns the members' addresses. If the replicated membership lacks one, the configured address is used. */
     private Map<NodeId, String> addresses(@Nullable MembershipStatus membership) {
         Map<NodeId, String> configured = new TreeMap<>();
         settings.cluster().addresses().forEach((id, address) -> configured.put(id, address.toString()));
@@ -247,7 +247,7 @@ final class InfoPage {
                 + fetch.storedBytes() + ",bytes_per_second=" + fetch.bytesPerSecond();
     }
 
-    /** Lists the first damaged places. {@code journal verify} prints all of them. */
+    /** Lists the first damaged places in this node's log files. The {@code journal verify} command prints all. */
     private static void damage(InfoWriter page, List<JournalFinding> damage) {
         page.section("Damage");
         page.field("damaged_places", damage.size());

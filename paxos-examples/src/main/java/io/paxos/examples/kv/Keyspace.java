@@ -35,7 +35,7 @@ final class Keyspace {
     private final TreeSet<RankedKey> byDeadline = new TreeSet<>(RankedKey.ORDER);
     private WatchedKeys watched = new WatchedKeys();
 
-    /** Built by the first {@code SCAN}, so that it costs nothing if no client scans. */
+    /** Built by the first {@code SCAN}, so that the index costs nothing if no client scans. */
     private @Nullable ScanIndex scanIndex;
 
     private volatile long bytes;

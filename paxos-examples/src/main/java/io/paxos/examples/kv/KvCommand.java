@@ -7,10 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation on the store. Its format in the log, with sizes in bytes and big-endian numbers:
- *
+ * One operation on the store. In the log it has these fields, with big-endian numbers:
  * <pre>
- *   version 1 · operation code 1 · number of arguments 2 · { length 4 · bytes } for each argument
+ *   version (byte) · operation code (byte) · number of arguments (short) · { length (int) · bytes } for each argument
  * </pre>
  *
  * @param operation what to do
@@ -44,7 +43,8 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
      * The operations. Their codes are part of the log format, so never reuse one.
      *
      * <p>A layout has a letter for each argument: {@code k} is a key, {@code n} a number of eight bytes, {@code p} a
-     * pattern, {@code c} an encoded command and {@code b} any bytes. It repeats up to the maximum number of arguments.
+     * pattern, {@code c} an encoded command and {@code b} any bytes. The layout repeats up to the maximum number of
+     * arguments.
      */
     enum Operation {
         GET(1, Access.READ, "k"),
@@ -99,7 +99,7 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
          * Returns its argument. In a transaction, it carries the precomputed reply to a command such as {@code PING}.
          */
         REPLY(28, Access.READ, "b"),
-        /** Executes all of its parts, or none if a condition fails. */
+        /** Executes the commands in its arguments (its <em>parts</em>), or none if an {@link #UNCHANGED} part fails. */
         TRANSACTION(29, Access.CHANGE, "c", PARTS_MAX),
         /** A transaction whose parts only read. */
         READ_TRANSACTION(30, Access.READ, "c", PARTS_MAX);
@@ -137,7 +137,7 @@ record KvCommand(Operation operation, List<byte[]> arguments) {
             return access == Access.READ;
         }
 
-        /** Whether the first release lacks this operation. See {@link UpgradeGuard}. */
+        /** Whether the first release of paxos-kv lacks this operation. See {@link UpgradeGuard}. */
         boolean isExtended() {
             return code >= TICK.code;
         }

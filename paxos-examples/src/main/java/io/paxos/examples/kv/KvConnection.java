@@ -48,7 +48,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     /** Maximum number of requests of one connection that wait for their replies. */
     static final int WAITING_MAX = 512;
 
-    /** Maximum size of waiting requests and replies, in bytes. The last one may exceed it. */
+    /** Maximum total size of waiting requests and replies, in bytes. The last one added may cross this limit. */
     static final long WAITING_BYTES_MAX = 4L << 20;
 
     /** Marks a read that did not run because the reply budget was used up. The connection repeats the read later. */
@@ -155,10 +155,11 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
     }
 
     /**
-     * Returns the key of the request's lane. Only requests with equal keys are in flight together.
+     * Returns an object that identifies the request's lane. Only requests of the same lane are in flight together.
      *
-     * <p>Some requests get a unique key, and thus run alone. Later requests depend on the result of {@code WATCH} or of
-     * a membership change. A later write could overtake a write that the log delays.
+     * <p>Some requests get a lane of their own, and thus run alone. {@code WATCH} and membership changes do, because
+     * later requests depend on their results. So does a write that {@linkplain KvLog#mayDelay may be delayed}, because
+     * a later write could overtake it.
      */
     private Object laneOf(Action action) {
         if (action instanceof Action.Read) {
@@ -287,7 +288,7 @@ final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
                 startReady();
             }
         } catch (Throwable thrown) {
-            // A reply may be lost. The client would then match later replies to the wrong requests.
+            // Close the connection: if a reply was lost, the client would match later replies to the wrong requests.
             waiting.clear();
             lanes.clear();
             channel.close();

@@ -45,7 +45,7 @@ final class KvListener implements AutoCloseable {
     /** Maximum number of clients, as in Redis. {@link ClientLimit} may lower it. */
     static final int CLIENTS_MAX = 10_000;
 
-    /** Maximum number of refused connections that are still open before the listener pauses. */
+    /** The listener stops accepting while this many refused connections are still open. */
     private static final int REFUSED_MAX = 8;
 
     /** A probe after 60 idle seconds, then every 20 seconds. A dead connection is closed after two minutes. */

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node as a connection sees it. Event loops call these methods, so they never block. Each future completes on any
- * thread, with a RESP2 reply or with a failure for {@link LogErrors}.
+ * The node's operations that a client connection uses. Event loops call these methods, so the methods must not block.
+ * Each future completes on any thread, with a RESP2 reply or with an exception that {@link LogErrors} translates.
  */
 interface KvLog {
 
@@ -29,7 +29,7 @@ interface KvLog {
     /**
      * Executes a read without a log entry.
      *
-     * @param gate runs on the apply thread, and returns the result of the future
+     * @param gate decides whether the read runs; the future completes with the gate's result
      */
     CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate);
 
@@ -56,7 +56,7 @@ interface KvLog {
      */
     CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target);
 
-    /** Runs a {@code MEMBER} command, or replies {@code LOADING} if the node does not serve them yet. */
+    /** Runs a {@code MEMBER} command, or replies {@code LOADING} if the node is still starting. */
     default CompletableFuture<byte[]> withMembers(Function<MemberService, CompletableFuture<byte[]>> command) {
         return CompletableFuture.completedFuture(LogErrors.LOADING);
     }

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node with its ports for clients. The Redis port is bound first, so a port in use is reported before anything is
- * written. Until the node runs, clients get {@code LOADING}.
+ * One node with its ports for clients. The server binds the Redis port first. If that port is in use, the start thus
+ * fails before any file is written. Until the node runs, clients get {@code LOADING}.
  */
 final class KvServer implements AutoCloseable {
 
@@ -247,7 +247,7 @@ final class KvServer implements AutoCloseable {
             listener.stopAccepting();
         }
         if (endpoint != null) {
-            endpoint.close(); // before the node, so that its clients go elsewhere
+            endpoint.close(); // before the node closes, so that clients switch to another node
             endpoint = null;
         }
         log.close();

@@ -25,8 +25,9 @@ final class KvStore {
     static final int REPLY_BYTES_MAX = 4 << 20;
 
     /**
-     * Maximum number of {@code KEYS} and {@code SCAN} commands in a logged transaction. Each may visit all keys, on
-     * every node and in every replay. The limit must never change, because it decides which logged transactions run.
+     * Maximum number of {@code KEYS} and {@code SCAN} commands in a transaction that is written to the log. Each such
+     * command may visit all keys, on every node and in every replay. Never change this limit: replaying an existing log
+     * could then result in a different state.
      */
     static final int LISTINGS_MAX = 16;
 

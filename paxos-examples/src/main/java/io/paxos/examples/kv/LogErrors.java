@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns failures of the node into error replies. The code states whether the command took effect: {@code APPLIED} means
- * yes, {@code UNKNOWN} means perhaps, and all other codes mean no.
+ * Translates failures of the node into error replies. Each reply begins with an error code, which states whether the
+ * command took effect. {@code APPLIED} means yes, {@code UNKNOWN} means perhaps, and all other codes mean no.
  */
 final class LogErrors {
 

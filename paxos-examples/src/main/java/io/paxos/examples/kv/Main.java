@@ -77,13 +77,15 @@ public final class Main implements Runnable {
         int code = CommandLine.ExitCode.SOFTWARE;
         try {
             code = commandLine(arguments).execute(arguments);
-        } catch (Throwable error) { // picocli handles exceptions; the process must also exit after an error
+        } catch (Throwable error) { // picocli catches only Exception; the process must exit after an Error too
             LoggerFactory.getLogger(Main.class).error("paxos-kv exits after an unexpected error", error);
         }
         System.exit(code);
     }
 
-    /** Builds the parser. If the arguments name a command, it omits the others, because each one delays the start. */
+    /**
+     * Builds the parser. If the arguments name a subcommand, only that one is registered, which speeds up the start.
+     */
     static CommandLine commandLine(String... arguments) {
         List<Class<?>> named = COMMANDS.stream()
                 .filter(type -> arguments.length > 0 && nameOf(type).equals(arguments[0]))

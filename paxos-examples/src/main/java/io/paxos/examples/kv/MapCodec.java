@@ -6,10 +6,9 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * The format of a {@link CapturableMap} in a snapshot, with sizes in bytes and big-endian numbers:
- *
+ * The format of a {@link CapturableMap} in a snapshot, with big-endian numbers:
  * <pre>
- *   number of entries 4 · { key length 4 · key · value length 4 · value } for each entry, in key order
+ *   number of entries (int) · { key length (int) · key · value length (int) · value } for each entry, in key order
  * </pre>
  */
 final class MapCodec {

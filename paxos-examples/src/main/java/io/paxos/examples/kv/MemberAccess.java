@@ -7,13 +7,13 @@ import java.net.SocketAddress;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The Redis clients that may change the membership. The server has no passwords, so it checks their addresses. */
+/** Which Redis clients may change the membership. The server has no passwords, so it checks the client's address. */
 enum MemberAccess {
     OFF,
     LOCAL,
     ANY;
 
-    /** Returns whether the client of a connection with these two ends may request changes. */
+    /** Returns whether a client may request changes, given the two addresses of its connection. */
     boolean allows(@Nullable SocketAddress client, @Nullable SocketAddress server) {
         if (this != LOCAL) {
             return this == ANY;

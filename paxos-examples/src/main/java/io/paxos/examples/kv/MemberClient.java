@@ -17,12 +17,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends {@code MEMBER} commands for the command line. It repeats a change with the same base version until a node
- * reports a final outcome. Such a change takes effect at most once, through whichever node.
+ * Sends {@code MEMBER} commands for the command line, and repeats a change until a node reports a final outcome. Each
+ * attempt names the same <em>base version</em>, the membership version to change. The change therefore takes effect at
+ * most once, even if several nodes receive it.
  */
 final class MemberClient {
 
-    /** How a change ended for the caller. */
+    /** How a change ended for the caller. {@code OPEN} means that the change may still take effect. */
     enum ChangeEnd {
         DONE(0),
         REFUSED(1),
@@ -42,7 +43,7 @@ final class MemberClient {
     private static final Pattern REFUSAL = Pattern.compile("-ERR (?:INVALID|STALE_VERSION) (.*)");
     private static final Pattern PROGRESS = Pattern.compile("-UNKNOWN ([A-Z_]+) (.*) \\(repeat with BASE \\d+\\)");
 
-    /** Obstacles that usually stay until an operator acts. */
+    /** Reasons for a blocked change that usually persist until an operator acts. */
     private static final Set<String> LASTING =
             Set.of("NO_QUORUM", "UPGRADE_REQUIRED", "ALREADY_REMOVED", "STALE_VERSION");
 
@@ -60,9 +61,10 @@ final class MemberClient {
     }
 
     /**
-     * Returns the first listing that a quorum has confirmed, or else the newest one.
+     * Asks the nodes in order for the members. Returns the first listing that a quorum has confirmed as current. If
+     * there is none, returns the listing with the highest version.
      *
-     * @throws IOException if no node provides one
+     * @throws IOException if no node provides a listing
      */
     MemberListing list() throws IOException {
         MemberListing newest = null;
@@ -89,11 +91,11 @@ final class MemberClient {
     }
 
     /**
-     * Requests a change until it is done or refused, or the time is over.
+     * Requests a change until it is done or refused, or until the time limit.
      *
      * @param request the arguments of {@code MEMBER}, including {@code BASE}
-     * @param wait the time limit; null for ten minutes, or less if an operator must act first
-     * @param progress receives each new description of an obstacle
+     * @param wait the time limit. Null means ten minutes, but the call then gives up early if an operator must act
+     * @param progress receives the reason for the wait whenever that reason changes
      */
     ChangeReport change(String request, @Nullable Duration wait, Consumer<String> progress)
             throws InterruptedException {
@@ -130,7 +132,7 @@ final class MemberClient {
                 progress.accept(obstacle);
             }
             if (lasting == 0 && !reason.equals("NOT_CAUGHT_UP")) {
-                Collections.rotate(servers, -1); // this node may be cut off
+                Collections.rotate(servers, -1); // try the next node, because this one may be partitioned
             }
             Thread.sleep(RETRY_MILLIS);
         }

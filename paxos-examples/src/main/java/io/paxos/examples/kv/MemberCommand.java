@@ -188,7 +188,7 @@ final class MemberCommand implements Runnable {
         } catch (IllegalArgumentException invalid) {
             throw usageError(String.valueOf(invalid.getMessage()));
         }
-        // A valid list of voters may contain spaces, which would split an inline command.
+        // A valid list of voters may contain spaces. Remove them, because the server splits the request at spaces.
         return words.stream()
                 .map(word -> word.replaceAll("\\p{javaWhitespace}", ""))
                 .collect(Collectors.joining(" "));

@@ -127,7 +127,7 @@ record MemberListing(Map<String, String> summary, List<Map<String, String>> memb
         return "yes".equals(summary.get("confirmed"));
     }
 
-    /** Returns the ids of all members, including those that an incomplete change still needs. */
+    /** Returns the ids of all members, including departing ones whose removal is not complete yet. */
     List<String> nodes() {
         return column("node");
     }

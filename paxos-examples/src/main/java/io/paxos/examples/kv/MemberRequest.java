@@ -16,7 +16,10 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The arguments of a {@code MEMBER} command that changes the membership. The command line checks them the same way. */
+/**
+ * The arguments of a {@code MEMBER} command that changes the membership. Both the server and {@link MemberCommand} use
+ * this parser.
+ */
 final class MemberRequest {
 
     private static final long WAIT_MILLIS_MAX = 86_400_000;
@@ -52,7 +55,7 @@ final class MemberRequest {
         return timeout == null ? fallback : timeout;
     }
 
-    /** Returns the change. Without {@code BASE}, it is based on the given membership. */
+    /** Builds the change. It applies to the membership version given with {@code BASE}, or else to {@code current}. */
     MembershipChange toChange(MembershipStatus current) {
         MembershipChange change = MembershipChange.from(current);
         for (UnaryOperator<MembershipChange> edit : edits) {

@@ -72,7 +72,7 @@ final class MemberService {
         if (isRemoved() && change.baseVersion() >= node.status().membership().version()) {
             return CompletableFuture.completedFuture(REMOVED);
         }
-        // Each attempt must first receive answers from the new voters, so a very short one could never succeed.
+        // Each attempt must first receive answers from the new voters. With a very short timeout, all would fail.
         Duration timeout = Collections.max(List.of(
                 request.timeoutOr(settings.timeout()),
                 settings.protocol().electionTimeoutMax().multipliedBy(2)));
@@ -105,14 +105,20 @@ final class MemberService {
         return membership.version() > version || (membership.version() == version && membership.complete());
     }
 
-    /** Waits until the status shows every change that any node has reported. Completes with false without a quorum. */
+    /**
+     * Waits until this node's status includes every membership change that any node has acknowledged. The result is
+     * false if that cannot be confirmed in time, for example without a quorum.
+     */
     private CompletableFuture<Boolean> catchUp() {
         return node.read(ReadLevel.LINEARIZABLE, () -> true, CONFIRMATION_TIMEOUT)
                 .thenCompose(read -> awaitStatus(status -> status.applied() >= read.slot(), STATUS_POLLS_MAX))
                 .exceptionally(failure -> false);
     }
 
-    /** The node publishes its status periodically, so the status can be older than an answer. */
+    /**
+     * Polls the node's status until the condition holds or no polls are left. The node publishes its status only
+     * periodically, so the status may not show a completed request yet.
+     */
     private CompletableFuture<Boolean> awaitStatus(Predicate<NodeStatus> condition, int pollsLeft) {
         boolean holds = condition.test(node.status());
         if (holds || pollsLeft == 0) {

@@ -20,17 +20,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes the requests of all connections to the node, and runs the timer for expiry and upgrades. Thread-safe. */
+/**
+ * Passes the requests of all connections to the node. Also runs the timer that polls {@link ExpiryTicker} and
+ * {@link UpgradeGuard}. Thread-safe.
+ */
 final class NodeLog implements KvLog, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLog.class);
 
-    /** The timer's period. Expiry can be late by two periods and one write. */
+    /** The timer's period. A key can expire late by two periods plus the latency of one write. */
     private static final long POLL_MILLIS = 10;
 
     /**
-     * The reply to {@code ONCE} during startup. {@code LOADING} would promise that the command had no effect, but an
-     * earlier attempt with the same number may have been applied.
+     * The reply to a {@link OnceCommand} during startup. {@code LOADING} would promise that the command had no effect,
+     * but an earlier attempt with the same sequence number may have been applied.
      */
     private static final byte[] STARTING_ONCE =
             RespReply.error("UNKNOWN this node is reading its log; retry with the same number on any node");
@@ -156,10 +159,10 @@ final class NodeLog implements KvLog, AutoCloseable {
                         return explainLoading(LogErrors.replyToRead(failure));
                     }
                     if (linearizable && !loaded) {
-                        loaded = true; // the node's status may lag behind this read
+                        loaded = true; // this read proves that the log is applied, even if the status lags
                     }
                     byte[] reply = read.value();
-                    if (reply.length > 0) { // a deferred read counts when it runs again
+                    if (reply.length > 0) { // an empty reply means a deferred read, which is counted later
                         counter.increment();
                     }
                     return reply;

@@ -2,9 +2,9 @@
 package io.paxos.examples.kv;
 
 /**
- * A write with an identity: {@code ONCE client sequence command}.
+ * A write that takes effect at most once, even if the client repeats it: {@code ONCE client sequence command}.
  *
- * @param client the client's name: 1 to {@link #CLIENT_CHARS_MAX} characters, one for each byte
+ * @param client the client's name, decoded as ISO-8859-1: 1 to {@link #CLIENT_CHARS_MAX} characters
  * @param sequence the client's number for the command, from 1 and without gaps
  * @param command the write
  */

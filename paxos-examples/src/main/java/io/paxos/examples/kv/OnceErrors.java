@@ -3,7 +3,7 @@ package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.resp.RespReply;
 
-/** The error replies of {@code ONCE}. The code states whether the command took effect. */
+/** The error replies to a {@link OnceCommand}. The leading error code states whether the command took effect. */
 final class OnceErrors {
 
     private OnceErrors() {}
@@ -14,13 +14,13 @@ final class OnceErrors {
                 + "' was applied before, and its reply is no longer stored; the last applied sequence is " + last);
     }
 
-    /** The client skipped a number. */
+    /** The client skipped a sequence number. */
     static byte[] gap(OnceCommand command, long expected) {
         return RespReply.error("GAP sequence " + command.sequence() + " of client '" + command.client()
                 + "', not applied: " + expected + " is next");
     }
 
-    /** An unknown client sent a number above 1. */
+    /** A client without a session sent a sequence number above 1. Only number 1 opens a session. */
     static byte[] noSession(OnceCommand command) {
         return RespReply.error("EXPIRED client '" + command.client() + "' is not known, sequence " + command.sequence()
                 + " is not applied: the name has expired or never sent sequence 1. Start at 1 with a new name");
@@ -50,7 +50,7 @@ final class OnceErrors {
                 "ERR the name '" + command.client() + "' cannot be used, not applied; choose another one");
     }
 
-    /** The outcome is unknown. The client may send the same number to any node, and it takes effect once. */
+    /** The outcome is unknown. The client may safely repeat the command on any node, with the same sequence number. */
     static byte[] unknown(OnceCommand command) {
         return RespReply.error("UNKNOWN sequence " + command.sequence() + " of client '" + command.client()
                 + "' may have been applied; retry with the same number on any node");

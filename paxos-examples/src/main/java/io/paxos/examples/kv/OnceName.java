@@ -8,8 +8,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The session identity of a {@code ONCE} client. It is derived from the SHA-256 hash of the client's name, so every
- * node computes the same one. If two names get the same session id, their different nonces reveal the collision.
+ * The session id and nonce of a client that sends {@link OnceCommand}s. Both come from the SHA-256 hash of the client's
+ * name, so every node computes the same values. If two names get the same session id, their different nonces reveal the
+ * collision.
  *
  * @param client the client's name
  * @param session the session id, made from the first 64 bits of the hash

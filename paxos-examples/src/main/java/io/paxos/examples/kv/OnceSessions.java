@@ -142,7 +142,7 @@ final class OnceSessions implements AutoCloseable {
         try {
             thread.execute(work);
         } catch (RejectedExecutionException closed) {
-            // closing has answered every caller
+            // close() answers all waiting calls, so the work is not needed.
         }
     }
 

@@ -33,8 +33,8 @@ final class OptionParser {
         }
 
         /**
-         * Converts a time argument into a remaining lifetime. It compares a Unix time with this node's clock, because
-         * the log's replicated clock is not a time of day.
+         * Converts a time argument into a remaining lifetime. For an absolute Unix time, it subtracts this node's wall
+         * clock. Keys expire by the log's replicated clock, which cannot be compared with a Unix time.
          */
         private long lifetimeMillis(long time, String command) throws InvalidArgumentException {
             long now = System.currentTimeMillis();

@@ -85,7 +85,7 @@ public final class ProtocolOptions {
         }
     }
 
-    /** Returns whether both quorums exist while one of the voters is down. */
+    /** Returns whether the cluster can still elect a leader and choose values while one voter is down. */
     public boolean survivesOneFailure(int voters) {
         return hasBothQuorums(quorums(voters), voters - 1, voters);
     }
@@ -109,7 +109,10 @@ public final class ProtocolOptions {
         return new QuorumSystem.FlexibleSizes(Integer.parseInt(sizes.group(1)), Integer.parseInt(sizes.group(2)));
     }
 
-    /** Returns the defaults with the given options in place. A longer heartbeat also delays retransmissions. */
+    /**
+     * Returns the defaults, overridden by the options that were given. With {@code --heartbeat}, the retransmission
+     * timeout is at least two heartbeat intervals.
+     */
     public Timing timing(Timing defaults) {
         long interval = heartbeat == null ? defaults.heartbeatMillis() : millis("--heartbeat", heartbeat);
         long min = defaults.electionTimeoutMinMillis();
@@ -132,7 +135,7 @@ public final class ProtocolOptions {
         return new Timing(interval, min, max, retransmit, defaults.noticeMillis());
     }
 
-    /** Returns the upper bound of a real node's election timeout. */
+    /** Returns the upper bound of the election timeout that {@link #applyTo} sets. */
     public Duration electionTimeoutMax() {
         return Duration.ofMillis(timing(Timing.DEFAULT).electionTimeoutMaxMillis());
     }

@@ -9,9 +9,10 @@ import java.util.function.BooleanSupplier;
 /**
  * Keeps the requests of one connection in order.
  *
- * <p>The node's session orders writes, but reads bypass the log. A {@code GET} could miss an earlier {@code SET} of its
- * pipeline, or see a later one. So only requests of one <em>lane</em> are in flight together: writes, reads, or the
- * commands of one {@code ONCE} name. A request of another lane waits until all earlier ones are answered.
+ * <p>The node applies writes in the order of submission, but reads bypass the log. A {@code GET} could miss an earlier
+ * {@code SET} of its pipeline, or see a later one. So only requests of one <em>lane</em> are in flight together:
+ * writes, reads, or the {@link OnceCommand}s of one client name. A request of another lane waits until all earlier ones
+ * are answered.
  *
  * <p>All methods except {@link #onEnded} run on the event loop.
  */
@@ -49,15 +50,15 @@ final class RequestLanes {
         startedAtThisLimit = 0;
     }
 
-    /** Records the end of a request. Any thread may call it, and {@link #startReady} must follow. */
+    /** Records the end of a request, on any thread. Afterwards, the event loop must call {@link #startReady}. */
     void onEnded() {
         inFlight.decrementAndGet();
     }
 
     /**
-     * Starts the requests that may start.
+     * Starts queued requests in order, until one has to wait.
      *
-     * @param startAllowed whether any request may start
+     * @param startAllowed no request starts while this returns false
      */
     void startReady(BooleanSupplier startAllowed) {
         for (Queued next = queue.peek(); next != null && mayBegin(next.lane, startAllowed); next = queue.peek()) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the Redis commands about snapshots. Acknowledged writes are durable without them. Thread-safe. */
+/** Answers {@code BGSAVE} and {@code LASTSAVE}. Acknowledged writes are durable even without snapshots. Thread-safe. */
 final class Saves {
 
     private static final Logger LOG = LoggerFactory.getLogger(Saves.class);

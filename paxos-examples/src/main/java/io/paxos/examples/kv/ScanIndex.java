@@ -37,7 +37,7 @@ final class ScanIndex {
         long bytes = 0;
         long lastHash = cursor;
         for (RankedKey each : keys.tailSet(new RankedKey(cursor, new byte[0]))) {
-            // A cursor cannot point between two keys with the same hash.
+            // Keys with the same hash stay on one page, because a cursor cannot point between them.
             if ((inspected >= count || bytes >= PAGE_BYTES_MAX) && each.rank() != lastHash) {
                 return reply(each.rank(), found);
             }

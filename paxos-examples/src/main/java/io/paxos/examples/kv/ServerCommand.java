@@ -228,7 +228,8 @@ final class ServerCommand implements Callable<Integer> {
         StoreBound store = storeBytesMax == null ? StoreBound.ofThisHeap() : new StoreBound(storeBytesMax);
         require("--store-bytes-max", store.bytesMax(), 1, BYTES_LIMIT);
         ClusterOption all = withLearners();
-        join |= rejoin && advertise != null && !all.addresses().containsKey(id); // a member that was added later
+        // A member that was added later is not listed in --cluster. For such a node, --rejoin implies --join.
+        join |= rejoin && advertise != null && !all.addresses().containsKey(id);
         checkMembers(all);
         KvServer.Settings settings = new KvServer.Settings(
                 name,

@@ -18,7 +18,10 @@ import java.util.List;
  */
 final class WatchedKeys {
 
-    /** Maximum size of the table, in bytes. It must never change, because it affects which logged transactions run. */
+    /**
+     * Maximum size of the table, in bytes. Never change it: replaying an existing log could then abort different
+     * transactions.
+     */
     static final long BYTES_MAX = 16 << 20;
 
     /** A ticket for which every key counts as changed. */

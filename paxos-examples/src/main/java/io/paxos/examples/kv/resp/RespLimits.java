@@ -13,8 +13,8 @@ package io.paxos.examples.kv.resp;
 public record RespLimits(int argumentsMax, int argumentBytesMax, int requestBytesMax, int inlineBytesMax) {
 
     /**
-     * Allows 1,024 arguments of 512 KiB, and lines of 64 KiB. A request may have 1 MiB, less 1 KiB for the log's
-     * headers.
+     * Allows 1,024 arguments of at most 512 KiB each, and inline commands of 64 KiB. A whole request is limited to
+     * 1,023 KiB, which leaves 1 KiB for the log's headers.
      */
     public static final RespLimits DEFAULT = new RespLimits(1_024, 512 << 10, (1 << 20) - 1_024, 64 << 10);
 

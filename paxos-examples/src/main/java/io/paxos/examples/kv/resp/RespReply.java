@@ -20,8 +20,8 @@ public final class RespReply {
     }
 
     /**
-     * Returns an error. The text is a code in capitals and a sentence. Line ends become spaces, so the text can safely
-     * contain a client's input.
+     * Returns an error. The text is an upper-case error code followed by a message. Line ends become spaces, so the
+     * text can safely contain a client's input.
      */
     public static byte[] error(String text) {
         return line('-', text);
