@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** What is asked for on the command line, and the plan that comes of it. */
+/** Tests the flags of {@code bench} and the resulting {@link LoadPlan}. */
 class BenchFlagsTest {
 
     private static BenchOptions options(String... flags) throws Exception {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.xml.sax.InputSource;
 
-/** The bench as a user runs it, with spans too short to mean anything: three nodes are started, measured, and gone. */
+/** Runs {@code bench} as a process, and checks its output and cleanup. The runs are too short for useful figures. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class BenchIT {
 
@@ -129,7 +129,7 @@ class BenchIT {
         throw new AssertionError("no nodes after " + END_SECONDS + " s");
     }
 
-    /** What it printed, once it has ended well. */
+    /** Runs the benchmark, asserts that it succeeds and deletes its data, and returns its standard output. */
     private String run(String name, String... flags) throws Exception {
         Process bench = start(name, flags);
         assertTrue(bench.waitFor(END_SECONDS, TimeUnit.SECONDS), () -> read(name + ".err"));
@@ -171,7 +171,7 @@ class BenchIT {
         return read(name + ".tsv").lines().filter(line -> !line.startsWith("#")).toList();
     }
 
-    /** How many plots the page has; it is well-formed. */
+    /** Returns the number of plots on the result page. Throws if the page is not well-formed XML. */
     private int page(String name) throws Exception {
         String html = read(name + ".html");
         String xml = html.substring(html.indexOf("<html"));

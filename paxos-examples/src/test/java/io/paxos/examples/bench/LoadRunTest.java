@@ -15,12 +15,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
-/** What counts as measured, and how a histogram travels. */
+/** Tests which operations a load counts, and how loads and results are encoded. */
 class LoadRunTest {
 
-    /**
-     * Long beside the moments for which a host takes the processors away: whoever makes the load has to get some of it.
-     */
+    /** Long enough for the load's threads to get CPU time even on a busy machine. */
     private static final long SPAN_MILLIS = 1_000;
 
     private static final LoadWatcher NOBODY = new LoadWatcher() {
@@ -34,7 +32,7 @@ class LoadRunTest {
         public void ended() {}
     };
 
-    /** Answers most writes before the call returns, which must not become a recursion, and some later. */
+    /** Answers most writes synchronously, which must not cause deep recursion. Another thread answers the others. */
     private static final class Immediate implements Target, AutoCloseable {
 
         private static final int IN_A_ROW = 20_000;
@@ -126,7 +124,7 @@ class LoadRunTest {
             assertTrue(closed.operations() > 0);
             LoadResult open = LoadRun.run(target, LoadSpec.open(Operation.WRITE, 16, 1_000, 0, SPAN_MILLIS), NOBODY);
             assertEquals(0, open.failures());
-            // One is due each millisecond of the span, less those of the time it took to begin it.
+            // One operation is due per millisecond, so the measured time bounds their number.
             assertTrue(open.operations() > 0 && open.operations() <= SPAN_MILLIS, open.operations() + " operations");
         }
     }
@@ -180,7 +178,7 @@ class LoadRunTest {
         gaps.answered(1);
         long milli = TimeUnit.MILLISECONDS.toNanos(1);
         gaps.watch(1_000 * milli);
-        // What was on its way still arrives; then nothing, then the new leader's answers.
+        // Answers in flight still arrive after the kill. A gap follows, and then the new leader answers.
         gaps.answered(1_002 * milli);
         gaps.answered(1_020 * milli);
         assertEquals(false, gaps.isOver(1_040 * milli));

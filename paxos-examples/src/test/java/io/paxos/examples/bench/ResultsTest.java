@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 import org.xml.sax.InputSource;
 
-/** The same figures as a table, as a TSV and as a page. */
+/** Tests how results are computed and formatted as a table, a TSV file and an HTML page. */
 class ResultsTest {
 
     private static final LoadSpec ALONE = LoadSpec.closed(Operation.WRITE, 256, 1, 0, 1_000);
@@ -214,7 +214,7 @@ class ResultsTest {
         assertEquals(60, inside.allMicros());
     }
 
-    /** Three nodes and this process, each of which has used so much. */
+    /** Returns a usage sample of three nodes and this process. The values scale with the arguments. */
     private static Costs.Sample sample(long nanos, double cpu, double written) {
         ProcessUsage node = new ProcessUsage(2 * cpu, written / 2, 5);
         return new Costs.Sample(

@@ -4,12 +4,12 @@ package io.paxos.examples.bench;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/** Results that nobody measured, with round figures. */
+/** Synthetic benchmark results with round figures. */
 final class Samples {
 
     private Samples() {}
 
-    /** Round trips of 20 us, forces of 100 us, and 150 us by three files at once. */
+    /** A round trip takes 20 us. An fsync takes 100 us, or 150 us when three files are synced concurrently. */
     static RawLimits limits() {
         return new RawLimits(all(20_000, 50_000), all(100_000, 10_000), all(150_000, 18_000), 3, 1_000, 20e9);
     }
@@ -20,7 +20,10 @@ final class Samples {
         return histogram;
     }
 
-    /** So many operations in a second, all of that latency, of a client; CPU of 10, 5 and 2 us. */
+    /**
+     * Returns a one-second measurement from a remote client, in which every operation takes {@code micros}. The CPU
+     * time per operation is 10 us on the leader, 5 us on each follower and 2 us on the client.
+     */
     static Measurement measurement(int round, int number, LoadSpec spec, long perSecond, long micros) {
         return measurement(round, number, spec, perSecond, micros, false);
     }

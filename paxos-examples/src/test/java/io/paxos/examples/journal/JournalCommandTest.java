@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The journal's command line: its exit codes, and that it names what it found. */
+/** Tests the exit codes and the output of the {@code journal} command. */
 class JournalCommandTest {
 
     private static final int SOUND = 0;

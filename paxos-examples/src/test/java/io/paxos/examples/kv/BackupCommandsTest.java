@@ -30,7 +30,7 @@ class BackupCommandsTest {
         Archives.extract(Path.of("src/test/resources/compatibility/format-1.zip"), home);
     }
 
-    /** Runs a command line in which {@code ~} stands for the test's directory. */
+    /** Runs a command line, after replacing {@code ~} with the test's directory. */
     private CommandRun run(String line) {
         return CommandRun.of(wordsOf(line));
     }

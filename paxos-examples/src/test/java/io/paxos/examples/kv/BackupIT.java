@@ -112,7 +112,7 @@ class BackupIT {
         }
     }
 
-    /** Returns a slot that the survivor n1 has applied. */
+    /** Starts the load, destroys n2 and n3, and stops n1. Returns a slot that n1 has applied. */
     private static long loseMajority(KvCluster old, List<Incrementer> load) throws IOException {
         load.forEach(Incrementer::run);
         KvCluster.await(
@@ -169,7 +169,7 @@ class BackupIT {
         return home.resolve(name).toString();
     }
 
-    /** Only the two port numbers differ from the page, because the machine may use them. */
+    /** Runs the commands in docs/backup.md. Only the two ports are replaced, because they may be in use. */
     @Test
     void rehearsalRunsAsWritten() throws Exception {
         Archives.extract(Path.of("src/test/resources/compatibility/format-2.zip"), home);

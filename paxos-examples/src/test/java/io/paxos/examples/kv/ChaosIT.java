@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Remote clients against real processes that are killed, paused and cut off, leader and follower in turn: every
- * increment takes effect exactly once, and what was read and written meanwhile is linearizable.
+ * Runs remote clients while server processes are killed, paused and partitioned. Every increment must take effect
+ * exactly once, and the concurrent reads and writes must be linearizable.
  */
 class ChaosIT {
 
@@ -28,7 +28,6 @@ class ChaosIT {
     @TempDir
     Path home;
 
-    /** What can happen to a node. */
     private enum Fault {
         KILLED,
         PAUSED,
@@ -65,7 +64,7 @@ class ChaosIT {
         }
     }
 
-    /** Each kind of fault hits the leader, and then a follower; the clients count on during each fault and after it. */
+    /** Injects each fault into the leader and then into a follower. The clients increment during and after each one. */
     private static void torment(KvCluster cluster, CutLinks links, RemoteClients clients) {
         int steps = 2 * Fault.values().length;
         int done = 0;

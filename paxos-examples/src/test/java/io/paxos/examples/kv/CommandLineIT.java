@@ -68,7 +68,7 @@ class CommandLineIT {
             assertProcessFails(FAILED, "127.0.0.1:" + ports[0], server("n1", ports[0], ports[1], "peers"));
             assertFails(FAILED, "port " + ports[0], "demo", "--base-port", "" + ports[0]);
         }
-        // The port for clients is asked for first: nothing was formatted for nothing.
+        // The server binds the client port first, so it fails before it creates the data directory.
         assertFalse(Files.exists(home.resolve("clients")));
     }
 
@@ -171,7 +171,7 @@ class CommandLineIT {
         assertEquals(exitCode, run.exitCode(), shown);
         assertEquals("", run.out(), shown);
         List<String> lines = run.err().lines().toList();
-        // Beside the line itself there may be the log's, with their time; there is no stack trace.
+        // Apart from log lines, the error output must be a single line. This rules out a stack trace.
         List<String> said = lines.stream()
                 .filter(line -> !line.matches("[\\d-]{10}T[\\d:.]{12}(Z|[+-][\\d:]{5}) (INFO|WARN) .*"))
                 .toList();

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Clients that count while something happens to the nodes, and keep honest books: nothing acknowledged may be lost,
- * nothing may take effect twice. One that gets no answer tries its luck at the next node.
+ * Clients that increment counters while a test injects faults. They record each outcome, to check that no acknowledged
+ * write is lost and no write takes effect twice. After a failure, a client switches to the next node.
  */
 final class CountingClients implements AutoCloseable {
 
@@ -40,9 +40,9 @@ final class CountingClients implements AutoCloseable {
     }
 
     /**
-     * Starts them.
+     * Starts the clients.
      *
-     * @param name of this run: its keys begin so
+     * @param name the prefix of all keys of this run
      */
     static CountingClients start(KvCluster cluster, String name) {
         CountingClients clients = new CountingClients(cluster, name);
@@ -55,7 +55,7 @@ final class CountingClients implements AutoCloseable {
         return clients;
     }
 
-    /** One client's books. Its tokens are keys that nobody else touches, each incremented once. */
+    /** One client and its recorded outcomes. A <em>token</em> is a key that only this client writes, and only once. */
     private final class Counting implements Runnable {
         private final int number;
         private final List<String> acknowledgedTokens = new ArrayList<>();
@@ -117,14 +117,14 @@ final class CountingClients implements AutoCloseable {
         }
     }
 
-    /** Waits until more was acknowledged, by whichever nodes. */
+    /** Waits until {@link #PROGRESS} more increments have been acknowledged. */
     void awaitProgress() {
         long until = acknowledgedCount.get() + PROGRESS;
-        fullSpeedUntil = until + PROGRESS; // the fault that follows must meet commands in flight
+        fullSpeedUntil = until + PROGRESS; // keeps commands in flight when the next fault begins
         KvCluster.await("progress", () -> acknowledgedCount.get() >= until);
     }
 
-    /** Stops them. */
+    /** Stops the clients and waits for their threads. */
     @Override
     public void close() {
         stop.set(true);
@@ -138,7 +138,7 @@ final class CountingClients implements AutoCloseable {
         }
     }
 
-    /** Stops them and compares their books with what the nodes, all of which run, hold. */
+    /** Stops the clients and compares their recorded outcomes with the stored values. All nodes must be running. */
     void stopAndCheck() {
         close();
         long acknowledged = books.stream().mapToLong(book -> book.acknowledged).sum();

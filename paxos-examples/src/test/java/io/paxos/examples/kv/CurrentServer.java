@@ -37,7 +37,7 @@ public final class CurrentServer {
         }
     }
 
-    /** The first test JVM creates the archive. A JVM ignores an archive that is missing or does not fit. */
+    /** The first test JVM creates the archive. A JVM ignores an archive that is missing or incompatible. */
     private static Path classArchive() throws IOException {
         Path jar = Path.of(JAR);
         Path directory = Files.createDirectories(jar.resolveSibling("class-archive"));

@@ -18,9 +18,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The links between nodes of this machine, each through a port of its own here, so that they can be cut. While a node
- * is cut off, nothing passes from or to it, and no connection ends: as with a cable that was pulled, nobody is told,
- * and what was under way arrives late.
+ * TCP proxies between local nodes, with one port per link, so that a test can partition a node. A partition acts like
+ * an unplugged cable: no data passes, but the connections stay open. Data in flight arrives after the partition heals.
  */
 final class CutLinks implements AutoCloseable {
 
@@ -37,7 +36,7 @@ final class CutLinks implements AutoCloseable {
     private final boolean[] cut;
     private volatile boolean closed;
 
-    /** @param targets where each node listens for the others */
+    /** Opens a proxy for each ordered pair of nodes. {@code targets} holds each node's member port. */
     CutLinks(int[] targets) {
         this.nodes = targets.length;
         this.targets = targets.clone();
@@ -67,7 +66,7 @@ final class CutLinks implements AutoCloseable {
         }
     }
 
-    /** What ends with an exception when its socket is closed. */
+    /** The task of a proxy thread. It ends with an exception when its socket is closed. */
     private interface Body {
         void run() throws IOException, InterruptedException;
     }
@@ -78,7 +77,7 @@ final class CutLinks implements AutoCloseable {
                     try {
                         body.run();
                     } catch (IOException | InterruptedException ended) {
-                        // one end is gone, or all of this
+                        // A node closed the connection, or the proxies are shutting down.
                     }
                 },
                 name);
@@ -89,7 +88,7 @@ final class CutLinks implements AutoCloseable {
         thread.start();
     }
 
-    /** Where {@code from} reaches {@code to}. */
+    /** Returns the proxy port through which node {@code from} connects to node {@code to}. */
     int port(int from, int to) {
         return doors[from][to].getLocalPort();
     }
@@ -135,12 +134,12 @@ final class CutLinks implements AutoCloseable {
         }
     }
 
-    /** Nothing passes from or to that node any more. */
+    /** Blocks all traffic from and to the node. */
     void cutOff(int node) {
         set(node, true);
     }
 
-    /** It does again; what was under way first. */
+    /** Resumes the node's traffic, beginning with the delayed data. */
     void heal(int node) {
         set(node, false);
     }
@@ -171,7 +170,7 @@ final class CutLinks implements AutoCloseable {
             try {
                 each.close();
             } catch (IOException e) {
-                // it is gone either way
+                // The socket is unusable anyway.
             }
         }
         synchronized (threads) {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The demo as a user meets it: it says what runs, a node is killed and started again with the command it prints. */
+/** Runs {@code demo} as a process, kills a node, and restarts that node with the command that the demo prints. */
 class DemoIT {
 
     @TempDir
@@ -83,7 +83,7 @@ class DemoIT {
     }
 
     private static int basePort() {
-        // Each of the three and its neighbour a hundred above should be free; the demo says so if one is not.
+        // The demo also needs the next two ports, and three ports that are 100 higher. It reports any that is in use.
         return KvCluster.freePorts(1)[0];
     }
 

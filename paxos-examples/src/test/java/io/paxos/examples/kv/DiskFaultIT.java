@@ -20,9 +20,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * System calls of real nodes fail or hang while clients count. Skipped, with a printed reason,
- * where there is no {@code strace} that may attach. Once with a log that is written past the page cache, once with
- * one that is written to it and forced.
+ * Makes the leader's disk system calls fail or hang while clients increment counters. Runs once with direct I/O, and
+ * once with buffered writes and fsync. Skipped, with a printed reason, if {@code strace} is missing or cannot attach.
  */
 @ParameterizedClass
 @ValueSource(booleans = {true, false})
@@ -33,7 +32,7 @@ class DiskFaultIT {
     /** The node whose disk fails. Only this node needs a process of its own. */
     private static final int LEADER = 2;
 
-    /** Longer than the bound at which a node hands over, shorter than the one at which it stops. */
+    /** This delay is long enough for the leader to transfer leadership, but too short to stop the node. */
     private static final String FORCE_TAKES = "delay_enter=1500000"; // microseconds
 
     @TempDir
@@ -41,26 +40,26 @@ class DiskFaultIT {
 
     private static KvCluster cluster;
 
-    /** What the servers are started with. */
+    /** The command-line options of the servers. */
     private static List<String> options;
 
     /** The system call that makes a batch durable. */
     private static String force;
 
-    /** Says which run this is; what it means is in the {@link #options}. */
+    /** Whether this run uses direct I/O. */
     @Parameter
     boolean direct;
 
     private CountingClients clients;
 
-    /** Where the log is written past the page cache, a force is part of each write. */
+    /** With direct I/O, the write call itself makes the data durable, so there is no separate fsync. */
     @BeforeParameterizedClassInvocation
     static void start(boolean direct) throws IOException {
         Strace.skipUnlessUsable("DiskFaultIT");
         String fileSystem = Files.getFileStore(home).type();
         assumeTrue(
                 !direct || fileSystem.equals("ext4") || fileSystem.equals("xfs"),
-                "skipped: DiskFaultIT with direct writes, which " + fileSystem + " at " + home + " has not");
+                "skipped: DiskFaultIT with direct writes, which " + fileSystem + " at " + home + " lacks");
         options = direct ? List.of() : List.of("--buffered-writes");
         force = direct ? "pwrite64" : "fdatasync";
         cluster = KvCluster.start(Files.createDirectory(home.resolve(name(direct))), options, 2);
@@ -83,7 +82,7 @@ class DiskFaultIT {
         cluster.makeLeader(LEADER);
     }
 
-    /** However this test ends, the next one finds three nodes. */
+    /** Stops the clients and restarts stopped nodes, so that the next test has three nodes even after a failure. */
     private void end() {
         clients.close();
         cluster.restartStopped(options);
@@ -102,8 +101,8 @@ class DiskFaultIT {
     }
 
     /**
-     * The trap of Linux: a force fails once, the kernel forgets what it could not write, and the next force succeeds.
-     * So there must be no next one.
+     * After a failed fsync, Linux may discard the unwritten data and report success for the next fsync. The node must
+     * therefore never retry.
      */
     @Test
     void aForceThatFailsOnceStopsTheLeaderAndIsNotTriedAgain() {
@@ -136,7 +135,7 @@ class DiskFaultIT {
         }
     }
 
-    /** A short write goes on where it ended, but one that takes nothing at all would be tried for ever. */
+    /** The journal continues after a partial write. Doing so after a write of zero bytes could loop indefinitely. */
     @Test
     void aWriteThatTakesNothingStopsTheLeader() {
         try {
@@ -152,7 +151,7 @@ class DiskFaultIT {
         }
     }
 
-    /** The process is well, its heartbeats go out, its disk does not answer: hazard S17. */
+    /** The leader's disk hangs, but its process still sends heartbeats (hazard S17). */
     @Test
     void aLeaderWhoseForcesHangHandsOverAndFollowsUntilItsDiskIsWell() {
         try {
@@ -166,7 +165,7 @@ class DiskFaultIT {
             assertTrue(log.contains(id(LEADER) + ": disk slow: oldest write "), log);
             assertTrue(log.contains("This node does not lead until the disk is healthy"), log);
             assertTrue(log.contains(id(LEADER) + ": transfers leadership and takes no commands"), log);
-            KvCluster.await("a disk that is well", () -> cluster.logText(LEADER)
+            KvCluster.await("recovery of the disk", () -> cluster.logText(LEADER)
                     .contains(id(LEADER) + ": the disk is healthy again; this node may lead"));
             cluster.awaitReady(LEADER);
             clients.awaitProgress();
@@ -204,7 +203,7 @@ class DiskFaultIT {
         assertEquals(FAILED, cluster.exitCode(LEADER));
         String log = cluster.logText(LEADER);
         String directory = home.resolve(name(direct)).resolve(id(LEADER)).toString();
-        // Its log goes on from test to test.
+        // The log file also contains the output of earlier tests, so use the last match.
         String said = log.lines()
                 .filter(line -> line.contains(id(LEADER) + " stopped: "))
                 .reduce("nothing", (earlier, later) -> later);

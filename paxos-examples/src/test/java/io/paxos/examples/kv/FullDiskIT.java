@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class FullDiskIT {
 
-    /** A segment is 64 MiB; the next one is obtained once half of that is written. */
+    /** A log segment has 64 MiB. The journal allocates the next segment when the current one is half full. */
     private static final long DISK_BYTES = 256L << 20;
 
     private static final long LEFT_BYTES = 70L << 20;

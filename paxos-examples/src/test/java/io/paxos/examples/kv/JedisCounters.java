@@ -106,7 +106,7 @@ final class JedisCounters implements AutoCloseable {
         private final AtomicLong acknowledged = new AtomicLong();
         private final AtomicLong unknown = new AtomicLong();
 
-        /** The number of increments with an unknown outcome that have turned out to be applied. */
+        /** The number of increments that had an unknown outcome, but that a later reply showed to be applied. */
         private long unknownApplied;
 
         Incrementer(int number) {

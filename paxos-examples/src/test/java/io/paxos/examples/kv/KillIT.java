@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients count while SIGKILL takes the nodes in rotation, then all of them. Nothing acknowledged is lost, nothing
- * takes effect twice.
+ * Kills each node with SIGKILL, and then all nodes together, while clients increment counters. No acknowledged write
+ * may be lost, and no write may take effect twice.
  */
 class KillIT {
 

@@ -20,18 +20,18 @@ final class KvClient implements AutoCloseable {
 
     /** The outcome of a command. */
     enum Outcome {
-        /** It was applied, and this is its reply. */
+        /** The command was applied, and its reply arrived. */
         ACKNOWLEDGED,
-        /** It was not applied and never will be. */
+        /** The command was not applied and never will be. */
         REFUSED,
-        /** It may have been applied. */
+        /** The command may have been applied. */
         UNKNOWN
     }
 
     /**
-     * An answer.
+     * The outcome of a command and its reply.
      *
-     * @param reply the reply's line, or what went wrong
+     * @param reply the reply, or a description of the connection failure
      */
     record Answer(Outcome outcome, String reply) {}
 
@@ -97,7 +97,7 @@ final class KvClient implements AutoCloseable {
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
     }
 
-    /** Returns the elements of an array separated by spaces. */
+    /** Reads one reply. The elements of an array are joined with spaces. */
     private static String readReply(InputStream in) throws IOException {
         String line = readLine(in);
         if (line.startsWith("*")) {

@@ -17,21 +17,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/**
- * Three founding voters on this machine, and further nodes on request. Closing the cluster ends all of them.
- */
+/** A local cluster of three initial voters, and further nodes on request. Closing the cluster stops all nodes. */
 final class KvCluster implements AutoCloseable {
 
     static final int NODES = 3;
 
-    /** The node that learns without a vote, n4. */
+    /** The index of the learner, n4. */
     static final int LEARNER = NODES;
 
     private static final int NODES_MAX = 6;
     private static final long READY_SECONDS = 120;
     private static final long POLL_MILLIS = 40;
 
-    /** A short life on a small machine: little compiling, little heap. */
+    /** JVM options for short runs on a small machine: a small heap and little JIT compilation. */
     private static final List<String> SMALL = List.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     private final Path home;
@@ -45,22 +43,23 @@ final class KvCluster implements AutoCloseable {
     private @Nullable CutLinks links;
 
     /**
-     * A cluster that is not started yet.
+     * Creates a cluster without starting it.
      *
-     * @param home where data and logs go
+     * @param home the directory for the nodes' data and log files
      */
     KvCluster(Path home) {
         this(home, SMALL);
     }
 
-    /** The same with other options for each JVM. */
+    /** Creates a cluster whose processes use the given JVM options. */
     KvCluster(Path home, List<String> virtualMachine) {
         this.home = home;
         this.virtualMachine = List.copyOf(virtualMachine);
     }
 
     /**
-     * The nodes reach each other through links that can be cut; to be called before they are started, closed with this.
+     * Routes the traffic between nodes through proxies that can block it. Call this before starting any node. Closing
+     * the cluster closes the proxies.
      */
     CutLinks throughLinks() {
         CutLinks through = new CutLinks(Arrays.copyOf(peerPorts, NODES + 1));
@@ -68,12 +67,12 @@ final class KvCluster implements AutoCloseable {
         return through;
     }
 
-    /** Where a {@code PaxosClient} reaches that node, if it was started with {@link #remoteOption}. */
+    /** Returns the node's port for {@code PaxosClient}. The node must be started with {@link #remoteOption}. */
     int remotePort(int node) {
         return remotePorts[node];
     }
 
-    /** Makes the node listen for {@code PaxosClient}. */
+    /** Returns the server option that makes the node listen for {@code PaxosClient}. */
     List<String> remoteOption(int node) {
         return List.of("--client-port", Integer.toString(remotePorts[node]));
     }
@@ -82,12 +81,12 @@ final class KvCluster implements AutoCloseable {
         return links == null || from == to ? peerPorts[to] : links.port(from, to);
     }
 
-    /** Starts all and waits until each answers through the log. */
+    /** Starts three voters as processes, and waits until all are ready. */
     static KvCluster start(Path home) {
         return start(home, List.of());
     }
 
-    /** The same with options for each of them; a node that is started again later needs them again. */
+    /** Starts three voters with additional server options. Pass those options again when restarting a node. */
     static KvCluster start(Path home, List<String> more) {
         return start(home, more, 0);
     }
@@ -107,12 +106,12 @@ final class KvCluster implements AutoCloseable {
             }
             return cluster;
         } catch (RuntimeException | Error failed) {
-            cluster.close(); // nobody else has it
+            cluster.close(); // the caller never receives the cluster, so it cannot close it
             throw failed;
         }
     }
 
-    /** Every node that is started from now on knows of the learner. */
+    /** Adds the learner to the configuration of every node that starts after this call. */
     KvCluster withLearner() {
         hasLearner = true;
         return this;
@@ -122,7 +121,7 @@ final class KvCluster implements AutoCloseable {
         start(node, List.of());
     }
 
-    /** The same with options that the others have not. */
+    /** Starts a node as a process, with additional server options. */
     void start(int node, List<String> more) {
         start(node, CurrentServer.program(), more);
     }
@@ -153,7 +152,7 @@ final class KvCluster implements AutoCloseable {
         }
     }
 
-    /** Starts the founding voters that do not run, and waits until all are ready. */
+    /** Starts the initial voters that are not running, and waits until all are ready. */
     void restartStopped(List<String> more) {
         IntStream.range(0, NODES).filter(node -> !isAlive(node)).forEach(node -> start(node, more));
         IntStream.range(0, NODES).forEach(this::awaitReady);
@@ -169,7 +168,7 @@ final class KvCluster implements AutoCloseable {
         peerPorts[node] = Ports.free();
     }
 
-    /** Returns the options for a node that is not a founding voter, followed by the given ones. */
+    /** Returns the options with which a new node joins the running cluster, followed by {@code more}. */
     List<String> joinOptions(int node, String... more) {
         return Stream.concat(Stream.of("--join", "--advertise", memberAddress(node)), Stream.of(more))
                 .toList();
@@ -233,7 +232,7 @@ final class KvCluster implements AutoCloseable {
         return clientPorts[node];
     }
 
-    /** Stops the node in order, and waits until it has ended. */
+    /** Stops the node gracefully, and waits until it has ended. */
     void stop(int node) {
         if (embedded[node] != null) {
             embedded[node].close();
@@ -244,7 +243,7 @@ final class KvCluster implements AutoCloseable {
         await("end of n" + (node + 1), () -> !isAlive(node));
     }
 
-    /** SIGKILL, and waits until it is gone. */
+    /** Sends SIGKILL, and waits until the process has exited. */
     void kill(int node) {
         kill(processes[node]);
     }
@@ -269,22 +268,22 @@ final class KvCluster implements AutoCloseable {
         return processes[node].toHandle();
     }
 
-    /** Of a process that has ended. */
+    /** Returns the exit code of the node's process, which must have exited. */
     int exitCode(int node) {
         return processes[node].exitValue();
     }
 
-    /** SIGSTOP: it stands still, and knows nothing of it. */
+    /** Suspends the node's process with SIGSTOP. */
     void pauseProcess(int node) {
         Tools.must("kill", "-STOP", Long.toString(processes[node].pid()));
     }
 
-    /** SIGCONT. */
+    /** Resumes the node's process with SIGCONT. */
     void goOn(int node) {
         Tools.must("kill", "-CONT", Long.toString(processes[node].pid()));
     }
 
-    /** Waits until it says that it is ready. */
+    /** Waits until the node reports that it is ready. Fails at once if the node has stopped. */
     void awaitReady(int node) {
         await("n" + (node + 1) + " ready", () -> {
             if (!isAlive(node)) {
@@ -294,7 +293,7 @@ final class KvCluster implements AutoCloseable {
         });
     }
 
-    /** The node that leads, as it says itself and another one agrees. */
+    /** Waits until a node reports that it leads, and returns its index. */
     int awaitLeader() {
         int[] leader = {-1};
         await("a leader", () -> {
@@ -349,7 +348,7 @@ final class KvCluster implements AutoCloseable {
         }
     }
 
-    /** A poll of another process's state; there is nothing to be woken by. */
+    /** Sleeps, for example between two polls of another process. */
     static void pause(long millis) {
         java.util.concurrent.locks.LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
     }
@@ -358,7 +357,7 @@ final class KvCluster implements AutoCloseable {
         return IntStream.generate(Ports::free).limit(count).toArray();
     }
 
-    /** Kills what still runs, by its process id. */
+    /** Kills the remaining processes, stops the embedded nodes, and closes the proxies. */
     @Override
     public void close() {
         for (Process process : processes) {

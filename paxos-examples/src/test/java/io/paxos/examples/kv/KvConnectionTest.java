@@ -131,7 +131,7 @@ class KvConnectionTest {
 
     private Submission next() throws InterruptedException {
         Submission next = submissions.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-        assertNotNull(next, () -> "nothing was asked for; so far " + asked);
+        assertNotNull(next, () -> "no further request arrived after " + asked);
         return next;
     }
 
@@ -248,7 +248,7 @@ class KvConnectionTest {
         }
     }
 
-    /** The last read in flight is deferred, so no other request is in flight. */
+    /** The last read is deferred, which leaves no request in flight. The write must still wait for that read. */
     @Test
     void writeBehindAReadThatWasPutOffWaitsForIt() throws Exception {
         byHand = true;
@@ -262,21 +262,23 @@ class KvConnectionTest {
         submissions.drainTo(reads);
         assertEquals(10, reads.size());
         List<byte[]> replies = reads.stream().map(each -> each.reply.get()).toList();
-        assertEquals(0, replies.get(9).length, "there was no room for it");
+        assertEquals(0, replies.get(9).length, "the last read is deferred");
         for (int i = 9; i >= 0; i--) {
             reads.get(i).result.complete(replies.get(i));
         }
         channel.runPendingTasks();
         Submission again = next();
         assertEquals(KvCommand.Operation.GET, again.command.operation());
-        assertTrue(submissions.isEmpty(), "one by one at first, and no write");
+        assertTrue(submissions.isEmpty(), "the write waits for the deferred read");
         again.result.complete(again.reply.get());
         channel.runPendingTasks();
         assertEquals(KvCommand.Operation.SET, next().command.operation());
         channel.finishAndReleaseAll();
     }
 
-    /** Otherwise the replies that fill the budget could never leave. */
+    /**
+     * The replies that fill the budget are queued after this read. If the read waited for budget, none could be sent.
+     */
     @Test
     void readThatAllOthersWaitForNeedsNoRoom() throws Exception {
         byHand = true;

@@ -47,7 +47,7 @@ class KvListenerTest {
                     }
                 }
             }
-            KvCluster.await("free place", () -> RespProbe.ask(port, "PING").startsWith("+PONG"));
+            KvCluster.await("admission", () -> RespProbe.ask(port, "PING").startsWith("+PONG"));
         }
     }
 

@@ -21,8 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * Writes values of 1 KiB to a KV server over a few connections, each with many writes under way as an asynchronous
- * client has them: as fast as it can, or at a rate. It takes little of the machine that it shares with the servers.
+ * Writes values of 1 KiB to a key-value server, at a fixed rate or as fast as possible. It pipelines many writes over a
+ * few connections. This needs little CPU time, which matters because the servers run on the same machine.
  */
 final class KvLoad {
 
@@ -41,11 +41,11 @@ final class KvLoad {
     private volatile long writesMax = Long.MAX_VALUE;
 
     /**
-     * Begins.
+     * Starts the load.
      *
-     * @param port of the server
-     * @param perSecond how many writes become due in a second; 0 for as many as it can
-     * @param keys where each goes
+     * @param port the server's Redis port
+     * @param perSecond the number of writes per second; 0 for no limit
+     * @param keys supplies the key number of each write
      */
     KvLoad(int port, long perSecond, LongSupplier keys) {
         this.perSecond = perSecond;
@@ -60,7 +60,7 @@ final class KvLoad {
         connections.forEach(Connection::start);
     }
 
-    /** To keys below that, at random. */
+    /** Starts a load that writes to random key numbers below {@code keys}. */
     static KvLoad random(int port, long perSecond, int keys) {
         SplittableRandom random = new SplittableRandom(perSecond);
         return new KvLoad(port, perSecond, () -> {
@@ -70,7 +70,7 @@ final class KvLoad {
         });
     }
 
-    /** Writes each key below that once, and returns how many writes failed. */
+    /** Writes each key number below {@code keys} once, and returns the number of failed writes. */
     static long fill(int port, int keys) throws InterruptedException {
         AtomicLong next = new AtomicLong();
         KvLoad load = new KvLoad(port, 0, () -> next.getAndIncrement() % keys);
@@ -79,7 +79,7 @@ final class KvLoad {
         return load.failed();
     }
 
-    /** Ends, with every write that has begun. */
+    /** Stops sending, and waits for the writes in flight. */
     void stop() throws InterruptedException {
         writesMax = 0;
         awaitEnd();
@@ -96,7 +96,10 @@ final class KvLoad {
         return connections.stream().mapToLong(each -> each.failed).sum();
     }
 
-    /** After the end: how long each successful write took, from when it was due; ascending, in nanoseconds. */
+    /**
+     * Returns the sorted latencies of the successful writes, in nanoseconds since each was due. Call it only after the
+     * load has ended.
+     */
     long[] latencies() {
         return connections.stream()
                 .flatMapToLong(each -> Arrays.stream(each.nanos, 0, each.answered))
@@ -104,7 +107,7 @@ final class KvLoad {
                 .toArray();
     }
 
-    /** After the end. */
+    /** Summarizes the results. Call it only after the load has ended. */
     @Override
     public String toString() {
         long[] sorted = latencies();
@@ -140,7 +143,7 @@ final class KvLoad {
             reader.start();
         }
 
-        /** The n-th write of this connection is due then: the connections take turns. */
+        /** Returns when this connection's n-th write is due. Writes are assigned to connections round-robin. */
         private long dueAt(long n) {
             return perSecond == 0 ? begun : begun + (n * CONNECTIONS + number) * 1_000_000_000L / perSecond;
         }
@@ -166,7 +169,7 @@ final class KvLoad {
             }
             out.flush();
             wroteAll = true;
-            socket.shutdownOutput(); // the server answers what there is, and closes
+            socket.shutdownOutput(); // the server answers the pending writes, then closes
         }
 
         private void read() throws IOException {
@@ -174,7 +177,7 @@ final class KvLoad {
                 InputStream in = new BufferedInputStream(socket.getInputStream());
                 for (int first = in.read(); first >= 0; first = in.read()) {
                     while (in.read() != '\n') {
-                        // What went wrong is in the server's log.
+                        // Skip to the end of the reply. Its first byte shows whether the write succeeded.
                     }
                     long since = due.remove();
                     if (first == '+') {

@@ -14,15 +14,17 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * What snapshots cost a cluster at work, by hand: arguments are a directory, which must not exist, the size of the
- * state in MiB, and then, as one likes, which phases ({@code follower,leader,all,lightfetch,fetch,restart}) and options
- * for the servers' JVMs. Three server processes with a heap of 1.5 GiB each, values of 1 KiB, clients in this process
- * on the same machine.
+ * Measures the cost of snapshots under load. Run it manually. It uses three server processes with 1.5 GiB of heap each,
+ * values of 1 KiB, and clients in this process.
  *
- * <p>For each phase it prints the latency of writes at half of the peak throughput, counted from when each was due, and
- * whether the leader's heartbeats came in time: without a snapshot; while one node takes one, a follower, then the
- * leader; while all do at once; while an emptied follower is sent the state. And how long a restart takes from a
- * snapshot and as much log as a fifth of the state.
+ * <p>The arguments are a new directory and the size of the state in MiB. A list of phases
+ * ({@code follower,leader,all,lightfetch,fetch,restart}) and JVM options for the servers may follow.
+ *
+ * <p>The benchmark prints the write latency at half of the peak throughput, and the number of late heartbeats. Latency
+ * counts from the time at which a write was due. The first measurement has no snapshot. In the next ones, a follower,
+ * the leader and then all nodes take a snapshot. In {@code fetch}, a wiped follower fetches the state.
+ * {@code lightfetch} does the same at a tenth of the peak. {@code restart} times a restart from a snapshot and a log
+ * with a fifth of the state's size.
  */
 final class KvSnapshotBenchmark {
 
@@ -91,7 +93,7 @@ final class KvSnapshotBenchmark {
         load.stop();
         long peak = load.latencies().length / PEAK_SECONDS;
         half = peak / 2;
-        print("peak " + peak + " writes/s with " + KvLoad.CONNECTIONS * KvLoad.UNDER_WAY_EACH + " under way, " + load
+        print("peak " + peak + " writes/s with " + KvLoad.CONNECTIONS * KvLoad.UNDER_WAY_EACH + " in flight, " + load
                 + "; load from here on " + half);
     }
 
@@ -112,17 +114,17 @@ final class KvSnapshotBenchmark {
         return Stream.of(0, 1, 2).filter(node -> node != leader).toList();
     }
 
-    /** An emptied node has nothing, like a new learner: it gets a snapshot and the log behind it. */
+    /** Wipes a follower. Like a new learner, it must then fetch a snapshot and the log after that snapshot. */
     private void fetch(String what) throws Exception {
         int emptied = followers().get(0);
-        // Behind the second snapshot nobody has a log from the start on any more.
+        // After their second snapshot, the other nodes delete the start of their logs.
         for (int i = 0; i < 2; i++) {
             fill(keys / 50);
             save(List.of(leader, followers().get(1)));
         }
         cluster.kill(emptied);
         empty(emptied);
-        // What the file system still has to do about a gigabyte of deleted files is not part of a catch-up.
+        // Let the file system finish the deletions, so that they do not slow down the measured catch-up.
         new ProcessBuilder("sync").start().waitFor();
         List<String> rejoin = new ArrayList<>(options);
         rejoin.add("--rejoin");
@@ -140,13 +142,13 @@ final class KvSnapshotBenchmark {
             long bytes = Long.parseLong(cluster.info(emptied, "snapshot_bytes"));
             print("fetched and installed " + bytes + " bytes in " + installed + " s, "
                     + Math.round(bytes / installed / 1e6)
-                    + " MB/s; caught up with the log behind it after " + ready + " s, "
+                    + " MB/s; caught up with the remaining log after " + ready + " s, "
                     + Math.round(bytes / ready / 1e6)
                     + " MB/s; " + secondsSince(begun) + " s after the process was started");
         });
     }
 
-    /** Asks seldom: a node that has just started has other things to do. */
+    /** Polls at a long interval, to avoid slowing down a node that has just started. */
     private static void await(String what, BooleanSupplier condition) {
         KvCluster.await(what, () -> {
             KvCluster.pause(POLL_MILLIS);
@@ -170,7 +172,7 @@ final class KvSnapshotBenchmark {
         void run() throws Exception;
     }
 
-    /** Does that under load, and a little longer. */
+    /** Runs the work under load, and prints the results. The load continues for a few seconds after the work. */
     private void measured(String what, Work work) throws Exception {
         leader = cluster.awaitLeader();
         long[] late = late();

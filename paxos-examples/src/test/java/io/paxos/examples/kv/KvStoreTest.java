@@ -117,7 +117,7 @@ class KvStoreTest {
         }
         run(Operation.DEL, "a");
         assertEquals(0, store.storeBytes());
-        assertNull(bound.refusal(new byte[2], bound.bytesMax()), "what is no command is for the log to refuse");
+        assertNull(bound.refusal(new byte[2], bound.bytesMax()), "the limit ignores malformed commands");
     }
 
     private byte[] refusal(StoreBound bound, KvCommand command) {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A learner process follows three voters while clients count. */
+/** A learner process follows three voters while clients increment counters. */
 class LearnerIT {
 
     private static final int LEARNER = KvCluster.LEARNER;
@@ -31,7 +31,7 @@ class LearnerIT {
                 assertEquals("learner", cluster.info(LEARNER, "role"));
                 clients.awaitProgress();
                 KvCluster.await(
-                        "a leader that heard how far n4 is", () -> cluster.info(cluster.awaitLeader(), "learner_n4")
+                        "progress of n4 in the leader INFO", () -> cluster.info(cluster.awaitLeader(), "learner_n4")
                                 .matches("known_chosen_slot=[1-9].*,silent_millis=[0-9]+"));
 
                 cluster.kill(LEARNER);
@@ -42,9 +42,9 @@ class LearnerIT {
                 assertTrue(cluster.isAlive(LEARNER));
                 clients.awaitProgress();
                 clients.stopAndCheck();
-                KvCluster.await("a learner that has all", () -> cluster.info(LEARNER, "applied_slot")
+                KvCluster.await("catch-up of learner n4", () -> cluster.info(LEARNER, "applied_slot")
                         .equals(cluster.info(cluster.awaitLeader(), "applied_slot")));
-                KvCluster.await("a leader that knows it", () -> cluster.info(cluster.awaitLeader(), "learner_n4")
+                KvCluster.await("zero lag at the leader", () -> cluster.info(cluster.awaitLeader(), "learner_n4")
                         .contains("lag_slots=0"));
                 assertCommandsAreAnsweredByTheLearner(cluster);
             }

@@ -7,10 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * A small ext4 file system of its own, in a file that is mounted; unmounted at the end. Takes root, and a kernel that
- * lets it.
- */
+/** A small ext4 file system in a loop-mounted image file. Requires root and a kernel that allows loop mounts. */
 final class LoopDisk implements AutoCloseable {
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -23,10 +20,10 @@ final class LoopDisk implements AutoCloseable {
     }
 
     /**
-     * Makes and mounts one, or skips the test where that is not possible.
+     * Creates and mounts a file system, or skips the test if that is not possible.
      *
-     * @param mounted where, a directory that does not exist
-     * @param bytes its size; only what is written to it takes room
+     * @param mounted the mount point, which must not exist yet
+     * @param bytes the size of the file system; its image file is sparse
      */
     static LoopDisk mountOrSkip(String test, Path mounted, long bytes) {
         Tools.skipUnlessOnLinux(test);
@@ -58,7 +55,7 @@ final class LoopDisk implements AutoCloseable {
         return mounted.resolve("filler");
     }
 
-    /** Somebody else's file takes all but so much. */
+    /** Writes a filler file that leaves about {@code bytesLeft} bytes free. */
     void fillButFor(long bytesLeft) {
         long before = usable();
         try (OutputStream out = Files.newOutputStream(filler())) {
@@ -71,7 +68,7 @@ final class LoopDisk implements AutoCloseable {
         }
     }
 
-    /** And goes away again. */
+    /** Deletes the filler file. */
     void free() {
         try {
             Files.delete(filler());

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes the members of real processes while Redis clients count. The cluster starts on data of the first release. */
+/**
+ * Changes the membership of a cluster of processes while Redis clients increment counters. The cluster starts on data
+ * of the first release.
+ */
 class MembershipIT {
 
     /** Suits a busy machine. On an idle one, {@code -Dkv.electionMillis=300} tests the product's default. */

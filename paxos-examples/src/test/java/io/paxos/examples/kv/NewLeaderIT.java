@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How long the survivors are without a leader, at default settings. */
+/** Measures the time from killing the leader to the next acknowledged write, with default settings. */
 class NewLeaderIT {
 
     private static final int TRIALS = Effort.of(2, 5);

@@ -59,7 +59,7 @@ class OnceSessionTest {
 
         @Override
         public void read(ReadLevel level, List<byte[]> queries, long timeoutMillis, ReadReceiver receiver) {
-            throw new IllegalStateException("nobody reads");
+            throw new IllegalStateException("unexpected read");
         }
 
         @Override

@@ -198,7 +198,9 @@ class OnceSessionsTest {
         assertTrue(gone.startsWith("-APPLIED sequence 2 of client 'c' was applied before"), gone);
     }
 
-    /** Agreed time advances with the log, so another client writes meanwhile. */
+    /**
+     * Sessions expire by the replicated clock, which advances only with log entries. So another client keeps writing.
+     */
     @Test
     void clientThatWasSilentForTooLongIsForgottenAndMayBeginAgain() throws Exception {
         try (OnceSessions brief = sessions(nodes[0], FORGOTTEN_AFTER)) {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The disk of a node is lost while clients count (S18): real processes over real sockets. */
+/** A server process loses its data directory while clients increment counters (S18). */
 class RejoinIT {
 
     private static final int LOST = 2;
@@ -28,7 +28,7 @@ class RejoinIT {
             clients.awaitProgress();
 
             cluster.start(LOST);
-            KvCluster.await("word that it was refused", () -> cluster.logText(LOST)
+            KvCluster.await("log line for the refusal", () -> cluster.logText(LOST)
                     .contains("this directory was wiped or replaced: n"));
             assertEquals("no", cluster.info(LOST, "ready"));
             cluster.kill(LOST);
@@ -41,7 +41,7 @@ class RejoinIT {
 
             cluster.start(LOST);
             cluster.awaitReady(LOST);
-            assertEquals("follower_without_vote", cluster.info(LOST, "role"), "its directory remembers");
+            assertEquals("follower_without_vote", cluster.info(LOST, "role"), "the role is persistent");
             assertTrue(cluster.isAlive(LOST));
             clients.awaitProgress();
             clients.stopAndCheck();

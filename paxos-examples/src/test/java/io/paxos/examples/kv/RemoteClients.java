@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Clients of another machine, as they would be: each counts as far as it is allowed to, and in between reads and writes
- * registers, of which the history is kept.
+ * Threads that each use a {@link PaxosClient}. They increment a shared counter up to a limit that the test raises.
+ * Between increments, they read and write registers, and record that history for a linearizability check.
  */
 final class RemoteClients implements AutoCloseable {
 
@@ -34,7 +34,7 @@ final class RemoteClients implements AutoCloseable {
     private static final int REGISTERS = 24;
     private static final String TOTAL = "total";
 
-    /** Far beyond what any fault lasts: an outcome that nobody knows would be a finding here. */
+    /** Much longer than any injected fault. An increment with an unknown outcome therefore counts as a failure. */
     private static final Duration DEADLINE = Duration.ofSeconds(90);
 
     private final KvCluster cluster;
@@ -59,9 +59,9 @@ final class RemoteClients implements AutoCloseable {
     }
 
     /**
-     * Starts them; none counts yet.
+     * Starts the clients. They do not increment until {@link #allow} is called.
      *
-     * @param goal how far they count in the end
+     * @param goal the final value of the counter
      */
     static RemoteClients start(KvCluster cluster, long goal) {
         RemoteClients clients = new RemoteClients(cluster, goal);
@@ -99,7 +99,7 @@ final class RemoteClients implements AutoCloseable {
         byte[] command = KvCommand.add(bytes(TOTAL), 1).encode();
         Outcome outcome = client.executeAndWait(command, DEADLINE);
         while (outcome instanceof Outcome.Refused && !stop) {
-            refused.incrementAndGet(); // it was not applied and never will be: so it is still to be counted
+            refused.incrementAndGet(); // a refused increment is never applied, so retrying is safe
             outcome = client.executeAndWait(command, DEADLINE);
         }
         if (outcome instanceof Outcome.Done done) {
@@ -152,7 +152,7 @@ final class RemoteClients implements AutoCloseable {
         }
     }
 
-    /** Of a bulk reply. */
+    /** Parses the number in a RESP bulk reply. Returns empty for the null reply. */
     private static Optional<Long> valueOf(String reply) {
         return reply.lines().skip(1).findFirst().map(Long::parseLong);
     }
@@ -161,22 +161,22 @@ final class RemoteClients implements AutoCloseable {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Lets them count on, up to that part of the goal. */
+    /** Lets the clients increment up to the given fraction of the goal. */
     void allow(double part) {
         allowed.set(Math.round(goal * part));
     }
 
-    /** Waits until what was allowed is counted, by whichever nodes. */
+    /** Waits until all allowed increments are acknowledged, or until a client records a failure. */
     void awaitCounted() {
         KvCluster.await("count of " + allowed.get(), () -> counted.get() >= allowed.get() || !findings.isEmpty());
     }
 
-    /** What must not be, so far. */
+    /** Returns the failures that the clients have recorded so far. */
     List<String> findings() {
         return List.copyOf(findings);
     }
 
-    /** What increments were answered, each once. */
+    /** Returns the distinct counter values that the increments returned. */
     Set<Long> totals() {
         return new TreeSet<>(totals);
     }
@@ -191,7 +191,7 @@ final class RemoteClients implements AutoCloseable {
                 + failedReads.get() + " reads without an answer, " + refused.get() + " refusals";
     }
 
-    /** Stops them, each behind its last answer. */
+    /** Stops the clients, and waits until each has received its last answer. */
     @Override
     public void close() {
         stop = true;

@@ -53,17 +53,17 @@ final class SetBurst {
 
         @Override
         public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
-            throw new IllegalStateException("nobody reads");
+            throw new IllegalStateException("unexpected read");
         }
 
         @Override
         public CompletableFuture<byte[]> once(OnceCommand command) {
-            throw new IllegalStateException("nobody does anything once");
+            throw new IllegalStateException("unexpected ONCE command");
         }
 
         @Override
         public CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target) {
-            throw new IllegalStateException("nobody leads");
+            throw new IllegalStateException("unexpected leadership transfer");
         }
     }
 }

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * More data than the log keeps, in real processes: a killed node begins from its snapshot, one that was away for too
- * long and one whose directory was lost get the state from the others (S22, R1, R7).
+ * Writes to a real cluster until its logs are trimmed. A killed node must restart from its own snapshot. A node that
+ * lags too far or has lost its directory must fetch a snapshot from another node (S22, R1, R7).
  */
 class SnapshotIT {
 
     private static final int AWAY = 2;
 
-    /** Much less than what is written. */
+    /** The snapshot interval is much smaller than the amount of data that the test writes. */
     private static final List<String> OPTIONS =
             List.of("--snapshot-every", Integer.toString(Effort.of(400_000, 1_000_000)));
 
@@ -56,7 +56,7 @@ class SnapshotIT {
         cluster.start(1, OPTIONS);
         cluster.awaitReady(1);
         assertTrue(number(cluster, 1, "floor_slot") > 0);
-        assertFalse(received(cluster, 1), "it has its own");
+        assertFalse(received(cluster, 1), "the node uses its own snapshot");
         assertEverythingIsThere(cluster, 1);
     }
 
@@ -88,7 +88,7 @@ class SnapshotIT {
         Files.delete(cluster.log(AWAY).toPath());
         cluster.start(AWAY, OPTIONS);
         cluster.awaitReady(AWAY);
-        assertFalse(received(cluster, AWAY), "it kept what it was sent");
+        assertFalse(received(cluster, AWAY), "the node kept the fetched snapshot");
         assertEverythingIsThere(cluster, AWAY);
     }
 
@@ -105,7 +105,7 @@ class SnapshotIT {
         assertTrue(ageSeconds >= 0 && ageSeconds < 60, "seconds since the snapshot: " + ageSeconds);
     }
 
-    // ---- what is written, and read back ---------------------------------------------------------------------
+    // ---- writing and checking values ------------------------------------------------------------------------
 
     private void writeUntilTrimmed(KvCluster cluster, int node, long above) {
         KvCluster.await("a floor above " + above, () -> {
@@ -128,7 +128,7 @@ class SnapshotIT {
     }
 
     private void assertEverythingIsThere(KvCluster cluster, int node) {
-        client.close(); // the node was started anew since the client spoke to it
+        client.close(); // the node has restarted, so the client must reconnect
         assertEquals(":" + written.size(), client.callUntilAnswered(cluster.port(node), "DBSIZE"));
         for (int first = 0; first < written.size(); first += KEYS_PER_READ) {
             List<String> keys = written.subList(first, Math.min(written.size(), first + KEYS_PER_READ));

@@ -10,17 +10,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * Makes system calls of one thread of a running process fail or wait, through {@code strace}: the process, its files
- * and its file system are the real ones.
- */
+/** Uses {@code strace} to fail or delay the system calls of one thread in a running process. */
 final class Strace implements AutoCloseable {
 
     private static final long END_SECONDS = 30;
 
-    /**
-     * The kernel keeps that many characters of a thread's name; the JVM shortens longer ones, in one way or another.
-     */
+    /** The kernel's limit for the length of a thread name. How a longer name is shortened depends on the JDK. */
     private static final int NAME_CHARS = 15;
 
     private final Process process;
@@ -31,7 +26,7 @@ final class Strace implements AutoCloseable {
         this.calls = calls;
     }
 
-    /** Skips the test where there is no strace, or where it may not attach to another process. */
+    /** Skips the test if strace is missing or is not allowed to attach to another process. */
     static void skipUnlessUsable(String test) {
         Tools.skipUnlessOnLinux(test);
         if (!Tools.run("strace", "-V").isFine()) {
@@ -55,12 +50,12 @@ final class Strace implements AutoCloseable {
     }
 
     /**
-     * Attaches to the thread of a server that writes its journal, and returns once it has.
+     * Attaches to a server's journal thread, and waits until strace confirms the attachment.
      *
-     * @param node of the server, as in {@code n1}
+     * @param node the server's node id, such as {@code n1}
      * @param call the system call, such as {@code fdatasync}
-     * @param injected what to do to it, as {@code strace} writes it, such as {@code error=EIO:when=1}
-     * @param directory where the calls are noted
+     * @param injected the fault in the syntax of {@code strace}, such as {@code error=EIO:when=1}
+     * @param directory receives the output files of {@code strace}
      */
     static Strace attach(ProcessHandle server, String node, String call, String injected, Path directory) {
         try {
@@ -108,7 +103,7 @@ final class Strace implements AutoCloseable {
         throw new AssertionError("process " + server.pid() + " has no thread " + name);
     }
 
-    /** The calls of the thread since it was attached to, a line each; a JVM's own signals are none. */
+    /** Returns the traced calls, one per line, without the lines about signals and exits. */
     List<String> calls() {
         return text(calls)
                 .lines()
@@ -124,7 +119,7 @@ final class Strace implements AutoCloseable {
         }
     }
 
-    /** Lets go of the thread, which goes on as if nothing had been. */
+    /** Detaches from the thread, which then continues normally. */
     @Override
     public void close() {
         process.destroy();

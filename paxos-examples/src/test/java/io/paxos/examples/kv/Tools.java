@@ -18,7 +18,7 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Programs of the system that a test needs and may not have. */
+/** Runs external programs that tests need and that may not be installed. */
 final class Tools {
 
     private static final long END_SECONDS = 120;
@@ -26,10 +26,10 @@ final class Tools {
     private Tools() {}
 
     /**
-     * How a program ended.
+     * The result of a program.
      *
-     * @param exitCode -1 if there is no such program
-     * @param output what it printed, errors included
+     * @param exitCode the exit code, or -1 if the program could not be started
+     * @param output its standard output and standard error
      */
     record Run(int exitCode, String output) {
 
@@ -38,7 +38,7 @@ final class Tools {
         }
     }
 
-    /** Runs a program to its end, which must come within two minutes. */
+    /** Runs a program, and fails if it does not exit within two minutes. */
     static Run run(String... command) {
         Path output = null;
         try {
@@ -106,7 +106,7 @@ final class Tools {
         }
     }
 
-    /** Skips a test, and says why where people look: a report of skipped tests is easily overlooked. */
+    /** Skips a test. Also prints the reason, because the report of skipped tests is easily overlooked. */
     static void skip(String test, String reason) {
         System.out.println(test + ": SKIPPED: " + reason);
         abort(reason);

@@ -11,11 +11,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a change of the leader costs clients under load, by hand: arguments are a directory and how many transfers of
- * each kind. Three server processes, and clients in this process that write as fast as they are answered, through the
- * two nodes that do not lead. The pause of a transfer is the longest time, from when it was asked for until 0.6 s after
- * it, in which no write of anybody was answered; beside it the same without a transfer, which is what the machine
- * itself pauses.
+ * Measures how long a leadership transfer pauses writes. Run it manually. The arguments are a directory and the number
+ * of transfers of each kind. It starts three server processes. Clients in this process write through the two followers
+ * as fast as possible.
+ *
+ * <p>The pause is the longest time without an acknowledged write, from the request until 0.6 s after that call returns.
+ * The same measurement without a transfer shows the pauses that the machine itself causes.
  */
 final class TransferBenchmark {
 
@@ -88,7 +89,8 @@ final class TransferBenchmark {
     }
 
     /**
-     * Clients use the nodes that do not lead, so that a connection which ends with its node is not taken for the pause.
+     * Finds the leader and makes the clients avoid it. Otherwise, losing a connection to the stopping leader would
+     * count as part of the pause.
      */
     private int leader() {
         int leader = cluster.awaitLeader();

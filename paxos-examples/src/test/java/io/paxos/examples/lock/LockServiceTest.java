@@ -43,7 +43,7 @@ class LockServiceTest {
 
     private final List<LockServer> servers = new ArrayList<>();
 
-    /** A port that was free may be taken by the time it is bound: by a client's port, say, which takes any. */
+    /** Retries the start, because another socket may take a free port before the server binds it. */
     @BeforeEach
     void start() throws IOException {
         for (int attempt = 1; servers.size() < 3; attempt++) {
@@ -82,8 +82,9 @@ class LockServiceTest {
     }
 
     /**
-     * Why the token matters. A has the lock, and is paused for longer than its lease (a garbage collection, a suspended
-     * machine: it notices nothing). B gets the lock, rightly, and does its work. A wakes up in the middle of its own.
+     * Shows why fencing tokens are needed. A holds the lock and pauses for longer than its lease, for example in a
+     * garbage collection. B acquires the lock and does its work. A then resumes writing, unaware that its lease has
+     * expired.
      */
     @Test
     void writeOfAHolderThatWasPausedIsRefusedByWhoChecksTheToken() throws Exception {
@@ -105,9 +106,9 @@ class LockServiceTest {
             believes.add("A ends");
             assertFalse(checks.append(leaseOfA.token(), "A ends"));
             assertEquals(List.of("A begins", "B begins", "B ends"), checks.lines());
-            assertEquals(List.of("A begins", "B begins", "B ends", "A ends"), believes, "two at a time: corrupted");
+            assertEquals(List.of("A begins", "B begins", "B ends", "A ends"), believes, "unfenced writes overlap");
 
-            assertTrue(a.renew(leaseOfA, LONG_LEASE).isEmpty(), "and A is told, if it asks");
+            assertTrue(a.renew(leaseOfA, LONG_LEASE).isEmpty(), "A cannot renew its lease");
             assertFalse(a.release("report", leaseOfA.token()));
             assertEquals("B", a.holder("report").owner());
         }

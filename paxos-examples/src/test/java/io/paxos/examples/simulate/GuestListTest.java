@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * How to attack a state machine of your own. Start here: a state machine, a workload that says what clients ask and
- * what a right answer is, and one line that checks them. The second state machine looks as good as the first, and
- * passes the tests that people write; its replicas differ.
+ * Shows how to test your own state machine. You need a workload, which defines the commands and their correct results,
+ * and one call to {@link StateMachineCheck}. {@code GuestList} is correct. The other two state machines have bugs that
+ * ordinary unit tests easily miss.
  */
 class GuestListTest {
 
@@ -82,7 +82,7 @@ class GuestListTest {
 
     // ---- the state machines ---------------------------------------------------------------------------------
 
-    /** Zero asks for everybody, any other number is a guest that arrives. */
+    /** Command 0 returns all guests. Any other number adds that guest. */
     private static class GuestList implements StateMachine {
         private final List<Long> guests = new ArrayList<>();
 
@@ -131,7 +131,7 @@ class GuestListTest {
         }
     }
 
-    /** The same; whoever wrote it tried restore on an empty list only. */
+    /** Has a bug: {@code restore} does not clear the list, so it works only on an empty one. */
     private static final class AddingGuestList extends GuestList {
         @Override
         public void restore(DataInput in) throws IOException {
@@ -139,13 +139,10 @@ class GuestListTest {
         }
     }
 
-    /**
-     * The same with a map. Its keys have no {@code hashCode} of their own, so its order is another one in every
-     * process.
-     */
+    /** Has a bug: the map's keys use identity hash codes, so the iteration order differs between replicas. */
     private static final class HashedGuestList implements StateMachine {
 
-        /** Nobody wrote equals and hashCode. */
+        /** Deliberately lacks {@code equals} and {@code hashCode}. */
         private static final class Seat {}
 
         private final Map<Seat, Long> guests = new HashMap<>();
@@ -167,7 +164,7 @@ class GuestListTest {
         return bytes.array();
     }
 
-    // ---- what clients ask of them ---------------------------------------------------------------------------
+    // ---- the workload ---------------------------------------------------------------------------------------
 
     private static final class GuestListWorkload
             implements Workload<AppendList.Contents<Long>, AppendList.Input<Long>, AppendList.Output<Long>> {

@@ -241,7 +241,7 @@ class SimulateCommandTest {
         return flags.simulation().alsoJudging(() -> List.of(new Fails()));
     }
 
-    /** Objects to the third slot. */
+    /** A property that reports a violation at the third chosen slot. */
     private static final class Fails implements Property {
         private int seen;
 

@@ -233,7 +233,7 @@ class RespDecoderTest {
     private static List<String> decodeInPieces(RespLimits limits, byte[] input, int[] pieces) {
         EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(limits));
         if (input.length / pieces[0] > 1_000) {
-            // The leak detector would record a stack trace for each access to the buffer. The short inputs keep it.
+            // Disable leak detection for long inputs, because it records a stack trace for each buffer access.
             channel.config().setAllocator(new UnpooledByteBufAllocator(false, true));
         }
         int at = 0;
