@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Channels of a real file system that do less than asked, or are closed under the journal (hazard S15): a
- * transfer goes on until it is whole, and a closed channel is a failed write.
+ * Tests short transfers and closed channels on a real file system (hazard S15). A short transfer continues until it is
+ * complete. A closed channel counts as a failed write.
  */
 final class ChannelFaultsTest {
 
@@ -44,8 +44,8 @@ final class ChannelFaultsTest {
     private Path directory;
 
     /**
-     * Files of a real directory; at most so many bytes move at once, and the newest file can be closed by somebody
-     * else.
+     * A real directory that limits each transfer to {@code bytesMax}. A test can close the files that are open for
+     * writing.
      */
     private static final class Channels extends ForwardingStorage {
         private final int bytesMax;
@@ -88,7 +88,7 @@ final class ChannelFaultsTest {
         }
     }
 
-    /** Moves at most so many bytes at once; a block, where nothing less can be moved. */
+    /** Transfers at most {@code bytesMax} bytes per call, or one block if the file needs whole blocks. */
     private static final class Trickle extends ForwardingStorage.ForwardingFile {
         private final int bytesMax;
 
@@ -144,7 +144,7 @@ final class ChannelFaultsTest {
         return records;
     }
 
-    /** Over the end of segments and with a start in between, so that each kind of file is written so. */
+    /** Fills several segments and restarts once, so that each kind of file is written. */
     private static void fill(Path directory, int bytesMax) throws IOException {
         Storage storage = new Channels(directory, bytesMax);
         try (Journal journal = founded(storage)) {

@@ -32,14 +32,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Blocks past the page cache, where the file system is one of those that can, and the ordinary way where it is none.
- */
+/** Tests direct writes, which bypass the page cache, and the fallback for file systems without them. */
 final class DirectFileTest {
 
     private static final int BLOCK_BYTES = StorageIo.BLOCK_BYTES;
 
-    // As Linux has them; the last one is not the same on all processors.
+    // The open flags of Linux. O_DIRECT depends on the processor architecture.
     private static final int O_WRONLY = 1;
     private static final int O_RDWR = 2;
     private static final int O_DSYNC = 0x1000;
@@ -82,7 +80,7 @@ final class DirectFileTest {
         try (DirectFile file = open(path)) {
             ByteBuffer three = random(3, 1);
             assertEquals(three.limit(), file.write(three, 0));
-            assertArrayEquals(bytes(three), Files.readAllBytes(path)); // and now the pages are in the cache
+            assertArrayEquals(bytes(three), Files.readAllBytes(path)); // loads the pages into the cache
             ByteBuffer one = random(1, 2);
             assertEquals(BLOCK_BYTES, file.write(one, BLOCK_BYTES));
             ByteBuffer read = ByteBuffer.allocate(BLOCK_BYTES);
@@ -92,7 +90,7 @@ final class DirectFileTest {
         }
     }
 
-    /** What the kernel has the channel down for; without the second flag nothing would ever be forced. */
+    /** Checks the open flags in the kernel. Without O_DSYNC, writes inside the file would never be forced. */
     @Test
     void itsWritesAreDirectAndDurable() throws IOException {
         Path path = Files.createFile(directory.resolve("f"));
@@ -108,7 +106,7 @@ final class DirectFileTest {
         assertEquals(List.of(), flagsOfDescriptors(path));
     }
 
-    /** Of every descriptor of this process that is open on the file. */
+    /** Returns the flags of each descriptor that this process has open on the file. */
     private static List<Integer> flagsOfDescriptors(Path path) throws IOException {
         List<Integer> flags = new ArrayList<>();
         try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
@@ -118,7 +116,7 @@ final class DirectFileTest {
                         flags.add(flagsOf(each.getFileName().toString()));
                     }
                 } catch (NoSuchFileException closed) {
-                    // Another thread's.
+                    // The descriptor was closed after the listing.
                 }
             }
         }
@@ -134,8 +132,8 @@ final class DirectFileTest {
     }
 
     /**
-     * Some kernels set the length of a file only behind a synchronous write: who was told of it would lose it with the
-     * power.
+     * Some kernels update the file length only after a synchronous write. A power loss could then lose acknowledged
+     * data.
      */
     @Test
     void aWriteThatMadeTheFileLongerIsForcedBesides() throws IOException {
@@ -150,18 +148,17 @@ final class DirectFileTest {
             assertEquals(0, writing.forces, "inside the file");
             file.write(random(2, 6), BLOCK_BYTES);
             file.force();
-            assertEquals(1, writing.forces, "over its end");
+            assertEquals(1, writing.forces, "across its end");
             file.force();
             file.write(random(1, 7), 2L * BLOCK_BYTES);
             file.force();
             assertEquals(1, writing.forces, "inside again");
             file.write(random(1, 8), 5L * BLOCK_BYTES);
             file.force();
-            assertEquals(2, writing.forces, "behind its end");
+            assertEquals(2, writing.forces, "after its end");
         }
     }
 
-    /** Says how often it was forced. */
     private static final class CountingForces extends ForwardingStorage.ForwardingFile {
         private int forces;
 
@@ -221,8 +218,8 @@ final class DirectFileTest {
     }
 
     /**
-     * A reader that is always close behind the writer, in the very block that is written over and over, finds each
-     * value that was forced: the page cache never shows an older block.
+     * The reader reads the block that the writer keeps overwriting. The page cache must never return an older version
+     * of it.
      */
     @Test
     void aReaderCloseBehindTheWriterFindsAllThatWasForced() throws Exception {
@@ -253,7 +250,7 @@ final class DirectFileTest {
         return Samples.proposal(slot, Samples.ballot(1, Samples.A), Samples.value(slot, (int) (slot * 131 % 900)));
     }
 
-    /** Reads the last slot that was forced, again and again; returns the last one read. */
+    /** Repeatedly reads the last forced slot. Returns the last slot that it read. */
     private static long readLatest(SegmentedJournal journal, AtomicLong forced, int slots, AtomicBoolean ended) {
         try {
             long seen = 0;

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract on a file system. */
+/** Runs the journal contract on a real file system. */
 final class FileJournalTest extends JournalContract {
 
     @TempDir

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A storage that passes everything on, for those that look at some of it, or change it. */
+/** Forwards calls to another storage. Subclasses observe or change some of them. */
 public abstract class ForwardingStorage implements Storage {
 
     private final Storage storage;
@@ -88,7 +88,7 @@ public abstract class ForwardingStorage implements Storage {
         return storage.toString();
     }
 
-    /** The same for a file. */
+    /** Forwards calls to another file. */
     public abstract static class ForwardingFile implements StorageFile {
 
         private final StorageFile file;

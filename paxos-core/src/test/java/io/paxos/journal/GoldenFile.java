@@ -7,8 +7,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Bytes as text: two hexadecimal digits a byte, spaces and line ends anywhere, {@code 00*3900} for a byte repeated, and
- * comments from {@code #} to the end of the line.
+ * Reads and prints bytes as text, with two hexadecimal digits per byte. Whitespace between bytes is ignored,
+ * {@code 00*3900} repeats a byte, and {@code #} starts a comment.
  */
 public final class GoldenFile {
 
@@ -18,7 +18,7 @@ public final class GoldenFile {
         return read("journal", name);
     }
 
-    /** A file of a folder of golden files. */
+    /** Reads the resource {@code /golden/folder/name}. */
     public static byte[] read(String folder, String name) throws IOException {
         try (InputStream in = GoldenFile.class.getResourceAsStream("/golden/" + folder + "/" + name)) {
             if (in == null) {
@@ -46,7 +46,7 @@ public final class GoldenFile {
         return bytes.toByteArray();
     }
 
-    /** As a golden file would hold it, sixteen bytes a line, for the message of a failing test. */
+    /** Formats bytes like a golden file, 16 per line, for the message of a failing test. */
     public static String print(byte[] bytes) {
         StringBuilder text = new StringBuilder();
         int at = 0;

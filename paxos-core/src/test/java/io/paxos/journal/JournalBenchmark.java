@@ -24,11 +24,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal against the bare disk, in one run: group commit, recovery, bytes on the device, memory.
+ * Compares the journal with plain file I/O in one run. Covers group commit, recovery, device bytes and memory.
  *
- * <p>{@code java -Xmx256m -cp … io.paxos.journal.JournalBenchmark DIRECTORY [LOG_MIB]}. The directory has to be on the
- * disk to be measured; a log of 4096 MiB is what the last bar asks for. What the figures mean, and were, is in
- * {@code docs/performance.md}.
+ * <p>Usage: {@code java -Xmx256m -cp … io.paxos.journal.JournalBenchmark DIRECTORY [LOG_MIB]}. The directory must be on
+ * the disk to measure. The recovery target assumes a log of 4096 MiB. {@code docs/performance.md} explains the results.
  */
 final class JournalBenchmark {
 
@@ -47,7 +46,6 @@ final class JournalBenchmark {
         this.out = out;
     }
 
-    /** Runs all of it. */
     public static void main(String[] arguments) throws IOException {
         if (arguments.length < 1 || arguments.length > 2) {
             throw new IllegalArgumentException("arguments: DIRECTORY [LOG_MIB]");
@@ -95,14 +93,14 @@ final class JournalBenchmark {
                 new FileStorage(directory.resolve(name)), Samples.CLUSTER, Samples.A.node(), JournalOptions.DEFAULT);
     }
 
-    /** Writes and forces one batch; what it is compared with does the same to as many bytes. */
+    /** Writes and forces one batch, or the same number of bytes in the bare file. */
     private interface Commit {
         void run() throws IOException;
     }
 
     /**
-     * Three lives of a journal, each against a bare file in the same state: what is written over blocks that the file
-     * has already is about twice as fast as what makes it longer.
+     * Measures three states of a journal, each against a bare file in the same state. Overwriting existing blocks is
+     * about twice as fast as extending a file.
      */
     private void groupCommit() throws IOException {
         Value value = value(256);
@@ -151,7 +149,7 @@ final class JournalBenchmark {
         Files.deleteIfExists(directory.resolve("raw-direct"));
     }
 
-    /** {@return null where it says why there is none} */
+    /** Opens a file for direct writes. If that fails, prints the reason and returns null. */
     private @Nullable BareFile directFile(Path path) throws IOException {
         try {
             return BareFile.usedAgainDirectly(path);
@@ -162,8 +160,8 @@ final class JournalBenchmark {
     }
 
     /**
-     * Short blocks of both, one right after the other and in changing order, so that what else the machine does hits
-     * both. The median says what a commit costs; what comes once a segment is in the sum of all.
+     * Times short runs of the journal and the bare file in alternating order, so that background load affects both. The
+     * median shows the cost of a commit. The total includes the costs that occur once per segment.
      */
     private final class Pairs {
 
@@ -212,7 +210,7 @@ final class JournalBenchmark {
         return (System.nanoTime() - start) / 1e3 / COMMITS_PER_BLOCK;
     }
 
-    /** Batches for a journal, one after the other. */
+    /** Appends consecutive batches to a journal. */
     private static final class JournalCommits {
 
         private final SegmentedJournal journal;
@@ -239,7 +237,7 @@ final class JournalBenchmark {
         }
     }
 
-    /** What the journal is measured against: the same number of bytes, one write and one force for each batch. */
+    /** The baseline, which writes as many bytes as the journal with one write and one force per batch. */
     private static final class BareFile implements AutoCloseable {
 
         private final FileChannel channel;
@@ -249,8 +247,10 @@ final class JournalBenchmark {
         private long position;
 
         /**
-         * @param bytesMax where it begins anew
-         * @param bytes of a commit
+         * Wraps an open channel.
+         *
+         * @param bytesMax the offset at which writing returns to the start of the file
+         * @param bytes the content of one commit
          * @param isForced false if a write is durable when it returns
          */
         private BareFile(FileChannel channel, long bytesMax, ByteBuffer bytes, boolean isForced) {
@@ -272,7 +272,7 @@ final class JournalBenchmark {
                     true);
         }
 
-        /** As large as a segment, written and forced before, and then from its start again and again. */
+        /** Creates and forces a file of one segment's size, which the commits overwrite repeatedly. */
         static BareFile usedAgain(Path path) throws IOException {
             BareFile file = growing(path);
             int size = JournalOptions.DEFAULT.segmentBytesMax();
@@ -286,7 +286,7 @@ final class JournalBenchmark {
             return new BareFile(file.channel, size, file.bytes, true);
         }
 
-        /** The same by whole blocks past the page cache, each write durable when it returns. */
+        /** Works like {@link #usedAgain}, but with direct, synchronous writes of whole blocks. */
         static BareFile usedAgainDirectly(Path path) throws IOException {
             try (BareFile written = usedAgain(path)) {
                 FileChannel channel = FileChannel.open(
@@ -320,7 +320,7 @@ final class JournalBenchmark {
 
     // ---- bytes on the device --------------------------------------------------------------------------------
 
-    /** Sectors of 512 bytes written by the device that holds the directory; -1 where nobody counts them. */
+    /** Returns how many 512-byte sectors the directory's device has written, or -1 if it has no statistics. */
     private long sectorsWritten() throws IOException {
         long device = ((Number) Files.getAttribute(directory, "unix:dev")).longValue();
         long major = ((device >> 8) & 0xfff) | ((device >> 32) & ~0xfffL);
@@ -332,7 +332,7 @@ final class JournalBenchmark {
         return Long.parseLong(Files.readString(stat).strip().split("\\s+", -1)[6]);
     }
 
-    /** Steady state: what was written is trimmed again, so that segments are used over and over. */
+    /** Measures the steady state, in which the log is trimmed and segments are reused. */
     private void deviceBytes() throws IOException {
         Value value = value(4 << 10);
         try (SegmentedJournal journal = founded("device")) {

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link Journal} must do. An implementation's test extends it and says how one is opened. */
+/** The tests that every {@link Journal} must pass. A subclass opens the implementation under test. */
 public abstract class JournalContract {
 
     private static final Ballot ONE = ballot(1, Samples.A);
@@ -41,12 +41,12 @@ public abstract class JournalContract {
 
     private Journal open;
 
-    /** Whose journal it is; one of the members that the contract's founding names is not needed. */
+    /** Returns the journal's owner, which need not be a member of the sample founding. */
     protected abstract MemberId self();
 
     /**
-     * Opens the one journal of this test: an empty one the first time, with what was appended after that. The one
-     * before was closed.
+     * Opens this test's journal. It is empty at the first call, and later calls find the appended records. The previous
+     * instance is already closed.
      */
     protected abstract Journal openJournal() throws IOException;
 
@@ -213,8 +213,8 @@ public abstract class JournalContract {
     }
 
     /**
-     * A snapshot was installed while the disk had no room for more than the floor; the mark was not written. The start
-     * took slot 81 for the last known one, with the state at 372, and nobody had slot 82 any more.
+     * If a snapshot is installed on a nearly full disk, the floor can be written without the known-chosen mark. A
+     * restart with the old mark would wait for slots that all nodes have trimmed.
      */
     @Test
     void whatIsInASnapshotIsKnownChosenWithoutTheMark() throws IOException {
@@ -312,7 +312,7 @@ public abstract class JournalContract {
         Value old = value(1, 10);
         Value right = value(2, 12);
         journal.append(List.of(accepted(1, ONE, old), chosen(1, TWO, right), knownChosen(1)));
-        // No promise of ballot 2 was ever made here, so a straggler at ballot 1 may still get a vote.
+        // This node never promised ballot 2, so it may still vote for a late accept of ballot 1.
         journal.append(List.of(chosen(2, TWO, right), accepted(2, ONE, old), knownChosen(2)));
         List<Proposal> expected = List.of(proposal(1, TWO, right), proposal(2, TWO, right));
         assertEquals(expected, journal.readChosen(new SlotRange(1, 2), 1_000));
@@ -323,7 +323,7 @@ public abstract class JournalContract {
     @Test
     void slotsAtOrBelowTheFloorAreNotRead() throws IOException {
         Journal journal = activated();
-        // The snapshot that covers slot 1 came from elsewhere: the vote there may be for another value.
+        // The snapshot that covers slot 1 came from a peer, so the local vote may be for another value.
         journal.append(List.of(
                 accepted(1, ONE, value(1, 1)),
                 new DurableRecord.Trimmed(1),
@@ -397,7 +397,7 @@ public abstract class JournalContract {
     void whatWasFetchedIsTheChosenValueWhateverTheBallotsOfVotes() throws IOException {
         Journal journal = activated();
         Value right = value(1, 10);
-        // The vote at the higher ballot is for the same value: its phase 1 found it. It is not the record that is read.
+        // The higher ballot has the same value, because its phase 1 found it. The read returns the chosen record.
         journal.append(List.of(accepted(1, THREE, right), knownChosen(1), chosen(1, ONE, right)));
         assertEquals(List.of(proposal(1, ONE, right)), journal.readChosen(new SlotRange(1, 1), 1_000));
         assertEquals(List.of(proposal(1, ONE, right)), reopened().readChosen(new SlotRange(1, 1), 1_000));

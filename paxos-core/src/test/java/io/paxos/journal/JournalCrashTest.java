@@ -34,10 +34,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Power losses and kills at every place. The records are votes for slots 1, 2, 3, … in that order, so that what is
- * recovered says how many of them survived: all that were acknowledged, none that was never appended, none skipped. All
- * of it with segments that are written byte by byte, and with such that are written in blocks, through the page cache
- * and past it.
+ * Injects power losses and kills at every point. The records are votes for slots 1, 2, 3 and so on. Recovery must
+ * return a prefix of the appended votes that includes all acknowledged ones.
+ *
+ * <p>The tests cover unaligned writes and block writes, with and without the page cache.
  */
 @ParameterizedClass
 @ValueSource(ints = {1, 4096})
@@ -87,7 +87,7 @@ final class JournalCrashTest {
         return journal;
     }
 
-    /** How many votes are there: those of slots 1 up to the result, each with its value. */
+    /** Asserts that the votes form a correct prefix, and returns their number. */
     private static int survivors(DurableState state) {
         int count = state.votes().size();
         for (int i = 0; i < count; i++) {
@@ -103,7 +103,7 @@ final class JournalCrashTest {
         }
     }
 
-    /** What was recovered stays, whatever the next crash does, and the journal goes on from there. */
+    /** Asserts that the journal accepts more votes, and that the old and new votes survive a power loss. */
     private static void assertGoesOn(MemoryStorage storage, int survivors) throws IOException {
         try (SegmentedJournal journal = open(storage)) {
             assertEquals(survivors, survivors(journal.recovered()));
@@ -143,7 +143,7 @@ final class JournalCrashTest {
         byte[] bytes = Arrays.copyOf(whole, rest.equals("nothing") ? cut : whole.length);
         Random random = new Random(cut);
         for (int i = cut; i < bytes.length; i++) {
-            // Never the byte that was there: else a record would be whole after all.
+            // The first byte must differ from the original, or the cut record could be intact.
             byte other = rest.equals("zeros") ? 0 : rest.equals("ones") ? -1 : (byte) random.nextInt();
             bytes[i] = other != whole[i] || i > cut ? other : (byte) (other ^ 0x55);
         }
@@ -157,7 +157,7 @@ final class JournalCrashTest {
         journal.append(votes(1, 3));
         byte[] before = storage.bytes(FIRST);
         storage.failCall(2);
-        int last = blockBytes == 1 ? 12 : 10; // so that it is one block
+        int last = blockBytes == 1 ? 12 : 10; // the batch must fit into one block
         assertThrows(IOException.class, () -> journal.append(votes(4, last)));
         int batchStart = Arrays.mismatch(before, storage.bytes(FIRST));
         List<Integer> sectors = storage.unforcedSectors(FIRST);
@@ -187,8 +187,8 @@ final class JournalCrashTest {
     }
 
     /**
-     * Fails every call once, at any moment of a journal's life, and cuts the power; then fails a call of the start that
-     * follows, and cuts the power again.
+     * Fails each call of the scenario once and cuts the power. Then fails a call of the restart and cuts the power
+     * again.
      */
     @Test
     void whatWasAcknowledgedSurvivesAFailureOfAnyCallAndAPowerLoss() throws IOException {
@@ -209,11 +209,14 @@ final class JournalCrashTest {
 
     private static int callsOfALife(MemoryStorage storage) throws IOException {
         live(storage, new int[2]);
-        assertTrue(storage.list().contains(SegmentHeader.fileName(3)), "the life is to have several segments");
+        assertTrue(storage.list().contains(SegmentHeader.fileName(3)), "the scenario needs several segments");
         return storage.calls().size();
     }
 
-    /** A life of some starts and 40 votes; progress[0] is what was acknowledged, progress[1] what was appended. */
+    /**
+     * Appends 40 votes across restarts. Stores the last acknowledged slot in progress[0], and the last appended one in
+     * progress[1].
+     */
     private static void live(MemoryStorage storage, int[] progress) throws IOException {
         SegmentedJournal journal = founded(storage);
         for (int slot = 1; slot <= 40; slot += 4) {
@@ -230,7 +233,7 @@ final class JournalCrashTest {
     }
 
     private static void crashAt(int n, long seed, MemoryStorage storage) throws IOException {
-        String replay = "call " + n + " of the life, seed " + seed;
+        String replay = "call " + n + " of the run, seed " + seed;
         Random random = new Random(n * 1_000_003L + seed);
         int[] progress = new int[2];
         storage.failCall(n);
@@ -241,7 +244,7 @@ final class JournalCrashTest {
         try (SegmentedJournal journal = open(crashed)) {
             journal.append(List.of());
         } catch (IOException failedAgain) {
-            // The same is to hold as if the first crash had been the only one.
+            // The second failure must not weaken the guarantees that are checked below.
         }
         MemoryStorage twice = crashed.afterPowerLoss(random.nextBoolean(), sector -> random.nextBoolean());
         if (!SegmentedJournal.isFormatted(twice)) {
@@ -265,8 +268,8 @@ final class JournalCrashTest {
     }
 
     /**
-     * What {@link io.paxos.storage.DirectFile} does where a kernel sets the length of a file behind a write that was to
-     * be durable.
+     * Tests {@link io.paxos.storage.DirectFile} on a kernel whose synchronous writes do not make the file length
+     * durable.
      */
     @Test
     void whatMadeItsSegmentLongerIsThereAfterAPowerLossThoughEachWriteWasDurable() throws IOException {
@@ -278,7 +281,9 @@ final class JournalCrashTest {
         }
     }
 
-    /** Hazard S12: after a failed force the pages read as written, count as clean, and are not on the disk. */
+    /**
+     * Hazard S12: after a failed force, the cached pages hold the new data and are marked clean. The disk lacks them.
+     */
     @Test
     void whatARestartAfterAFailedForceReportsIsOnTheDisk() throws IOException {
         MemoryStorage storage = new MemoryStorage(blockBytes);
@@ -308,7 +313,7 @@ final class JournalCrashTest {
         assertEquals(403, reopenedSurvivors(restarted));
         MemoryStorage lost = restarted.afterPowerLoss(false, sector -> false);
         assertEquals(403, reopenedSurvivors(lost));
-        // The first segment still ends with what the failed force left there; nobody looks at it.
+        // The first segment still ends with the remains of the failed force. Recovery ignores them.
         assertTrue(lost.list().contains(FIRST));
         assertGoesOn(lost, 403);
     }

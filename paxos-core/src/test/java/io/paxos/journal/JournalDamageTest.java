@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bytes that were forced and are not what was written: nothing is told that was not so, what is not known is told as
- * unknown, and where it is.
+ * Corrupts forced bytes. The journal must never return wrong data. It must report lost slots as unknown, and name the
+ * location of the damage.
  */
 final class JournalDamageTest {
 
@@ -92,7 +92,7 @@ final class JournalDamageTest {
         return copy;
     }
 
-    /** What a node of that log may say after damage: of each slot the truth, or that it does not know. */
+    /** Asserts that the damaged journal reports each slot either correctly or as unknown. */
     private static void assertTellsNothingWrong(DurableState truth, SegmentedJournal damaged, String where)
             throws IOException {
         DurableState told = damaged.recovered();
@@ -111,7 +111,7 @@ final class JournalDamageTest {
         for (Proposal each : known) {
             assertTrue(
                     told.votes().contains(each) || told.chosen().contains(each) || isUnknown(told, each.slot()),
-                    where + ": nothing is said of " + each);
+                    where + ": the state omits " + each);
         }
         for (long slot = truth.floor() + 1; slot <= told.knownChosen(); slot++) {
             try {
@@ -126,8 +126,8 @@ final class JournalDamageTest {
     }
 
     /**
-     * Found by the simulator (seed 234): the damaged record was the last one above the floor in its segment, as far as
-     * could be read. The segment went, and with it the only trace of the vote in slot 3.
+     * The readable records suggest that the segment holds nothing above the floor. Deleting it would remove the only
+     * evidence of the damaged vote in slot 3.
      */
     @Test
     void whatIsUnknownAboveTheFloorStaysUnknownWhenTheLogIsTrimmed() throws IOException {
@@ -155,7 +155,7 @@ final class JournalDamageTest {
             again.append(List.of(accepted(3, TWO, RIGHT.get(3))));
         }
         try (SegmentedJournal again = open(damaged)) {
-            assertTrue(!isUnknown(again.recovered(), 3), "a fresh vote ends it");
+            assertTrue(!isUnknown(again.recovered(), 3), "a new vote makes the slot known");
         }
     }
 
@@ -170,7 +170,9 @@ final class JournalDamageTest {
     private static final Ballot TWO = ballot(2, Samples.B);
     private static final Ballot THREE = ballot(3, Samples.C);
 
-    /** The value chosen in slot i, for the slots of {@link #smallLog}; one that slots have older votes for, at 0. */
+    /**
+     * Index i holds the value chosen in slot i of {@link #smallLog}. Index 0 holds the value of the superseded votes.
+     */
     private static final List<Value> RIGHT =
             List.of(value(99, 20), value(1, 40), value(2, 30), value(3, 35), value(4, 25), value(5, 10), value(6, 33));
 
@@ -198,7 +200,7 @@ final class JournalDamageTest {
         }
     }
 
-    /** The idle mark proves the last batch, so that there is no exception but the mark itself. */
+    /** The idle mark proves that the last batch was forced. Only damage to the mark itself goes unreported. */
     @Test
     void aFlippedBitInAnyByteOfTheLogIsToldAndNothingWrongIsSaid() throws IOException {
         DurableState truth = smallLog(founded());
@@ -218,10 +220,10 @@ final class JournalDamageTest {
                 assertRefillable(truth, copy, "byte " + at);
             }
         }
-        assertTrue(unknown * Effort.of(3, 1) > 500, unknown + " places make something unknown");
+        assertTrue(unknown * Effort.of(3, 1) > 500, unknown + " flips caused unknown slots");
     }
 
-    /** What is unknown is fetched and recorded as chosen, and is known from then on, also after a restart. */
+    /** Appends the unknown slots as chosen, and asserts that they are readable before and after a restart. */
     private static void assertRefillable(DurableState truth, MemoryStorage copy, String where) throws IOException {
         try (SegmentedJournal damaged = open(copy)) {
             List<DurableRecord> fetched = new ArrayList<>();
@@ -294,8 +296,8 @@ final class JournalDamageTest {
     }
 
     /**
-     * Nothing was appended after the start, and yet these records are no torn tail: the header says they were forced.
-     * Behind the last of them there might have been others, which would have told what was promised.
+     * The segment header proves that the copied records were forced, so they are not a torn tail. If the last record's
+     * header is damaged, later records with a higher promise may be lost too.
      */
     @Test
     void aFlippedBitInWhatARestartTookOverIsDamage() throws IOException {
@@ -306,7 +308,7 @@ final class JournalDamageTest {
         Map<String, Integer> refused = new TreeMap<>();
         for (int at = SegmentHeader.BYTES; at < storage.bytes(SECOND).length; at++) {
             MemoryStorage copy = flipped(SECOND, at, at % 8);
-            // As if the first segment were trimmed: not even its remains are to help.
+            // Remove the first segment, as a trim would, so that recovery cannot use it.
             copy.remove(FIRST);
             try (SegmentedJournal damaged = open(copy)) {
                 assertEquals(SECOND, damaged.damage().get(0).file());
@@ -357,8 +359,8 @@ final class JournalDamageTest {
     }
 
     /**
-     * Its header and the identity tell the promise that was in force when the segment began. What was promised and
-     * voted behind that is in the records alone, of which the first sector held all.
+     * The segment header and the identity hold only the promise from the start of the segment. Later promises and votes
+     * exist only in the erased records.
      */
     @Test
     void aLastSegmentOfWhichNoRecordCanBeReadMakesTheNodeAWipedOne() throws IOException {
@@ -399,7 +401,7 @@ final class JournalDamageTest {
         }
     }
 
-    /** Three segments, the last one written to. */
+    /** Fills three segments and leaves the last one open for writing. */
     private void fillThreeSegments() throws IOException {
         SegmentedJournal journal = founded();
         for (int slot = 1; slot <= 9; slot++) {
@@ -437,7 +439,7 @@ final class JournalDamageTest {
         MemoryStorage withoutSecond = storage.afterKill();
         withoutSecond.remove(SECOND);
         try (SegmentedJournal damaged = open(withoutSecond)) {
-            // The votes for 1 to 3 are whole, but the lost records may have been newer ones.
+            // The votes for slots 1 to 3 are intact, but the lost records may have replaced them.
             assertEquals(List.of(new SlotRange(1, 6)), damaged.recovered().unknown());
             assertEquals(3, damaged.recovered().votes().size());
         }
@@ -515,9 +517,7 @@ final class JournalDamageTest {
                 refused.getMessage());
     }
 
-    /**
-     * A client may store a piece of a journal. After a torn tail it must not look like proof that the tail was forced.
-     */
+    /** A client's value may contain journal records. They must not count as proof that a torn tail was forced. */
     @Test
     void recordsInsideAValueAreNotTakenForRecordsOfTheSegment() throws IOException {
         SegmentedJournal journal = founded();
@@ -539,7 +539,7 @@ final class JournalDamageTest {
         }
     }
 
-    /** Found by fuzzing: of a slot that no member of the cluster could name, nobody is to be asked. */
+    /** A slot outside the valid range must not be reported as unknown, because no peer could supply it. */
     @Test
     void aHeaderThatNamesASlotOutOfRangeRefusesToStart() throws IOException {
         SegmentedJournal journal = founded();
@@ -552,16 +552,14 @@ final class JournalDamageTest {
         int crc = start + RecordHeader.BYTES - 4;
         buffer.putLong(crc - 20, Slots.MAX + 1);
         buffer.putInt(crc, Crc32c.of(header.salt(), buffer, start, crc));
-        bytes[start - 1] ^= 1; // what is before it is damaged, so that it alone would say up to where
+        bytes[start - 1] ^= 1; // damages the previous record, so only this header bounds the unknown slots
         MemoryStorage copy = storage.afterKill();
         copy.replace(FIRST, bytes);
         JournalException refused = assertThrows(JournalException.class, () -> open(copy));
         assertEquals(JournalException.Kind.UNSUPPORTED, refused.kind());
     }
 
-    /**
-     * Found by fuzzing: the numbers of the records before and behind show that none is missing, so no slot is in doubt.
-     */
+    /** The records around the stray bytes have consecutive sequence numbers, so no slot is unknown. */
     @Test
     void bytesBetweenTwoRecordsThatFollowEachOtherLoseNothing() throws IOException {
         SegmentedJournal journal = founded();
@@ -590,7 +588,7 @@ final class JournalDamageTest {
         }
     }
 
-    /** What cannot be read may have been forced, so it is never cut. */
+    /** Unreadable bytes may have been forced, so recovery never discards them. */
     @Test
     void aFailingReadIsNoTornTail() throws IOException {
         SegmentedJournal journal = founded();
@@ -614,7 +612,7 @@ final class JournalDamageTest {
         assertTrue(failures >= 5, failures + " reads failed");
     }
 
-    /** Hazard S14: found by a read, long after the start. What is fetched and appended is read from then on. */
+    /** Hazard S14: the damage occurs after the start, and a read detects it. */
     @Test
     void bytesThatWentBadLaterAreNeverReadAsChosen() throws IOException {
         SegmentedJournal writer = founded();
@@ -641,7 +639,7 @@ final class JournalDamageTest {
                         assertThrows(UnknownSlotsException.class, () -> journal.readChosen(rest, 1_000_000));
                 assertEquals(first, unknown.slots().first());
                 assertEquals(SECOND, journal.damage().get(0).file());
-                copy.replace(SECOND, copy.bytes(SECOND)); // the writer's file is another one by now
+                copy.replace(SECOND, copy.bytes(SECOND));
             }
         }
     }
@@ -653,7 +651,7 @@ final class JournalDamageTest {
         storage.flip(FIRST, SegmentHeader.BYTES + RecordHeader.BYTES + 3);
         SlotRange both = new SlotRange(1, 2);
         assertThrows(UnknownSlotsException.class, () -> journal.readChosen(both, 1_000_000));
-        // It was chosen at a lower ballot than the one this member voted for it at.
+        // The value was chosen at a lower ballot than that of this member's vote.
         journal.append(List.of(Samples.chosen(1, ONE, value(1, 50))));
         List<Proposal> expected = List.of(proposal(1, ONE, value(1, 50)), proposal(2, TWO, value(2, 50)));
         assertEquals(expected, journal.readChosen(both, 1_000_000));
@@ -671,7 +669,7 @@ final class JournalDamageTest {
         storage.failRead(1);
         SlotRange one = new SlotRange(1, 1);
         assertThrows(UnknownSlotsException.class, () -> journal.readChosen(one, 1_000_000));
-        // It may work the next time: had two members such a read of one slot, neither would have it for ever.
+        // The journal must retry the read. Otherwise transient errors on two members could lose the slot permanently.
         assertEquals(1, journal.readChosen(one, 1_000_000).size());
     }
 }

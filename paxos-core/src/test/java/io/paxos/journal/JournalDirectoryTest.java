@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whose directory it is, and who may open it. */
+/** Tests the formatting, ownership and locking of a journal directory. */
 final class JournalDirectoryTest {
 
     private static final JournalOptions SMALL = new JournalOptions(8 << 10);
@@ -258,7 +258,7 @@ final class JournalDirectoryTest {
         assertRefused(JournalException.Kind.DAMAGED, () -> open(storage));
     }
 
-    /** A node that cannot start may be started again by its host, in the same process, any number of times. */
+    /** An application may retry a failed start in the same process any number of times. */
     @Test
     void anOpenThatFailsAnywhereLeavesNoFileOpen() throws IOException {
         FailingStorage storage = new FailingStorage(new FileStorage(directory));
@@ -270,10 +270,10 @@ final class JournalDirectoryTest {
         assertEquals(0, storage.openFiles);
         int steps = 0;
         while (!opensWithin(steps, storage)) {
-            assertEquals(0, storage.openFiles, "files open behind a failure of step " + steps);
+            assertEquals(0, storage.openFiles, "files open after a failure of step " + steps);
             steps++;
         }
-        assertTrue(steps > 10, "an open takes more steps than " + steps + " that change something");
+        assertTrue(steps > 10, "the open took only " + steps + " modifying steps");
     }
 
     private static boolean opensWithin(int steps, FailingStorage storage) throws IOException {
@@ -288,14 +288,16 @@ final class JournalDirectoryTest {
         }
     }
 
-    /** What fails on the way from one segment to the next latches the journal shut; its close lets go of all. */
+    /**
+     * If the switch to the next segment fails, the journal rejects all calls. Closing it must still release every file.
+     */
     @Test
     void anAppendThatFailsAnywhereLeavesNoFileOpenBehindTheClose() throws IOException {
         int steps = 0;
         while (!appendsWithin(steps)) {
             steps++;
         }
-        assertTrue(steps > 50, "segments take more steps than " + steps);
+        assertTrue(steps > 50, "the appends took only " + steps + " steps");
     }
 
     private static boolean appendsWithin(int steps) throws IOException {
@@ -309,17 +311,17 @@ final class JournalDirectoryTest {
             storage.stepsLeft = steps;
             for (int slot = 1; slot <= 30; slot++) {
                 journal.append(List.of(Samples.accepted(slot, Samples.ballot(1, Samples.A), Samples.value(slot, 900))));
-                journal.prepare(); // a segment to be written over is there in time, unless that failed
+                journal.prepare(); // preallocates the next segment, unless the failure occurs here
             }
             appended = storage.stepsLeft >= 0;
         } catch (IOException failed) {
             assertTrue(failed.getMessage().endsWith("planted"), failed.getMessage());
         }
-        assertEquals(0, storage.openFiles, "files open behind a failure of step " + steps);
+        assertEquals(0, storage.openFiles, "files open after a failure of step " + steps);
         return appended;
     }
 
-    /** Counts the files that are open; every step that changes something fails once no more are left. */
+    /** Counts open files. Once {@code stepsLeft} reaches zero, every modifying call fails. */
     private static final class FailingStorage extends ForwardingStorage {
         private int openFiles;
         private int stepsLeft = Integer.MAX_VALUE;
@@ -422,7 +424,6 @@ final class JournalDirectoryTest {
         }
     }
 
-    /** A process is killed in the middle of its appends, again and again. */
     @Test
     void whatAKilledProcessAcknowledgedIsThere() throws Exception {
         format(new FileStorage(directory));
@@ -434,7 +435,7 @@ final class JournalDirectoryTest {
                 for (int line = 0; line < 40; line++) {
                     acknowledged = Integer.parseInt(output.readLine());
                 }
-                // Not through the process itself: that would close the pipe with the last lines in it.
+                // Process.destroyForcibly would close the pipe and discard the last lines.
                 assertTrue(writer.toHandle().destroyForcibly());
                 for (String line = output.readLine(); line != null; line = output.readLine()) {
                     acknowledged = Integer.parseInt(line);

@@ -25,9 +25,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Any bytes at all in the files of a journal: it opens, or says in a {@link JournalException} why not, and allocates
- * nothing by a length that it did not check. In {@code mvn verify} Jazzer runs the seeds; how to let it look for more
- * is in {@code docs/testing.md}.
+ * Fills the journal's files with arbitrary bytes. The journal must open or throw a {@link JournalException}. It must
+ * check each length before it allocates memory for it.
+ *
+ * <p>In {@code mvn verify}, Jazzer runs only the seeds. {@code docs/testing.md} describes how to fuzz.
  */
 final class JournalFuzzTest {
 
@@ -35,7 +36,7 @@ final class JournalFuzzTest {
     private static final int SEAL_HEADERS = 1;
     private static final int SEAL_PAYLOADS = 2;
 
-    /** Nobody fuzzes long logs, and few bytes may say that there are many slots. */
+    /** Limits the reads, because a short input can claim a huge number of slots. */
     private static final int SLOTS_READ_MAX = 100;
 
     @BeforeAll
@@ -64,7 +65,7 @@ final class JournalFuzzTest {
     void anIdentityIsReadAsItWasWrittenOrRefused(byte[] bytes) {
         decodeIdentity(bytes);
         if (bytes.length >= 20) {
-            // With length and checksum right, so that only the fields lie.
+            // Correct the length and the checksum, so that the decoder reaches the fields.
             ByteBuffer sealed = ByteBuffer.wrap(bytes.clone()).putInt(12, bytes.length);
             sealed.putInt(bytes.length - 4, Crc32c.of(sealed, 0, bytes.length - 4));
             decodeIdentity(sealed.array());
@@ -105,10 +106,10 @@ final class JournalFuzzTest {
             SegmentHeader header = SegmentHeader.decode(sealed.clear(), SEGMENT);
             ByteBuffer again = ByteBuffer.allocate(SegmentHeader.BYTES);
             header.encode(again);
-            // The rest of the page is not looked at, so it is the header that comes back, not the bytes.
+            // The decoder ignores the padding, so compare the headers instead of the bytes.
             assertEquals(header, SegmentHeader.decode(again.clear(), SEGMENT));
         } catch (JournalException refused) {
-            // As it should be.
+            // A refusal is a valid result.
         }
         byte[] whole = Arrays.copyOf(page, page.length + 3 * RecordHeader.BYTES);
         openTwice(directoryWith(whole), true);
@@ -127,7 +128,7 @@ final class JournalFuzzTest {
         return seeds.stream();
     }
 
-    /** The first byte says which checksums are made right, so that what they protect is reached too. */
+    /** The first byte selects the checksums to correct, so that the fuzzer reaches the data that they protect. */
     @MethodSource("records")
     @FuzzTest(maxDuration = "3m")
     void recordsAreReadOrRefusedAndASecondStartForgetsNothing(byte[] bytes) throws IOException {
@@ -193,9 +194,8 @@ final class JournalFuzzTest {
     }
 
     /**
-     * What one start told is durable: the next one says the same, and may know more, where records stand in an order
-     * that only fuzzing makes. Where checksums were made right for headers that lie, somebody wrote them with intent,
-     * and the next start may see through it.
+     * Asserts that a second start recovers at least as much as the first. It may recover more if the fuzzer reordered
+     * records. If the header checksums are forged, the second start may differ or fail.
      */
     private static void openTwice(MemoryStorage storage, boolean forged) throws IOException {
         DurableState first;

@@ -30,8 +30,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The format is frozen: today's code writes these very bytes, and every later version must read them. A golden file is
- * added when a format version is, and never changed.
+ * Freezes the format. The code must write exactly these bytes, and every later release must read them. Add a golden
+ * file for each new format version, and never change an existing one.
  */
 final class JournalGoldenTest {
 
@@ -74,8 +74,8 @@ final class JournalGoldenTest {
     }
 
     /**
-     * Every type of record, in four batches of one process and an idle mark, and what the start after it took over and
-     * added.
+     * The first segment holds every record type, in four batches and an idle mark. The second holds the records that
+     * the restart copied and added.
      */
     @Test
     void segmentsAreWrittenAndReadAsEver() throws IOException {

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What is said of a directory is what a start then does, and saying it changes nothing. */
+/** An inspection predicts the result of a start, and does not modify the directory. */
 final class JournalInspectionTest {
 
     private static final Ballot ONE = ballot(1, Samples.A);
@@ -96,7 +96,7 @@ final class JournalInspectionTest {
         journal.append(List.of(accepted(3, TWO, value(3, 35)), chosen(5, TWO, value(5, 35))));
     }
 
-    /** Three votes a segment. */
+    /** Writes three votes per segment. */
     private static void fillThreeSegments(Storage storage) throws IOException {
         try (SegmentedJournal journal = founded(storage)) {
             for (int slot = 1; slot <= 9; slot++) {
@@ -106,7 +106,7 @@ final class JournalInspectionTest {
         }
     }
 
-    /** Inspects, checks that nothing was written, and that a start does what was said. */
+    /** Asserts that the inspection writes nothing and predicts the result of a start. */
     private static JournalInspection assertAgrees(MemoryStorage copy, String where) throws IOException {
         Map<String, byte[]> before = contents(copy);
         copy.forgetCalls();
@@ -222,7 +222,7 @@ final class JournalInspectionTest {
                 verdicts.merge(told.verdict(), 1, Integer::sum);
             }
         }
-        // The identity refuses; the last record, an idle mark that nothing proves, is cut; the rest is damage.
+        // A damaged identity prevents the start. The final idle mark counts as a torn tail. Any other flip is damage.
         int identity = storage.bytes("identity").length;
         int segment = storage.bytes(FIRST).length;
         TreeMap<Verdict, Integer> expected = new TreeMap<>();
@@ -258,7 +258,7 @@ final class JournalInspectionTest {
         assertEquals(1, told.segments().get(0).firstRecord());
     }
 
-    /** Behind the last record stands what the file's space held before: whole records of an older generation. */
+    /** In a reused file, intact records of an older generation follow the last record. */
     @Test
     void aSegmentInUsedSpaceIsToldFromTheOneItReplaced() throws IOException {
         SegmentedJournal.format(storage, Samples.CLUSTER, Samples.A.node(), Samples.A.incarnation());
@@ -286,7 +286,7 @@ final class JournalInspectionTest {
         }
     }
 
-    /** Also where fewer zeros than a record header has bytes are left of the last block. */
+    /** Includes last blocks whose padding is shorter than a record header. */
     @Test
     void theEndOfALogThatIsWrittenInBlocksIsNotTorn() throws IOException {
         int block = 4096;
@@ -544,7 +544,7 @@ final class JournalInspectionTest {
                 assertEquals(0, Arrays.compare(before.get(each), Files.readAllBytes(each)), each.toString());
             }
         }
-        // The lock was given back.
+        // This succeeds only if the inspection released the lock.
         open(files).close();
     }
 

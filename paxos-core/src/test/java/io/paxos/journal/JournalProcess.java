@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A process of its own that has a journal open, until it is killed. */
+/** A separate process that keeps a journal open until it is killed. */
 final class JournalProcess {
 
     private JournalProcess() {}

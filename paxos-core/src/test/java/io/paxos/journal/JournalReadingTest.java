@@ -82,8 +82,8 @@ final class JournalReadingTest {
     }
 
     /**
-     * Against a second, dumb implementation: a map that holds for each slot the last chosen record, or else the vote of
-     * the highest ballot.
+     * Compares the journal with a map. For each slot, the map holds the last chosen record, or else the vote with the
+     * highest ballot.
      */
     @Test
     void anyOrderOfVotesAndFetchesReadsAsTheLastFetchOrElseTheHighestVote() throws IOException {
@@ -105,7 +105,7 @@ final class JournalReadingTest {
                 records.add(proposal(slot, ballot(round, Samples.A), value(slot * 10 + round, bytes)));
             }
         }
-        // Near-order, as a window of open slots and catch-up make it.
+        // Shuffle nearby records, as pipelining and catch-up do.
         for (int i = 0; i + 80 < records.size(); i += 40) {
             Collections.shuffle(records.subList(i, i + 80), random);
         }

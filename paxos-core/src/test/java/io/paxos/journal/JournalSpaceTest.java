@@ -28,9 +28,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Segments that are obtained before they are needed, and used again: what a crash, damage and a full disk make of them.
- */
+/** Tests preallocated and reused segments under crashes, damage and a full disk. */
 @ParameterizedClass
 @ValueSource(ints = {1, 4096})
 final class JournalSpaceTest {
@@ -108,9 +106,7 @@ final class JournalSpaceTest {
         }
     }
 
-    /**
-     * A force of records inside the file changes no metadata; what is behind them is zeros, as in space obtained ahead.
-     */
+    /** The journal extends the file with zeros in advance, so that forcing a record changes no metadata. */
     @Test
     void theFirstSegmentIsMadeLongerAheadOfItsRecords() throws IOException {
         SegmentedJournal journal = founded();
@@ -121,7 +117,7 @@ final class JournalSpaceTest {
         storage.forgetCalls();
         fill(journal, 2, 3);
         assertEquals(List.of("write " + first, "force " + first, "write " + first, "force " + first), storage.calls());
-        // Also if the zeros were never forced, or in part.
+        // Recovery must also work if some or all of the zeros were never forced.
         for (long seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);
             MemoryStorage crashed = storage.afterPowerLoss(random.nextBoolean(), sector -> random.nextBoolean());
@@ -133,7 +129,7 @@ final class JournalSpaceTest {
         journal.close();
     }
 
-    /** The reserve for promises and trims is there to the last byte, though what is obtained are whole blocks. */
+    /** The size is rounded up to whole blocks, so the reserve for promises and trims is complete. */
     @Test
     void aSegmentOfAnySizeIsObtainedWhole() throws IOException {
         SegmentedJournal.format(storage, Samples.CLUSTER, Samples.A.node(), Samples.A.incarnation());
@@ -146,7 +142,7 @@ final class JournalSpaceTest {
         }
     }
 
-    /** Zeros may be forced as they are written: a disk that fails there is not asked again with each append. */
+    /** Writing the zeros may involve a force, so the journal does not retry a failed extension with every append. */
     @Test
     void aSegmentThatCannotBeMadeLongerIsTriedAgainWhenMoreWasWritten() throws IOException {
         SegmentedJournal journal = founded();
@@ -211,9 +207,11 @@ final class JournalSpaceTest {
     }
 
     /**
-     * A start takes a promise over into segment 2, and the power is lost: so is the promise, which nothing proves, and
-     * the name of the new segment, so that its bytes lie in a spare again. The next start writes its own segment 2 over
-     * their beginning. What is left of them behind it has the right salt and the right sequence.
+     * A start copies an unforced promise into segment 2. A power loss then loses the original promise and the rename,
+     * so the new segment is a spare file again.
+     *
+     * <p>The next start overwrites the beginning of that file with its own segment 2. The leftover records have a
+     * matching salt and sequence number.
      */
     @Test
     void recordsOfAStartThatLostItsSegmentsNameAreNotTakenForOnesOfTheNext() throws IOException {
@@ -244,8 +242,8 @@ final class JournalSpaceTest {
     }
 
     /**
-     * Fails every call once in a life with segments that are used again, loses any of the unforced sectors, and starts.
-     * The sectors that are lost hold bytes of an older generation, not zeros.
+     * Fails each call once in a scenario that reuses segments, loses random unforced sectors, and restarts. Lost
+     * sectors hold bytes of an older generation instead of zeros.
      */
     @Test
     void whatWasAcknowledgedSurvivesAFailureOfAnyCall() throws IOException {
@@ -263,7 +261,7 @@ final class JournalSpaceTest {
                 try {
                     life(failing, known);
                 } catch (IOException failed) {
-                    // A call that nobody relied on may fail without a word.
+                    // The failure need not surface, because the journal tolerates failures of optional calls.
                 }
                 MemoryStorage crashed = failing.afterPowerLoss(random.nextBoolean(), sector -> random.nextBoolean());
                 if (!SegmentedJournal.isFormatted(crashed)) {
@@ -307,7 +305,9 @@ final class JournalSpaceTest {
         }
     }
 
-    /** Hazard S13: met ahead, said, and survived: a promise and a trim have room, and the trim makes room. */
+    /**
+     * Hazard S13: the journal reports a full disk in advance. A promise and a trim still fit, and the trim frees space.
+     */
     @Test
     void aFullDiskIsMetAheadWithRoomForAPromiseAndATrim() throws IOException {
         SegmentedJournal journal = founded();
@@ -324,7 +324,7 @@ final class JournalSpaceTest {
                 "journal directory memory: cannot reserve space or files for the log:"
                         + " injected failure of create spare-0000000000000003.log",
                 journal.space().detail());
-        // No more votes; until the segment is full they would still be taken.
+        // The node stops voting here, although the journal would accept votes until the segment is full.
         Ballot two = ballot(2, Samples.B);
         int files = storage.list().size();
         for (int i = 0; i < 10; i++) {
@@ -333,22 +333,21 @@ final class JournalSpaceTest {
         journal.append(List.of(new DurableRecord.Trimmed(slot - 2)));
         assertTrue(storage.list().size() <= files, "nothing was created");
         journal.prepare();
-        assertTrue(!journal.space().isShort(), "a trimmed segment is the next one");
+        assertTrue(!journal.space().isShort(), "a trimmed segment is reused");
         fill(journal, slot, slot + 20);
         assertHolds(journal, slot - 1, slot + 20);
         journal.close();
     }
 
     /**
-     * The step that failed came just before the segment was full, and the append behind it went on in a file of its
-     * own. From then on nothing is voted for, so nothing is written, and the new segment never gets half full: it must
-     * not wait for that.
+     * Preallocation fails just before the segment is full, and an append then creates a new segment. The node stops
+     * voting, so the new segment never becomes half full. The retry must not wait for that.
      */
     @Test
     void whatCouldNotBeHadOnceIsTriedAgainThoughTheSegmentIsYoungNow() throws IOException {
         SegmentedJournal journal = founded();
         fill(journal, 1, 6);
-        storage.replace(spare(), new byte[0]); // so that the next one has to be made
+        storage.replace(spare(), new byte[0]); // forces the journal to create a new spare file
         storage.failCreatesOf("spare-");
         journal.close();
         SegmentedJournal again = open(storage);
@@ -369,7 +368,9 @@ final class JournalSpaceTest {
         again.close();
     }
 
-    /** On a disk that is nearly full the first step succeeds each time: that is no reason to vote again. */
+    /**
+     * On a nearly full disk, the first step of a preallocation always succeeds. The node must not resume voting then.
+     */
     @Test
     void spaceIsShortUntilTheNextSegmentIsWhole() throws IOException {
         SegmentedJournal.format(storage, Samples.CLUSTER, Samples.A.node(), Samples.A.incarnation());
@@ -395,7 +396,7 @@ final class JournalSpaceTest {
         journal.close();
     }
 
-    /** A write that finds no space is a failed write like any other (hazard S12). */
+    /** A write that runs out of space counts as a failed write (hazard S12). */
     @Test
     void aSegmentThatCannotBeHadWhenItIsNeededLatchesTheJournalShut() throws IOException {
         SegmentedJournal journal = founded();

@@ -7,8 +7,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The contract on a directory in memory, with transfers of at most 700 bytes and the smallest segments, which are
- * written byte by byte, or in blocks.
+ * Runs the journal contract in memory, with the smallest segments and transfers of at most 700 bytes. Covers unaligned
+ * writes and block writes.
  */
 @ParameterizedClass
 @ValueSource(ints = {1, 512, 4096})

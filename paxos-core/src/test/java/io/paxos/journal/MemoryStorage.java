@@ -19,17 +19,17 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 /**
- * A directory in memory that forgets in a crash what a disk may forget: any of the 512-byte sectors of a file that were
- * written since its last force, and the creates, renames and deletes since the last force of the directory. A sector is
- * written whole or not at all; one that is lost keeps what was last forced. Calls can be made to fail, and writes to be
- * short. Segments are written byte by byte, or in blocks, or in blocks past the page cache.
+ * An in-memory directory that loses data in a crash, as a disk can. A power loss can drop any unforced sector, and the
+ * creates, renames and deletes after the last directory force. A dropped sector keeps its last forced content.
+ *
+ * <p>Tests can inject failures and short transfers. Segments use unaligned writes, block writes or direct writes.
  */
 public final class MemoryStorage implements Storage {
 
-    /** What a disk writes whole or not at all. */
+    /** The size of an atomic disk write. */
     public static final int SECTOR_BYTES = 512;
 
-    /** What a file holds, and what of it is durable. */
+    /** The current and the durable content of a file. */
     private static final class Content {
         private String name = "";
         private byte[] bytes = new byte[0];
@@ -54,9 +54,7 @@ public final class MemoryStorage implements Storage {
         this(1);
     }
 
-    /**
-     * @param blockBytes what is opened in blocks is written in blocks of that size
-     */
+    /** Creates a storage whose {@link #openInBlocks} files accept only whole blocks of the given size. */
     public MemoryStorage(int blockBytes) {
         this(blockBytes, false);
     }
@@ -67,14 +65,14 @@ public final class MemoryStorage implements Storage {
     }
 
     /**
-     * What is opened in blocks is written past the page cache: each write is durable when it returns, but for the
-     * length that it gave the file, which is forced like a change of the directory.
+     * Returns a storage that imitates direct writes. Each block write is durable when it returns, but a new file length
+     * still needs a force.
      */
     public static MemoryStorage thatWritesThrough() {
         return new MemoryStorage(StorageIo.BLOCK_BYTES, true);
     }
 
-    /** Writes and reads move no more bytes than this at once from now on. */
+    /** Limits the size of all later reads and writes. */
     public synchronized void shortenTransfers(int bytesMax) {
         transferBytesMax = bytesMax;
     }
@@ -89,12 +87,12 @@ public final class MemoryStorage implements Storage {
         callsUntilFailure = n;
     }
 
-    /** Files whose names begin so cannot be created from now on. */
+    /** Fails all later attempts to create a file whose name has this prefix. */
     public synchronized void failCreatesOf(String prefix) {
         neverCreated = prefix;
     }
 
-    /** Names of the changing calls so far, as in {@code write segment-0000000000000001.log}. */
+    /** Returns the modifying calls so far, such as {@code write segment-0000000000000001.log}. */
     public synchronized List<String> calls() {
         return List.copyOf(calls);
     }
@@ -107,12 +105,12 @@ public final class MemoryStorage implements Storage {
         return bytesRead;
     }
 
-    /** The content of a file as it reads now. */
+    /** Returns the content of a file, including unforced writes. */
     public synchronized byte[] bytes(String name) {
         return files.get(name).bytes.clone();
     }
 
-    /** Replaces a file's content, as if it had been so on the disk. */
+    /** Replaces a file's content durably. */
     public synchronized void replace(String name, byte[] bytes) {
         Content content = new Content();
         content.name = name;
@@ -123,7 +121,7 @@ public final class MemoryStorage implements Storage {
         durableEntries.put(name, content);
     }
 
-    /** Flips a bit of a file, under whoever has it open. */
+    /** Flips a bit of a file. Open handles see the change. */
     public synchronized void flip(String name, int at) {
         Content content = files.get(name);
         content.bytes[at] ^= 1;
@@ -136,7 +134,7 @@ public final class MemoryStorage implements Storage {
         durableEntries.remove(name);
     }
 
-    /** A process that was killed: everything it wrote is there, its lock is not. */
+    /** Returns the directory after a process kill, which keeps all writes and releases the lock. */
     public synchronized MemoryStorage afterKill() {
         MemoryStorage copy = new MemoryStorage(blockBytes, writesThrough);
         files.forEach((name, content) -> copy.replace(name, content.bytes));
@@ -144,8 +142,8 @@ public final class MemoryStorage implements Storage {
     }
 
     /**
-     * A process that was killed after a force had failed: the pages read as written and count as clean, but they are
-     * not on the disk and will never be, unless they are written again.
+     * Returns the directory after a failed force and a process kill. The cached pages hold the new data and are marked
+     * clean. They reach the disk only if they are written again.
      */
     public synchronized MemoryStorage afterFailedForceAndKill() {
         MemoryStorage copy = new MemoryStorage(blockBytes, writesThrough);
@@ -181,10 +179,10 @@ public final class MemoryStorage implements Storage {
     }
 
     /**
-     * A power loss.
+     * Returns the directory after a power loss.
      *
-     * @param keepsEntry asked once: whether unforced changes of the directory, and of lengths, are kept
-     * @param keepsSector asked for each unforced sector of each file
+     * @param keepsEntry whether unforced changes of directory entries and file lengths survive
+     * @param keepsSector decides whether an unforced sector survives
      */
     public synchronized MemoryStorage afterPowerLoss(boolean keepsEntry, IntPredicate keepsSector) {
         MemoryStorage copy = new MemoryStorage(blockBytes, writesThrough);

@@ -18,7 +18,7 @@ import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The recovery table leaves nothing out, says nothing twice, and is the one in the documentation. */
+/** The recovery table is complete, has no overlapping rows, and matches the documentation. */
 final class RecoveryTableTest {
 
     private static List<RecoveryCase> everySituation() {
@@ -56,7 +56,7 @@ final class RecoveryTableTest {
         assertEquals(EnumSet.allOf(RecoveryTable.class), used);
     }
 
-    /** Hazard S9, over the whole table: what is proven forced is never cut off. */
+    /** Hazard S9: no row of the table discards a record that is known to be forced. */
     @Test
     void nothingThatIsProvenForcedIsCutOff() {
         for (RecoveryCase recoveryCase : everySituation()) {

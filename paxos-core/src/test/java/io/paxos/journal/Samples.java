@@ -18,7 +18,7 @@ import io.paxos.model.SessionId;
 import io.paxos.model.Value;
 import java.util.List;
 
-/** A cluster of three, seen from its member A, and records of it. */
+/** Sample identities and records for member A of a three-node cluster. */
 final class Samples {
 
     static final ClusterId CLUSTER = new ClusterId("sample-cluster");
@@ -39,7 +39,7 @@ final class Samples {
         return new Ballot(round, owner);
     }
 
-    /** A batch of one command, stamped with that time; its bytes tell it from others. */
+    /** Returns a batch of one command with the given timestamp. The payload depends on the timestamp. */
     static Value value(long timeMillis, int payloadBytes) {
         byte[] payload = new byte[payloadBytes];
         for (int i = 0; i < payloadBytes; i++) {

@@ -12,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 
-/** What is written in blocks is what is written byte by byte, with zeros up to the end of the last block. */
+/** Block writes produce the same bytes as unaligned writes, padded with zeros to the end of the last block. */
 final class SegmentWriterTest {
 
     private static final int BLOCK_BYTES = 4096;
@@ -32,8 +32,8 @@ final class SegmentWriterTest {
     }
 
     /**
-     * After each append, as each may be the last: segments of 1 MiB, so that batches are larger than the buffer, and
-     * fill it anywhere.
+     * Compares after each append, because any append may be the last. Segments of 1 MiB allow batches that exceed the
+     * write buffer and end anywhere in it.
      */
     @RepeatedTest(8)
     void blocksHoldTheSameBytes(RepetitionInfo repetition) throws IOException {

@@ -14,10 +14,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Half of the runs have learners, and these are told what is chosen at once. */
+/** Half of the runs have learners, which receive chosen values without delay. */
 class LearnersInRunsTest {
 
-    /** Judges nothing: it counts. */
+    /** Counts events and never reports a violation. */
     private static final class Counting implements Property {
         private final TreeMap<Long, Long> firstAppliedMicros = new TreeMap<>();
         private List<NodeId> learners = List.of();
@@ -52,7 +52,7 @@ class LearnersInRunsTest {
             } else if (event instanceof TraceEvent.ClientInvoked invoked) {
                 submittedByLearners += learners.contains(invoked.node()) ? 1 : 0;
             } else if (event instanceof TraceEvent.RunEnded) {
-                ended = true; // what is applied from now on is applied again
+                ended = true; // later Applied events are replays
             } else if (event instanceof TraceEvent.Applied done && !ended) {
                 long slot = done.proposal().slot();
                 Long first = firstAppliedMicros.putIfAbsent(slot, done.atMicros());
@@ -80,7 +80,9 @@ class LearnersInRunsTest {
         assertTrue(counting.submittedByLearners > 100, counting.submittedByLearners + " commands of learners");
     }
 
-    /** With nothing going wrong, a learner is a network delay and its own force behind, not a turn to ask. */
+    /**
+     * Without faults, a learner lags by one network delay and its own force. It does not wait for a catch-up request.
+     */
     @Test
     void aLearnerIsToldAtOnceWhenNothingGoesWrong() {
         Counting counting = new Counting();
@@ -91,7 +93,7 @@ class LearnersInRunsTest {
             simulation.run(seed).assertGood();
         }
         assertTrue(counting.slots > 500, counting.slots + " slots applied by learners");
-        // Some runs have pages of a kilobyte, which fill up.
+        // A few slots are late, because some runs limit pages to one kilobyte.
         assertTrue(counting.lateSlots * 20 < counting.slots, counting.lateSlots + " of " + counting.slots);
     }
 }

@@ -10,14 +10,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Reads in whole runs: never old within the declared drift of clocks; beyond it old ones are found, or the checks were
- * blind.
+ * Reads are never stale while clocks stay within the declared drift. Beyond that drift, the checks must find a stale
+ * read.
  */
 class ReadsInRunsTest {
 
     private static final int SEEDS_MAX = 300;
 
-    /** Each node in turn is cut off from the two others for a while, the leader among them. */
+    /** Isolates the nodes one after another, so that the leader is isolated too. */
     private static List<Split> eachInTurn() {
         List<Split> splits = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
@@ -55,7 +55,7 @@ class ReadsInRunsTest {
         }
     }
 
-    /** The proof that an old read would be seen. */
+    /** Shows that the checks can detect a stale read. */
     @Test
     void beyondTheDeclaredDriftALeasedReadIsOldSoonerOrLater() {
         for (long seed = 1; seed <= SEEDS_MAX; seed++) {
@@ -68,6 +68,6 @@ class ReadsInRunsTest {
                 return;
             }
         }
-        throw new AssertionError("no old read in " + SEEDS_MAX + " runs with clocks that drift beyond all bounds");
+        throw new AssertionError("no stale read in " + SEEDS_MAX + " runs with clocks that drift beyond all bounds");
     }
 }

@@ -101,7 +101,7 @@ class ReductionTest {
         return Simulation.of(new KeyValueWorkload(2)).alsoJudging(() -> List.of(new Counted(kind, count)));
     }
 
-    /** Objects to the so-many-th event of a kind. */
+    /** Reports a violation at the n-th event of a kind. */
     private static final class Counted implements Property {
         private final TraceEvent.Kind kind;
         private final int most;

@@ -16,7 +16,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a disk does to bytes at rest and to reads. Catches: damage that changes nothing, or that a torn tail explains.
+ * Tests simulated corruption and read failures. Injected damage must change the data, and must not look like a torn
+ * tail.
  */
 class SimulatedDiskTest {
 
@@ -55,7 +56,7 @@ class SimulatedDiskTest {
         assertArrayEquals(new byte[SECTOR], read(disk.open(SEGMENT), SECTOR));
     }
 
-    /** Whether zeros or an older content comes is drawn; without an older one both are zeros. */
+    /** The disk picks zeros or older content at random. This sector has no older content, so both results are zeros. */
     private String lost() {
         String where = null;
         for (int i = 0; i < 10 && where == null; i++) {
@@ -77,7 +78,7 @@ class SimulatedDiskTest {
         byte[] expected = new byte[SECTOR];
         Arrays.fill(expected, 0, 100, (byte) 1);
         assertArrayEquals(expected, Arrays.copyOf(file.content(), SECTOR));
-        assertFalse(file.loseSector(0, true), "it reads so already");
+        assertFalse(file.loseSector(0, true), "the sector already has its older content");
         assertTrue(file.loseSector(0, false));
         assertArrayEquals(new byte[SECTOR], Arrays.copyOf(file.content(), SECTOR));
     }

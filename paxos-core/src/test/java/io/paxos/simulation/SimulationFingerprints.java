@@ -11,7 +11,7 @@ final class SimulationFingerprints {
 
     private SimulationFingerprints() {}
 
-    /** One line a seed: the fingerprint over every event, and the length and hash of the kept events as text. */
+    /** Returns one line per seed, with the fingerprint of all events and the length and hash of the trace text. */
     static String of(int seeds) {
         Simulation<?, ?, ?> simulation =
                 Simulation.of(new KeyValueWorkload(4)).with(SimulationOptions.DEFAULT.withTrace(50, 2_000));

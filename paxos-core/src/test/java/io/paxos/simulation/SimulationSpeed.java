@@ -2,8 +2,9 @@
 package io.paxos.simulation;
 
 /**
- * Runs seeds one after another and prints how many a second, for measuring by hand:
- * {@code java … io.paxos.simulation.SimulationSpeed firstSeed seeds [nodesMin nodesMax]}.
+ * Measures how many seeds the simulator runs per second.
+ *
+ * <p>Usage: {@code java … io.paxos.simulation.SimulationSpeed firstSeed seeds [nodesMin nodesMax]}.
  */
 final class SimulationSpeed {
 

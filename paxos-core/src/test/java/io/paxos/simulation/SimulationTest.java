@@ -33,7 +33,10 @@ class SimulationTest {
 
     private static final SimulationOptions QUIET = SimulationOptions.DEFAULT.withFaults(FaultPlan.none());
 
-    /** Runs with all faults. Nearly all planted bugs show within 500 seeds, and the other ones replay their own. */
+    /**
+     * The number of runs with all faults. Most planted bugs appear within 500 seeds, and the others have recorded
+     * seeds.
+     */
     private static final long SEEDS = Long.getLong("simulation.seeds", Effort.of(500, 10_000));
 
     // ---- the gate -------------------------------------------------------------------------------------------
@@ -53,8 +56,8 @@ class SimulationTest {
     }
 
     /**
-     * One client that asks for thousands of things is answered forty times a second; the nodes are compared when it
-     * stopped.
+     * A single client gets about 40 answers per second, so it cannot finish this load. It must stop before the nodes
+     * are compared.
      */
     @Test
     void aLoadThatOutlastsTheTimeIsCutOffBeforeTheNodesAreCompared() {
@@ -80,7 +83,7 @@ class SimulationTest {
         };
     }
 
-    /** Each class of fault alone, so that it is seen to do something, and not only to be drawn. */
+    /** Runs each fault class alone, and checks that the trace has the matching kind of event. */
     @ParameterizedTest
     @EnumSource(
             value = FaultClass.class,
@@ -124,7 +127,10 @@ class SimulationTest {
         };
     }
 
-    /** Hazard S17: a leader whose disk is slow hands over, and says so while it still leads. */
+    /**
+     * Hazard S17: a leader with a slow disk transfers leadership. It reports the change while its ballot is still
+     * current.
+     */
     @Test
     void slowDisksMakeLeadersHandOver() {
         long handOvers = 0;
@@ -136,12 +142,12 @@ class SimulationTest {
                             && change.leader().owner().node().equals(change.node()))
                     .count();
         }
-        assertTrue(handOvers >= 5, "hand-overs: " + handOvers);
+        assertTrue(handOvers >= 5, "leadership transfers: " + handOvers);
     }
 
     /**
-     * Hazard S20: as long as its peers run, they remember what a directory put back from a copy has forgotten. One that
-     * caught up before it was told goes on: what it forgot is known chosen by then.
+     * Hazard S20: running peers detect a directory that was restored from an older copy. If the node catches up first,
+     * it continues, because the slots that it forgot are known chosen.
      */
     @Test
     void directoriesPutBackFromACopyAreFoundOutByThePeers() {
@@ -158,8 +164,8 @@ class SimulationTest {
                 foundOut += stopped ? 1 : 0;
             }
         }
-        assertTrue(putBack >= 20, "put back: " + putBack);
-        assertTrue(foundOut >= putBack / 2, foundOut + " of " + putBack + " were found out");
+        assertTrue(putBack >= 20, "restored from a copy: " + putBack);
+        assertTrue(foundOut >= putBack / 2, foundOut + " of " + putBack + " were detected");
     }
 
     private static List<SimulationResult> runs(FaultClass fault, int seeds) {
@@ -202,7 +208,7 @@ class SimulationTest {
         assertTrue(again > 4 && again < 16, again + " of 20");
     }
 
-    /** Learners are drawn beside the nodes that were asked for, and start from their disks like them. */
+    /** A run can add learners to the requested nodes. They restart from their disks too. */
     private static int learnersOf(SimulationResult result) {
         TraceEvent.RunBegan began =
                 (TraceEvent.RunBegan) result.trace().events().get(0);
@@ -255,9 +261,9 @@ class SimulationTest {
         assertEquals(long1.trace().events().size() - 100, short1.trace().eventsLeftOut());
     }
 
-    // ---- it finds what it is for ----------------------------------------------------------------------------
+    // ---- detection of bugs ----------------------------------------------------------------------------------
 
-    /** A counter that the host application broke. */
+    /** The counter workload with faulty state machines. */
     private static final class BrokenCounter implements Workload<Long, Counter.Input, Long> {
 
         private final CounterWorkload whole = new CounterWorkload();
@@ -296,7 +302,7 @@ class SimulationTest {
 
     @Test
     void aStateMachineThatIsNotAFunctionOfTheLogIsFound() {
-        // Three nodes, each with a state machine that answers with a number of its own.
+        // Each node's state machine answers with a different number.
         StateMachine[] machines = new StateMachine[3];
         for (int i = 0; i < machines.length; i++) {
             byte[] answer = ByteBuffer.allocate(Long.BYTES).putLong(i).array();
@@ -355,7 +361,9 @@ class SimulationTest {
                 error::getMessage);
     }
 
-    /** Additions of unknown outcome that fit many gaps between the answers: these seeds were undecided once. */
+    /**
+     * These seeds are hard to check, because their additions of unknown outcome fit into many gaps between the answers.
+     */
     @Test
     void manyAdditionsOfUnknownOutcomeAreDecided() {
         for (long seed : new long[] {128, 610, 1317, 1748}) {

@@ -10,9 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A node loses power at the n-th call to its disk, for every n, in each step of writing, receiving and installing a
- * snapshot and of trimming behind it; it starts again, and has the state that the others have (hazards R2 and R5). What
- * {@code SnapshotCrashTest} shows of the files, this shows of the whole node.
+ * Cuts a node's power at each disk call while it writes, receives or installs a snapshot, or trims the log. After the
+ * restart, it must reach the state of its peers (hazards R2 and R5). {@code SnapshotCrashTest} covers the files alone.
  */
 class SnapshotCrashPointsTest {
 
@@ -23,7 +22,7 @@ class SnapshotCrashPointsTest {
     private static final int CALLS_MAX = 60;
     private static final int STEPS = 3;
 
-    /** One with which the node that was away takes, fetches and installs snapshots, if it does not die. */
+    /** A seed with which node 3 takes, fetches and installs snapshots, unless it crashes. */
     private static long seed;
 
     @BeforeAll
@@ -38,7 +37,7 @@ class SnapshotCrashPointsTest {
         }
     }
 
-    /** Node 3 is away until the others have let go of what it misses, and dies where it is told to. */
+    /** Node 3 is down until its peers have trimmed the slots that it lacks. It also crashes at the given point. */
     private static Scene scene(CrashPoint point) {
         Scene scene = new Scene(seed, OPTIONS, new KeyValueWorkload(4));
         scene.node(3).crashAt(point);

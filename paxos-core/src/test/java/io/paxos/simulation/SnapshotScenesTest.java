@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What chance brings seldom, arranged: two transfers at once, a slow link, files that are gone. */
+/** Scripts cases that random runs rarely reach: two concurrent transfers, a slow link, and deleted files. */
 class SnapshotScenesTest {
 
     private static final SimulationOptions OPTIONS = SimulationOptions.DEFAULT
@@ -23,7 +23,7 @@ class SnapshotScenesTest {
             .withFaults(FaultPlan.only(FaultClass.SNAPSHOTS));
     private static final int SEEDS = 8;
 
-    /** Who is fetching, by what it asks for; judges nothing. */
+    /** Detects concurrent transfers from the snapshot requests. Never reports a violation. */
     private static final class Fetching implements Property {
         private final TreeMap<NodeId, Long> lastAsked = new TreeMap<>();
         private boolean together;
@@ -69,7 +69,7 @@ class SnapshotScenesTest {
         assertTrue(together >= 2 && installed >= 6, together + " runs with two at once, installed " + installed);
     }
 
-    /** The others take snapshots and trim all the time, and the links are slow; the node gets there under load. */
+    /** The node must catch up under load and over slow links, while its peers keep taking snapshots and trimming. */
     @Test
     void aSlowLinkCatchesUpWhileTheOthersTrim() {
         int underLoad = 0;
@@ -98,8 +98,8 @@ class SnapshotScenesTest {
     }
 
     /**
-     * A voter that lost its snapshots, but not its log above the floor: it votes, is never empty, and fetches the
-     * state.
+     * A voter loses its snapshots but keeps its log above the floor. It still votes, and fetches the state instead of
+     * starting empty.
      */
     @Test
     void aVoterWhoseSnapshotsAreGoneFetchesTheStateAndKeepsItsVotes() {

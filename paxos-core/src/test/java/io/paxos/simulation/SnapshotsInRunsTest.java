@@ -16,7 +16,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Runs with snapshots have what they are for, and machines without snapshots go on as before. */
+/**
+ * Checks that random runs exercise trims, restores and transfers, and that state machines without snapshots work too.
+ */
 class SnapshotsInRunsTest {
 
     private static final SimulationOptions OPTIONS = SimulationOptions.DEFAULT
@@ -24,7 +26,7 @@ class SnapshotsInRunsTest {
             .withFaults(
                     TestRuns.FIXED_MEMBERS.faults().with(FaultClass.SNAPSHOTS).with(FaultClass.KILLS));
 
-    /** Judges nothing: it counts. */
+    /** Counts events and never reports a violation. */
     private static final class Counting implements Property {
         private record Transfer(SnapshotId of, NodeId from) {}
 
@@ -81,7 +83,7 @@ class SnapshotsInRunsTest {
             simulation.run(seed).assertGood();
         }
         String counts = "trims " + counting.trims + ", restored at starts " + counting.restoredAtStart
-                + ", installed from others " + counting.installed + ", gone on with from another source "
+                + ", installed from others " + counting.installed + ", resumed from another source "
                 + counting.goneOnWithAnotherSource;
         assertTrue(counting.trims >= 500, counts);
         assertTrue(counting.restoredAtStart >= 100, counts);
@@ -89,7 +91,6 @@ class SnapshotsInRunsTest {
         assertTrue(counting.goneOnWithAnotherSource >= 1, counts);
     }
 
-    /** A machine of the host application that knows nothing of snapshots. */
     @Test
     void aMachineWithoutSnapshotsKeepsItsWholeLog() {
         Counting counting = new Counting();

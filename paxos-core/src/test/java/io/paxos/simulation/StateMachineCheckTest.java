@@ -30,7 +30,7 @@ class StateMachineCheckTest {
     private static final SimulationOptions SMALL =
             SimulationOptions.DEFAULT.withNodes(3, 3).withLoad(40, 400);
 
-    /** As it should be; {@link CounterWorkload} asks it. */
+    /** A correct state machine for {@link CounterWorkload}. */
     private static final class Sum implements StateMachine {
         private long sum;
 
@@ -45,7 +45,7 @@ class StateMachineCheckTest {
         }
     }
 
-    /** Answers from what all instances share. */
+    /** Keeps its sum in a variable that all instances share. */
     private static final class SharedSum implements StateMachine {
         private final AtomicLong shared;
 
@@ -59,7 +59,7 @@ class StateMachineCheckTest {
         }
     }
 
-    /** Answers well, but every instance keeps something else. */
+    /** Answers correctly, but each instance has a different state. */
     private static final class SecretlyDifferent implements StateMachine {
         private final Sum sum = new Sum();
         private final long secret;
@@ -78,7 +78,7 @@ class StateMachineCheckTest {
         }
     }
 
-    /** The same on every replica, and wrong: each ninth command is forgotten. */
+    /** Ignores every ninth command, so it is deterministic but wrong. */
     private static final class Forgetful implements StateMachine {
         private final Sum sum = new Sum();
         private int commands;
@@ -89,10 +89,7 @@ class StateMachineCheckTest {
         }
     }
 
-    /**
-     * Counts what it was given, by amount; says how often it saw one. The ways to get snapshots wrong are its
-     * subclasses.
-     */
+    /** Counts how often each amount occurs. Each subclass has one snapshot bug. */
     private static class Tally implements StateMachine {
         final Map<Long, Long> seen = new TreeMap<>();
 
@@ -143,7 +140,7 @@ class StateMachineCheckTest {
         }
     }
 
-    /** Each instance has an order of its own, as a map of identity hashes would. */
+    /** Writes its entries in an order that depends on the instance, like a map with identity hashes. */
     private static final class Shuffled extends Tally {
         private static int instances;
         private final boolean backwards = ++instances % 2 == 0;

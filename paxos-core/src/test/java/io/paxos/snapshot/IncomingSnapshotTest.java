@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Snapshots of another member, over lines that break and members that send something else. */
+/** Tests receiving a snapshot, including interrupted transfers and peers that send the wrong bytes. */
 final class IncomingSnapshotTest {
 
     private static final byte[] STATE = SnapshotSamples.bytes(30, 2 * SnapshotSamples.CHUNK + 1000);
@@ -103,7 +103,7 @@ final class IncomingSnapshotTest {
         assertReceived();
     }
 
-    /** Two members' snapshots of one slot: the same meta, the same length, other bytes. */
+    /** Two members have snapshots of one slot with equal metadata and length, but different content. */
     @Test
     void chunksOfTwoSnapshotsOfOneSlotDoNotMix() throws IOException {
         byte[] state = SnapshotSamples.flipped(STATE, 10, 1);
@@ -201,7 +201,8 @@ final class IncomingSnapshotTest {
     }
 
     /**
-     * Hazard S12: what was received reads as whole, and a force that only forces what is dirty would keep none of it.
+     * Hazard S12: the received bytes are readable, but their pages are marked clean. A force alone would store none of
+     * them.
      */
     @Test
     void aPartOfAProcessWhoseForceFailedIsWrittenAgain() throws IOException {

@@ -7,10 +7,9 @@ import io.paxos.storage.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Passes everything on, and calls somebody after each call that changes something: the moment for a crash. */
+/** Notifies an observer after each modifying call, so that a test can simulate a crash at that point. */
 final class ObservedStorage extends ForwardingStorage {
 
-    /** Looks at what is there now. */
     interface Observer {
         void changed() throws IOException;
     }

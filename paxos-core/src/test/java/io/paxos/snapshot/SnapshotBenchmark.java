@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * How fast a disk takes a snapshot, by hand: arguments are a directory on that disk, which need not exist, and the size
- * of the state in MiB. Prints MB/s of writing with forces, of the read back and the rest of {@code finish}, of a whole
- * check, and of receiving from another directory beside it. The files are deleted at the end.
+ * Measures snapshot throughput. The arguments are a directory on the disk to measure, which need not exist, and the
+ * state size in MiB.
+ *
+ * <p>Prints MB/s for writing with forces, for {@code finish} with its read-back, for a full check, and for receiving
+ * from a sibling directory. Deletes the files at the end.
  */
 final class SnapshotBenchmark {
 

@@ -21,15 +21,15 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Slot 30 is written, or received, where 10 and 20 are: whatever call fails, and wherever the process or the power
- * goes, there is 20 or 30 afterwards, whole (hazard S16).
+ * Writes or receives the snapshot of slot 30 in a store that holds slots 10 and 20. After any failed call, kill or
+ * power loss, the newest snapshot is an intact one of slot 20 or 30 (hazard S16).
  */
 final class SnapshotCrashTest {
 
     private static final long FORCE_EVERY_BYTES = 1000;
     private static final int RECEIVED_AT_ONCE = 900;
 
-    /** What puts slot 30 there. */
+    /** Adds the snapshot of slot 30 to a store. */
     private interface Way {
         void run(SnapshotStore store) throws IOException;
     }
@@ -98,7 +98,7 @@ final class SnapshotCrashTest {
                     SnapshotSamples.newestSlot(storage.afterPowerLoss(true, sector -> false)),
                     what);
             if (failure != null) {
-                way.run(store); // The store goes on; the file is made anew.
+                way.run(store); // the store stays usable, so a retry succeeds
                 assertEquals(30, SnapshotSamples.newestSlot(storage.afterPowerLoss(false, sector -> false)), what);
             }
         }
@@ -159,7 +159,7 @@ final class SnapshotCrashTest {
         assertTrue(crashes[0] >= 12 * 8, () -> crashes[0] + " crashes");
     }
 
-    /** The next start tries again, and ends with 20 and 30 and nothing else. */
+    /** Retries after a restart, and asserts that only the snapshots of slots 20 and 30 remain. */
     private static void assertGoesOn(MemoryStorage crashed, Way way) throws IOException {
         SnapshotStore store = SnapshotStore.open(crashed, FORCE_EVERY_BYTES);
         SnapshotId newest = store.newest().id();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Hazard R5: whatever happens to a file, it is found, and the one before it is used. */
+/** Hazard R5: the store detects any damage to a snapshot file and falls back to the previous snapshot. */
 final class SnapshotDamageTest {
 
     private static final String FIRST = SnapshotFileNames.snap(10);
@@ -45,7 +45,9 @@ final class SnapshotDamageTest {
         return storage;
     }
 
-    /** The second of two snapshots has become these bytes: the first one is used, the other set aside. */
+    /**
+     * Replaces the newer of two snapshots with these bytes. Asserts that the store renames it and uses the older one.
+     */
     private static DamagedSnapshot assertFallsBack(byte[] damaged, String what) throws IOException {
         MemoryStorage storage = two();
         storage.replace(SECOND, damaged);

@@ -24,8 +24,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The format is frozen: today's code writes these very bytes, and every later version must read them. A golden file is
- * added when a format version is, and never changed.
+ * Freezes the format. The code must write exactly these bytes, and every later release must read them. Add a golden
+ * file for each new format version, and never change an existing one.
  */
 final class SnapshotGoldenTest {
 

@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
-/** Snapshots whose content follows from their slot, so that a reader can tell one from garbage. */
+/** Sample snapshots. Their content is derived from the slot, so that tests can verify it. */
 final class SnapshotSamples {
 
     static final int CHUNK = SnapshotLayout.PAYLOAD_BYTES_MAX;
@@ -53,7 +53,7 @@ final class SnapshotSamples {
         return bytes(-slot, 50);
     }
 
-    /** The state of the snapshots in most tests: small, for tests that go through every byte. */
+    /** Returns the default state. It is small, because some tests iterate over every byte. */
     static byte[] state(long slot) {
         return bytes(slot, 700);
     }
@@ -69,7 +69,7 @@ final class SnapshotSamples {
         }
     }
 
-    /** All of a file, as another member would send it. */
+    /** Returns the whole file, as a peer would send it. */
     static byte[] file(SnapshotStore store, SnapshotId id) throws IOException {
         byte[] file = new byte[(int) id.bytes()];
         for (int at = 0; at < file.length; ) {
@@ -87,7 +87,7 @@ final class SnapshotSamples {
         return storage;
     }
 
-    /** Hands in the rest of a file, so many bytes at a time. */
+    /** Writes the remaining bytes of a file in pieces of {@code step} bytes. */
     static void send(IncomingSnapshot incoming, byte[] file, int step) throws IOException {
         while (incoming.offset() < file.length) {
             int at = (int) incoming.offset();
@@ -95,7 +95,7 @@ final class SnapshotSamples {
         }
     }
 
-    /** That it holds what {@link #write} of its slot wrote. */
+    /** Asserts that the snapshot holds the default content for its slot. */
     static void assertReads(SnapshotStore store, SnapshotId id) throws IOException {
         assertReads(store, id, sessions(id.slot()), state(id.slot()));
     }
@@ -111,7 +111,8 @@ final class SnapshotSamples {
     }
 
     /**
-     * Opens the directory as a start does and reads what is the newest; 0 if there is nothing. Nothing may be damaged.
+     * Opens the directory as a start does, and asserts that it finds no damage. Returns the slot of the newest
+     * snapshot, or 0.
      */
     static long newestSlot(Storage storage) throws IOException {
         SnapshotStore store = SnapshotStore.open(storage);

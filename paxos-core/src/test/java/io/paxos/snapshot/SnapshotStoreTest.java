@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which snapshots there are, and that they hold what was written. */
+/** Tests which snapshots the store keeps, and that they hold the written content. */
 final class SnapshotStoreTest {
 
     private static SnapshotException.Kind kindOf(Executable call) {
@@ -239,7 +239,7 @@ final class SnapshotStoreTest {
         assertArrayEquals(storage.bytes(SnapshotFileNames.snap(7)), otherStorage.bytes(SnapshotFileNames.snap(7)));
     }
 
-    /** On a real file system: what is allocated for 48 MiB more of state is next to nothing. */
+    /** On a real file system, 48 MiB of additional state must allocate less than 2 MiB of additional memory. */
     @Test
     void memoryDoesNotGrowWithTheState(@TempDir Path directory) throws IOException {
         long small = allocatedBytes(directory.resolve("small"), 16);
@@ -270,7 +270,7 @@ final class SnapshotStoreTest {
             }
             assertEquals((long) mebibytes << 20, read);
         }
-        long sent = 0; // What is handed in is the caller's.
+        long sent = 0; // the pieces belong to the caller, so their allocation does not count
         SnapshotStore other = SnapshotStore.open(new FileStorage(directory.resolve("b")));
         IncomingSnapshot incoming = other.receive(id);
         while (incoming.offset() < id.bytes()) {

@@ -21,7 +21,7 @@ import io.paxos.synod.SynodMessage.Promise;
 import io.paxos.synod.SynodMessage.Rejected;
 import org.junit.jupiter.api.Test;
 
-/** Each transition of the acceptor, exactly. */
+/** Checks the exact state and effects of each transition of the acceptor. */
 class AcceptorTest {
     private static final Ballot ONE_A = ballot(1, A);
     private static final Ballot ONE_B = ballot(1, B);

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The members A, B, C of the stories, their ballots and values. */
+/** The members A, B and C, and the ballots and values that the tests share. */
 final class Given {
     static final MemberId A = member(1);
     static final MemberId B = member(2);
@@ -37,7 +37,6 @@ final class Given {
         return new Ballot(round, owner);
     }
 
-    /** The set of those of A, B, C that are named. */
     static VoterSet set(MemberId... members) {
         VoterSet set = VoterSet.EMPTY;
         for (MemberId member : members) {

@@ -21,7 +21,7 @@ import io.paxos.synod.SynodMessage.Accepted;
 import io.paxos.synod.SynodMessage.Chosen;
 import org.junit.jupiter.api.Test;
 
-/** Each transition of the learner of A, exactly. */
+/** Checks the exact state and effects of each transition of A's learner. */
 class LearnerTest {
     private static final Ballot ONE = ballot(1, A);
     private static final Ballot TWO = ballot(2, A);

@@ -25,7 +25,7 @@ import io.paxos.synod.SynodMessage.Promise;
 import io.paxos.synod.SynodMessage.Rejected;
 import org.junit.jupiter.api.Test;
 
-/** Each transition of the proposer of A, exactly. */
+/** Checks the exact state and effects of each transition of A's proposer. */
 class ProposerTest {
     private static final Ballot ONE = ballot(1, A);
     private static final Ballot FOUR = ballot(4, A);

@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Holds {@code docs/single-decree.md} to the code: each excerpt stands in its file byte for byte. */
+/** Checks that each excerpt in {@code docs/single-decree.md} matches its source file byte for byte. */
 class SingleDecreePageTest {
     private static final Path PAGE = Path.of("..", "docs", "single-decree.md");
     private static final Path SOURCES = Path.of("src", "main", "java", "io", "paxos", "synod");

@@ -33,7 +33,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The register, alone and among three. */
+/** Tests the register in groups of one and three members. */
 class WriteOnceRegisterTest {
     private static final Ballot ONE = ballot(1, A);
 

@@ -4,12 +4,11 @@ package io.paxos.simulation.explore;
 import java.util.function.BooleanSupplier;
 
 /**
- * How far to go.
+ * The limits of an exploration.
  *
- * @param statesMax no more states than this are kept; about 30 bytes each, and what the members, messages and their
- *     sets take
- * @param depthMax no path longer than this
- * @param stop asked every few thousand states; true ends the exploration
+ * @param statesMax the maximum number of states; each takes about 30 bytes, plus the shared member states and messages
+ * @param depthMax the maximum length of a path
+ * @param stop polled every few thousand states; true ends the exploration
  */
 public record Bounds(int statesMax, int depthMax, BooleanSupplier stop) {
 
@@ -20,7 +19,7 @@ public record Bounds(int statesMax, int depthMax, BooleanSupplier stop) {
         }
     }
 
-    /** Only the memory sets a limit. */
+    /** Returns bounds that limit only the number of states. */
     public static Bounds states(int statesMax) {
         return new Bounds(statesMax, Integer.MAX_VALUE, () -> false);
     }

@@ -4,11 +4,11 @@ package io.paxos.simulation.explore;
 import java.util.List;
 
 /**
- * The shortest way to a violation; there is none with fewer steps in the same model.
+ * A shortest path to a violation.
  *
- * @param property name of what is broken
- * @param broken what is wrong at its end
- * @param steps one line each, from the initial state on
+ * @param property the name of the violated property
+ * @param broken a description of the violation
+ * @param steps one line per step, starting at the initial state
  */
 public record Counterexample(String property, String broken, List<String> steps) {
 
@@ -16,7 +16,7 @@ public record Counterexample(String property, String broken, List<String> steps)
         steps = List.copyOf(steps);
     }
 
-    /** Numbered lines, and the violation under them. */
+    /** Returns the numbered steps, followed by the violation. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

@@ -4,14 +4,14 @@ package io.paxos.simulation.explore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an exploration came to.
+ * The result of an exploration.
  *
- * @param states different states reached, each judged
- * @param transitions steps between them that changed something, those to known states included
- * @param wholeDepth every state that can be reached in so many steps was reached
- * @param depth length of the shortest path to the last state reached
- * @param complete whether every reachable state was looked at; false if a bound, a wish to stop or a violation ended it
- * @param counterexample the shortest way to a violation, or null
+ * @param states the number of distinct states that were checked
+ * @param transitions the number of steps that changed a state, including steps to known states
+ * @param wholeDepth the depth up to which all states were visited
+ * @param depth the length of the shortest path to the last visited state
+ * @param complete true if all reachable states were visited; false after a bound, a stop request or a violation
+ * @param counterexample a shortest path to a violation, or null
  */
 public record Exploration(
         long states,
@@ -21,7 +21,6 @@ public record Exploration(
         boolean complete,
         @Nullable Counterexample counterexample) {
 
-    /** One line. */
     @Override
     public String toString() {
         String end = counterexample != null ? "violated" : complete ? "exhausted" : "cut short";

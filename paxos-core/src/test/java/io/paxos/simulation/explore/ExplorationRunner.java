@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Explores the replicated log of whatever library it was loaded with. Speaks in types of the JDK only, because the
- * caller has another library.
+ * Explores the replicated log of the library in its own class loader. The interface uses only JDK types, because the
+ * caller has another copy of the library.
  *
- * <p>A configuration is numbers: members, phase-1 quorum, phase-2 quorum (0 and 0: majorities), proposers, attempts,
- * crashes, slots, states at most, and whether the model may be reduced (1) or not (0): the arguments for the reductions
- * need the rules, and a bug may break just the one that they need.
+ * <p>A configuration lists members, phase-1 quorum, phase-2 quorum, proposers, attempts, crashes, slots, maximum states
+ * and a reduction flag. Quorums of 0 mean majorities. A flag of 1 enables the reductions, and 0 disables them. The
+ * reductions rely on protocol rules that a planted bug may break.
  */
 public final class ExplorationRunner implements Function<int[], String[]> {
 
@@ -36,7 +36,7 @@ public final class ExplorationRunner implements Function<int[], String[]> {
     /** Called by reflection. */
     public ExplorationRunner() {}
 
-    /** What was seen, in a line; then, if something is broken, the property, the number of steps, and the steps. */
+    /** Returns a summary line. After a violation, the property, the number of steps and the steps follow. */
     @Override
     public String[] apply(int[] configuration) {
         int[] c = configuration;

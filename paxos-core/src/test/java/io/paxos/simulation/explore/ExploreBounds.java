@@ -15,7 +15,7 @@ final class ExploreBounds {
 
     private ExploreBounds() {}
 
-    /** From now on. */
+    /** Returns the bounds for a large configuration. The time limit starts at this call. */
     static Bounds begun() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long start = threads.getCurrentThreadCpuTime();
@@ -25,7 +25,7 @@ final class ExploreBounds {
                 () -> SECONDS_MAX > 0 && threads.getCurrentThreadCpuTime() - start > SECONDS_MAX * 1_000_000_000L);
     }
 
-    /** No limit but memory's: the configuration is small. */
+    /** Returns the bounds for a small configuration, which only protect against running out of memory. */
     static Bounds whole() {
         return Bounds.states(10_000_000);
     }

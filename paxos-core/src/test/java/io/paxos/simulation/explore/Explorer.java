@@ -10,13 +10,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at every state that a model can reach, breadth first, so that the first violation found has a shortest path.
+ * Visits every reachable state of a model. The search is breadth first, so the first violation has a shortest path.
  *
- * <p>A state is a vector: for each member the number of its state and of the set of messages ever sent to it; the
- * number of the set of facts; the budgets spent. What a member does with a message depends on nothing else, so it is
- * worked out once for each pair of member state and message, by the real code, and looked up afterwards.
+ * <p>A state is a vector of numbers. They identify each member's state and inbox, the set of facts, and the spent
+ * budgets. A member's reaction depends only on its state and the message. The explorer therefore runs the real code
+ * once per pair and caches the result.
  *
- * <p>Threads: one. The same model gives the same result.
+ * <p>The explorer is single-threaded and deterministic.
  *
  * @param <S> state of a member
  * @param <M> message
@@ -44,7 +44,7 @@ public final class Explorer<S, M, F> {
         this.table = new StateTable(width);
     }
 
-    /** Explores, until everything is seen, a property is broken, or the bounds are reached. */
+    /** Explores until all states are visited, a property is violated, or a bound is reached. */
     public Exploration run(Bounds bounds) {
         int[] state = initial();
         symmetry.canonize(state);
@@ -75,7 +75,7 @@ public final class Explorer<S, M, F> {
                 table.size(), taken, depth, reached, complete, verdict == null ? null : explain(verdict));
     }
 
-    /** What is wrong, and on which state's way: after the state itself, or after one more step from it. */
+    /** A violation in a state or, if {@code lastStep} is set, in that step from the state. */
     private record Verdict(int state, @Nullable Step lastStep, String property, String broken) {}
 
     private record Step(int member, int message, int transition) {}
@@ -89,7 +89,7 @@ public final class Explorer<S, M, F> {
         return state;
     }
 
-    /** Takes every step from a state; returns a verdict if one of them ends badly. */
+    /** Takes every step from a state. Returns the first violation, or null. */
     private @Nullable Verdict expand(int number, int[] state, int[] successor) {
         for (int member = 0; member < members; member++) {
             int[] steps = transitions.steps(member, state[2 * member], state[2 * member + 1]);
@@ -130,7 +130,7 @@ public final class Explorer<S, M, F> {
         return all;
     }
 
-    /** Writes the successor; false if the budget does not allow the step, or if it changes nothing. */
+    /** Computes the successor. Returns false if the step exceeds its budget or changes nothing. */
     private boolean take(int transition, int member, int[] state, int[] successor) {
         System.arraycopy(state, 0, successor, 0, width);
         if (!transitions.apply(transition, member, successor)) {
@@ -155,8 +155,8 @@ public final class Explorer<S, M, F> {
     }
 
     /**
-     * Walks the path again under real names: a state that was kept stands for all its renamings, so at each step the
-     * one is taken that leads to a renaming of the next state kept.
+     * Replays the path with the original member names. A stored state represents all of its renamings. The replay
+     * therefore picks each step that leads to a renaming of the next stored state.
      */
     private Counterexample explain(Verdict verdict) {
         Deque<Integer> path = new ArrayDeque<>();

@@ -4,7 +4,7 @@ package io.paxos.simulation.explore;
 import java.nio.IntBuffer;
 import java.util.Arrays;
 
-/** Numbers for sets of numbers. The empty set has number 0; adding to a set is remembered, so it is done once. */
+/** Assigns a number to each set of integers, and caches the results of additions. The empty set has number 0. */
 final class IntSets {
     static final int EMPTY = 0;
 
@@ -15,7 +15,7 @@ final class IntSets {
         sets.of(IntBuffer.wrap(new int[0]));
     }
 
-    /** Ascending; not to be written to. */
+    /** Returns the elements in ascending order. The caller must not modify the array. */
     int[] members(int set) {
         return sets.thing(set).array();
     }

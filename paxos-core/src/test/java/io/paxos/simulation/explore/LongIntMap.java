@@ -3,7 +3,7 @@ package io.paxos.simulation.explore;
 
 import java.util.Arrays;
 
-/** From pairs of numbers to a number. Open addressing; nothing is ever removed. */
+/** A hash map from long to int, with open addressing and without removal. */
 final class LongIntMap {
     static final int ABSENT = -1;
 

@@ -5,69 +5,71 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A system of members that share nothing but messages. Everything must be deterministic, and {@code equals} of the
- * three types must tell all states apart that can ever behave differently.
+ * A system of members that communicate only through messages. All methods must be deterministic. For all three types,
+ * {@code equals} must distinguish values that can behave differently.
  *
  * @param <S> state of a member, with its disk; immutable
  * @param <M> message, with its sender; immutable
- * @param <F> what an outside observer notes; immutable
+ * @param <F> fact that an outside observer records; immutable
  */
 public interface Model<S, M, F> {
 
-    /** How many members there are. */
+    /** Returns the number of members. */
     int members();
 
-    /** A member's first state. */
+    /** Returns a member's initial state. */
     S initial(int member);
 
-    /** What may happen to a member besides messages: timeouts, forced writes, crashes. An exception as below. */
+    /**
+     * Returns the moves that need no message: timeouts, forces and crashes. Exceptions count as in {@link #deliver}.
+     */
     List<Move<S, M, F>> moves(int member, S state);
 
-    /** A member takes a message. An exception counts as a violation: the member stops. */
+    /** Delivers a message to a member. An {@link IllegalStateException} stops the member and counts as a violation. */
     Move<S, M, F> deliver(int member, S state, M message);
 
     /**
-     * One line of a counterexample.
+     * Returns one line of a counterexample.
      *
-     * @param member who does it
-     * @param message what it takes, or null if it moves by itself
-     * @param label of the move
+     * @param member the member that moves
+     * @param message the received message, or null if the move needs none
+     * @param label the label of the move
      */
     String describe(int member, @Nullable M message, String label);
 
-    /** How often costly moves may happen in one run, all members together; each from 0 to 15, at most 7 of them. */
+    /** Returns up to 7 budgets, each from 0 to 15. A budget limits one kind of move per run, across all members. */
     List<Integer> budgets();
 
-    /** What must hold in each state. */
+    /** Returns the invariants to check in each state. */
     List<Property<S, F>> properties();
 
     /**
-     * Whether a message can change nothing any more, now and in whatever may still become of the member. Such messages
-     * are dropped, and states that differ only in them are one. Only ever true by an argument; false is always right.
+     * Returns whether the message has no effect in this or any later state of the member. The explorer drops such
+     * messages, which merges states that differ only in them. Returning true needs a proof, and false is always safe.
      */
     default boolean isSpent(int member, S state, M message) {
         return false;
     }
 
     /**
-     * The ways to exchange members that nobody could notice, as permutations: member {@code i} becomes {@code p[i]}.
-     * The identity need not be among them; the others must form a group with it.
+     * Returns the permutations of members that preserve the behaviour. Member {@code i} becomes {@code p[i]}. They must
+     * form a group together with the identity, which the list may omit.
      */
     default List<int[]> symmetries() {
         return List.of();
     }
 
-    /** The state under other names. */
+    /** Applies the permutation to the member names in a state. */
     default S renameState(S state, int[] permutation) {
         throw new UnsupportedOperationException("this model has no symmetries");
     }
 
-    /** The message under other names. */
+    /** Applies the permutation to the member names in a message. */
     default M renameMessage(M message, int[] permutation) {
         throw new UnsupportedOperationException("this model has no symmetries");
     }
 
-    /** The fact under other names. */
+    /** Applies the permutation to the member names in a fact. */
     default F renameFact(F fact, int[] permutation) {
         throw new UnsupportedOperationException("this model has no symmetries");
     }

@@ -4,20 +4,20 @@ package io.paxos.simulation.explore;
 import java.util.List;
 
 /**
- * Something one member may do in one state.
+ * A step that one member can take in one state.
  *
- * @param label for people: what happens, without the member's name
- * @param next the member afterwards
- * @param sent messages that leave
- * @param facts what an outside observer notes, for ever
- * @param cost which of the model's budgets it takes one from, or {@link #FREE}
+ * @param label a human-readable description, without the member's name
+ * @param next the member's state after the move
+ * @param sent the messages that the member sends
+ * @param facts the facts that an outside observer records permanently
+ * @param cost the index of the budget that the move uses, or {@link #FREE}
  * @param <S> state of a member
- * @param <M> message, with its sender; equal messages are one
+ * @param <M> message, with its sender; equal messages are merged
  * @param <F> fact
  */
 public record Move<S, M, F>(String label, S next, List<Sent<M>> sent, List<F> facts, int cost) {
 
-    /** Costs nothing. */
+    /** The cost of a move that uses no budget. */
     public static final int FREE = -1;
 
     public Move {
@@ -26,10 +26,10 @@ public record Move<S, M, F>(String label, S next, List<Sent<M>> sent, List<F> fa
     }
 
     /**
-     * A message on its way.
+     * A message in flight.
      *
-     * @param to index of the receiver
-     * @param message what it says, and who says it
+     * @param to the index of the receiver
+     * @param message the message, with its sender
      * @param <M> message
      */
     public record Sent<M>(int to, M message) {}

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Gives things that are equal the same number, from 0, in the order in which they are first seen. */
+/** Numbers objects from 0, in order of first appearance. Equal objects get the same number. */
 final class Numbers<T> {
     private final Map<T, Integer> numbers = new HashMap<>();
     private final List<T> things = new ArrayList<>();

@@ -4,11 +4,11 @@ package io.paxos.simulation.explore;
 import io.paxos.model.MemberId;
 
 /**
- * A message on its way.
+ * A message in flight.
  *
- * @param from who sent it
- * @param to who gets it
- * @param message what it says
+ * @param from the sender
+ * @param to the receiver
+ * @param message the content
  * @param <M> family of messages
  */
 public record Packet<M>(MemberId from, MemberId to, M message) {}

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Numbers for pairs of numbers, from 0, in the order in which they are first seen. 15 to 18 bytes for a pair.
+ * Numbers pairs of integers from 0, in order of first appearance. A pair takes 15 to 18 bytes.
  *
- * <p>Open addressing. Beside each place stands a byte of its pair's hash, or 0 if the place is free: most pairs that
- * are not the one wanted are passed over without a look at them, which would cost a cache miss each.
+ * <p>The table uses open addressing. Each bucket has a tag, which is a byte of the pair's hash, or 0 if the bucket is
+ * free. A lookup skips most other pairs by their tags, and so avoids cache misses.
  */
 final class PairTable {
     private static final int CHUNK_BITS = 14;
@@ -23,7 +23,7 @@ final class PairTable {
         return size;
     }
 
-    /** Which pair has this number. */
+    /** Returns the pair with this number. */
     long pair(int number) {
         return chunks.get(number >>> CHUNK_BITS)[number & CHUNK_MASK];
     }
@@ -58,7 +58,7 @@ final class PairTable {
         return mixed ^ mixed >>> 32;
     }
 
-    /** Of bits that do not say where to look; never 0. */
+    /** Returns a nonzero tag from hash bits that the bucket index does not use. */
     private static byte tag(long hash) {
         return (byte) (hash >>> 56 | 1);
     }

@@ -6,17 +6,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that holds in every state, or the system is broken.
+ * An invariant that must hold in every state.
  *
  * @param <S> state of a member
- * @param <F> what the observer notes
+ * @param <F> fact that the observer records
  */
 public interface Property<S, F> {
 
-    /** A short name, for people. */
+    /** Returns a short, human-readable name. */
     String name();
 
-    /** What is wrong in this state, for people; null if nothing is. */
+    /** Returns a description of the violation in this state, or null if the invariant holds. */
     @Nullable
     String broken(List<S> members, Collection<F> facts);
 }

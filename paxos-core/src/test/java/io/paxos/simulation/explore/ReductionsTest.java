@@ -18,15 +18,12 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
-/**
- * What the explorer leaves out makes no difference: where both ways can be walked to the end, the way with a reduction
- * and the way without see the same.
- */
+/** Explores small configurations with and without each reduction, and checks that the results are equal. */
 class ReductionsTest {
     private static final SynodBounds TWO_ATTEMPTS =
             SynodBounds.of(3, new QuorumSystem.Majority(), 1, 2).withoutNotices();
 
-    /** What was seen of a state: its members and the facts, or less. */
+    /** Records a view of each visited state. */
     private static final class Witness extends SynodModel {
         final Set<Object> seen = new HashSet<>();
         private final BiFunction<List<SynodNode>, Set<SynodFact>, Object> view;
@@ -90,9 +87,8 @@ class ReductionsTest {
     private record Seen(List<SynodNode> members, Set<SynodFact> facts) {}
 
     /**
-     * Who voted when for which of the wishes, and who knows what, with the wishes numbered by the first ballot at which
-     * there is a vote for them. An attempt that is lost with its unforced promise leaves no trace but that the next one
-     * has another wish.
+     * The votes, and the chosen value that each member knows. Values are numbered in the order of their first ballot
+     * with a vote. This hides attempts that a crash erased, which only change the next attempt's value.
      */
     private record Outcome(Set<String> votes, List<Integer> known) {}
 

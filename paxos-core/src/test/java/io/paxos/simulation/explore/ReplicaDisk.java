@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * What a journal holds, added up: as {@code journal} would recover it.
+ * The state that a journal would recover from its records.
  *
- * @param promised highest ballot promised or voted at
- * @param attempt whose promise that is, or 0
+ * @param promised the highest ballot of a promise or vote
+ * @param attempt the attempt that received the promise, or 0
  * @param marked the known-chosen mark
  * @param votes the last vote of each slot
  * @param chosen the fetched value of each slot that has one
@@ -71,7 +71,7 @@ record ReplicaDisk(
         return copy;
     }
 
-    /** The value of a slot that is known chosen: of vote and fetched value the one with the higher ballot. */
+    /** Returns the value of a known-chosen slot: the vote or the fetched value, whichever has the higher ballot. */
     Proposal known(long slot) {
         Proposal vote = votes.get(slot);
         Proposal fetched = chosen.get(slot);

@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The real roles of {@code protocol}, through {@code Replica}, in every interleaving that {@link ReplicaModel} allows.
- * The number of states is printed; {@link ExploreBounds} says how to see more.
+ * Runs the real {@code Replica} in every interleaving that {@link ReplicaModel} allows, and prints the number of
+ * states. {@link ExploreBounds} describes how to explore more.
  */
 class ReplicaExplorationTest {
     private static final QuorumSystem MAJORITY = new QuorumSystem.Majority();
 
-    /** A model with its bounds in words. */
+    /** A model and a description of its bounds. */
     record Configuration(String words, ReplicaModel model) {
         static Configuration of(
                 int members, QuorumSystem quorums, int proposers, int attempts, int crashes, int slots) {
@@ -74,7 +74,7 @@ class ReplicaExplorationTest {
         assertNull(seen.counterexample(), () -> String.valueOf(seen.counterexample()));
     }
 
-    /** Else the properties could be blind. */
+    /** Shows that the properties can detect a violation. */
     @Test
     void aDriverThatLetsNothingWaitForTheDiskIsFoundOut() {
         ReplicaModel hasty = new ReplicaModel(membership(3, MAJORITY), 1, 1, 1, 1) {

@@ -5,12 +5,12 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Proposal;
 import io.paxos.model.Value;
 
-/** What an outside observer of the replicated log notes, for ever. */
+/** A fact that an outside observer of the replicated log records permanently. */
 sealed interface ReplicaFact {
 
-    /** This vote was on the member's disk, forced. */
+    /** The member forced this vote to its disk. */
     record Voted(MemberId member, Proposal vote) implements ReplicaFact {}
 
-    /** Some member handed this out as the chosen value of the slot. */
+    /** A member reported this value as chosen in the slot. */
     record Learnt(long slot, Value value) implements ReplicaFact {}
 }

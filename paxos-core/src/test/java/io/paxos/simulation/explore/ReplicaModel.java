@@ -58,7 +58,7 @@ import java.util.stream.Stream;
  */
 class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
 
-    /** As by default, but notices leave at once: what they may do wrong is found on a shorter way. */
+    /** The default timing, except that notices are sent at once. This shortens the paths to bugs in notices. */
     private static final Timing TIMING = new Timing(
             Timing.DEFAULT.heartbeatMillis(),
             Timing.DEFAULT.electionTimeoutMinMillis(),
@@ -69,7 +69,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     private static final int ATTEMPTS = 0;
     private static final int CRASHES = 1;
 
-    /** Longer than any timeout that is drawn in so few attempts: 300 ms, and 150 ms doubled for each that failed. */
+    /** Exceeds every election timeout in the model, which is at most 300 ms plus 150 ms doubled per failed attempt. */
     private static final long STEP_MILLIS = 2_000;
 
     private static final int ATTEMPTS_MAX = 3;
@@ -89,10 +89,12 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     private final long slots;
 
     /**
-     * @param proposers the first so many members begin attempts
-     * @param attempts of all of them together: the number of ballots
-     * @param crashes of all members together
-     * @param slots votes are asked for in so many slots
+     * Creates a model with a fixed membership.
+     *
+     * @param proposers the number of members that start attempts, counted from the first
+     * @param attempts the total number of attempts, and so of ballots
+     * @param crashes the total number of crashes
+     * @param slots the last slot whose accepts are delivered
      */
     ReplicaModel(Membership membership, int proposers, int attempts, int crashes, long slots) {
         this(membership, null, proposers, attempts, crashes, slots);
@@ -132,7 +134,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                 .next();
     }
 
-    /** A start, with all that the replica does in its first step. */
+    /** Starts a replica and runs its first step. */
     private Turn start(int member, ReplicaDisk disk, long boot, Word word, int attemptsMade) {
         Replica replica = replica(member, disk, boot, null);
         Turn turn = new Turn(
@@ -144,9 +146,11 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     }
 
     /**
-     * Whether a step that lets nothing out is forced in the same move, if nothing else waits. Until the force nobody
-     * knows of it, so its being late is its message's being late. Only where nobody crashes: what a member heard
-     * meanwhile may have made it talk, and a crash would take away what it talked of.
+     * Returns whether a step that sends nothing is forced in the same move, if no earlier write is pending. No other
+     * member sees the step before the force, so a late force equals a late message.
+     *
+     * <p>This holds only without crashes. A member may send messages that depend on the unforced step, which a crash
+     * would then undo.
      */
     boolean forcesUnseenSteps() {
         return crashes == 0;
@@ -157,12 +161,12 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
         return slot <= slots;
     }
 
-    /** Whether the driver lets messages wait for the disk; a test breaks it. */
+    /** Returns whether the driver holds messages until the writes are forced. One test disables this. */
     boolean holdsBack() {
         return true;
     }
 
-    /** A replica made again from its history. */
+    /** Rebuilds a replica by replaying its events. */
     private Replica replica(int member, ReplicaDisk atStart, long boot, History history) {
         MemberId self = members.get(member);
         Replica replica = new Replica(
@@ -216,8 +220,8 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     }
 
     /**
-     * What is over, or known already, or answered in the same words, is lost when it comes again. A refusal, or a newer
-     * known-chosen prefix, is all that could come of it. What only memory says does not count where a crash may come.
+     * Drops messages that are obsolete, already known or already answered. They could only cause a refusal or report a
+     * newer known-chosen prefix. If crashes are possible, a slot counts as known only when the mark is forced.
      */
     @Override
     public boolean isSpent(int member, ReplicaNode node, Packet<Message> packet) {
@@ -244,7 +248,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
         return false;
     }
 
-    /** One move in the making. */
+    /** Collects the effects of one move. */
     private final class Turn {
         private final int member;
         private final MemberId self;
@@ -277,7 +281,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
         }
 
         void attempt() {
-            for (int i = 0; i < 2; i++) { // a leader resigns in the first, everyone canvasses in the second
+            for (int i = 0; i < 2; i++) { // the first step makes a leader resign, and the second starts a canvass
                 nowMillis += STEP_MILLIS;
                 step(new TimeIsNow(nowMillis));
             }

@@ -18,8 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A replica and its disk. The replica itself cannot be copied; it is made again from what its disk held at the start
- * and the events since. Nodes are equal if all that their replicas hold is, whatever led there.
+ * A replica and its disk. A replica cannot be copied, so the model rebuilds it from its initial disk and its events.
+ * Equality compares the resulting state and ignores the events.
  */
 final class ReplicaNode {
 
@@ -30,15 +30,17 @@ final class ReplicaNode {
     record Unforced(ReplicaDisk disk, List<Envelope> held) {}
 
     /**
-     * What others may rely on.
+     * The promise that other members rely on.
      *
-     * @param given the highest ballot at which others were told of its promise or vote
-     * @param broken how it broke its word, or ""
+     * @param given the highest ballot of a promise or vote that the member has reported
+     * @param broken a description of how the member broke its promise, or an empty string
      */
     record Word(Ballot given, String broken) {
         static final Word NONE = new Word(Ballot.NONE, "");
 
-        /** Tells somebody, and notes whether it is on the disk. Whoever prepares or proposes tells its own promise. */
+        /**
+         * Records a sent message and checks it against the disk. A prepare or accept implies the sender's own promise.
+         */
         Word and(MemberId self, Message message, ReplicaDisk forced) {
             Word next = this;
             Ballot told = Ballot.NONE;

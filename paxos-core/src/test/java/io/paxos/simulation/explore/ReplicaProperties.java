@@ -22,7 +22,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
-/** What the replicated log promises, judged from forced votes and from what replicas hand out to be applied. */
+/** The safety properties of the replicated log, checked against forced votes and the values that replicas apply. */
 final class ReplicaProperties {
     private static final Comparator<SlotBallot> ORDER =
             Comparator.comparingLong(SlotBallot::slot).thenComparing(SlotBallot::ballot);
@@ -37,7 +37,7 @@ final class ReplicaProperties {
         }
     }
 
-    /** What one set of facts amounts to; worked out once, as the same sets come back again and again. */
+    /** Caches the verdict for each set of facts, because the same sets recur often. */
     private final IdentityHashMap<Collection<ReplicaFact>, String> judged = new IdentityHashMap<>();
 
     private final Membership membership;
@@ -59,7 +59,8 @@ final class ReplicaProperties {
     }
 
     /**
-     * One value a slot and ballot; one value chosen in a slot; nothing handed out that is not chosen; nothing made up.
+     * Checks that each slot has one value per ballot and at most one chosen value. Also checks that replicas apply only
+     * chosen values and invent no commands.
      */
     private String judge(Collection<ReplicaFact> facts) {
         TreeMap<SlotBallot, Value> values = new TreeMap<>(ORDER);
@@ -112,7 +113,7 @@ final class ReplicaProperties {
         return membership;
     }
 
-    /** A command is its own leader's, as the payload says, or was voted for in the slot at a lower ballot. */
+    /** A valid command either names this ballot in its payload, or has a vote at a lower ballot in the same slot. */
     private static boolean isMadeUp(SlotBallot at, Value value, NavigableMap<SlotBallot, Value> values) {
         for (Command command : Batch.decode(value).commands()) {
             boolean own = new String(command.payload(), StandardCharsets.US_ASCII).equals("c" + at.ballot());

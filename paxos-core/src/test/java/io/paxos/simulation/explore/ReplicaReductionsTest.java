@@ -16,9 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What {@link ReplicaModel} leaves out makes no difference to what is on the disks, what is known chosen, and what the
- * outside observer noted, whenever no disk has anything left to write: where both ways can be walked to the end, they
- * see the same.
+ * Explores small configurations with and without the reductions of {@link ReplicaModel}. Compares the disks,
+ * known-chosen prefixes and facts of all states without pending writes.
  */
 class ReplicaReductionsTest {
 

@@ -18,20 +18,20 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * All that an object of the core holds, as bytes: every field of every object it reaches, collections in their order,
- * objects that are reached twice by the number of their first visit. A type that it does not know is refused. Two
- * objects with the same bytes behave the same in {@link ReplicaModel}, though three things are left out:
+ * Serializes all fields that are reachable from an object of the core. Collections keep their order, and a repeated
+ * object becomes a reference to its first visit. Unknown types are rejected.
+ *
+ * <p>Objects with equal bytes behave the same in {@link ReplicaModel}, although the bytes omit the following state:
  *
  * <ul>
- *   <li>Random generators, for their state cannot be read. The nonce of an attempt stays in the bytes, so that equal
- *       bytes mean as many draws. That of a finished catch-up does not: it may come again, and an answer to the older
- *       request may then be taken. That is one more thing that can happen, not one less.
- *   <li>When a candidate is due, and how long it waits after failures: in the model time passes in steps that are
- *       longer than any timeout.
+ *   <li>Random generators, whose state cannot be read. The nonce of an attempt is included, so equal bytes imply the
+ *       same number of draws. The nonce of a finished catch-up is omitted, so it can recur and match an old answer.
+ *       This only adds behaviours.
+ *   <li>A candidate's election deadline and backoff. The model advances time in steps that exceed every timeout.
  * </ul>
  */
 final class StateBytes {
-    /** Class and field. */
+    /** The qualified names of the omitted fields. */
     static final Set<String> LEFT_OUT = Set.of(
             "io.paxos.protocol.Election.dueMillis",
             "io.paxos.protocol.Election.failuresSeen",
@@ -60,7 +60,7 @@ final class StateBytes {
         return state.bytes.toByteArray();
     }
 
-    /** The number at the end of a way through fields, 0 if there is none. */
+    /** Follows a path of fields and returns the number at its end, or 0 if the path meets null. */
     static long number(Object object, String... fields) {
         try {
             Object at = object;

@@ -61,7 +61,7 @@ class StateBytesTest {
         assertThrows(IllegalStateException.class, () -> StateBytes.of(array));
     }
 
-    /** A name that has changed would let the field in again, and states that are one would be many. */
+    /** A renamed field would be serialized again, so equivalent states would count as different. */
     @Test
     void whatIsLeftOutIsThere() throws ReflectiveOperationException {
         for (String each : StateBytes.LEFT_OUT) {

@@ -6,11 +6,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * All states reached so far, each with the one it was first reached from. A state is a vector of numbers, and none of
- * it is lost: its hash only says where to look.
+ * Stores each visited state and its parent. A state is a vector of numbers. The table stores it in full, so hash
+ * collisions cannot merge states.
  *
- * <p>A vector is folded: its numbers are taken two by two, each pair gets a number, and so on until one is left, which
- * is the state's.
+ * <p>The table folds a vector by replacing each pair of numbers with the pair's number. The last remaining number
+ * identifies the state.
  *
  * <pre>
  *   n1's state, messages   n2's state, messages   facts, budgets
@@ -20,9 +20,8 @@ import java.util.List;
  *                                         state
  * </pre>
  *
- * Many of the pairs below the last come again, so that a state costs one pair, one parent, and a share of the others:
- * 20 to 40 bytes. (The tree compression of model checkers: Laarman, van de Pol, Weber, Parallel Recursive State
- * Compression for Free, SPIN 2011.)
+ * <p>States share many of the intermediate pairs, so a state takes only 20 to 40 bytes. This is tree compression
+ * (Laarman, van de Pol, Weber: Parallel Recursive State Compression for Free, SPIN 2011).
  */
 final class StateTable {
     static final int KNOWN = -1;
@@ -34,7 +33,7 @@ final class StateTable {
     private final PairTable last;
     private final List<int[]> parents = new ArrayList<>();
 
-    /** The state read last, folded: what a new vector has in common with it need not be looked up. */
+    /** All levels of the state that was read last. Pairs that a new vector shares with it need no lookup. */
     private final List<int[]> read = new ArrayList<>();
 
     private final List<int[]> added = new ArrayList<>();

@@ -6,15 +6,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Puts one state in the place of all that differ only in the names of members that nobody can tell apart: of all
- * renamings the smallest vector. Sound as long as the model's permutations are symmetries of its moves and properties.
+ * Merges states that differ only in the names of interchangeable members. The smallest vector represents all renamings.
+ * This is sound if the model's permutations preserve its moves and properties.
  */
 final class Symmetry<S, M, F> {
     private final Transitions<S, M, F> transitions;
     private final List<Renaming> renamings = new ArrayList<>();
     private final int members;
 
-    /** One permutation, and what it makes of the numbers seen so far. */
+    /** One permutation and its cached results. */
     private final class Renaming {
         final int[] permutation;
         final LongIntMap states = new LongIntMap();

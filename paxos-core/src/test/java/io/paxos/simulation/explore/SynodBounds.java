@@ -10,17 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A bounded configuration of single-decree Paxos. Whatever is not bounded here happens at any time, in any order, any
- * number of times.
+ * A bounded configuration of single-decree Paxos. Events without a bound can occur in any order and any number of
+ * times.
  *
  * @param group the voters n1, n2, …, and their quorums
- * @param proposers the first so many voters propose; the others can be exchanged for each other
- * @param attempts so many attempts in one run, all proposers together: the number of ballots
- * @param crashes so many crashes with restart in one run, all members together
- * @param slowDisk whether a write may stay unforced, and be lost in a crash; if false it is forced in the step that
- *     asks for it
- * @param refusals whether {@code Rejected} travels; if false all of them are lost
- * @param notices whether {@code Chosen} travels; if false all of them are lost
+ * @param proposers the number of voters that propose, counted from n1; the others are interchangeable
+ * @param attempts the total number of attempts, and so of ballots, in one run
+ * @param crashes the total number of crashes in one run, each followed by a restart
+ * @param slowDisk whether a write may stay unforced and be lost in a crash; if false, its own step forces it
+ * @param refusals whether the network delivers {@code Rejected}
+ * @param notices whether the network delivers {@code Chosen}
  * @param reads whether an attempt may also be a read
  */
 public record SynodBounds(
@@ -41,12 +40,12 @@ public record SynodBounds(
     }
 
     /**
-     * Members {@code n1} to {@code nN}, all kinds of events, no crash and no read.
+     * Returns a configuration with a slow disk and all kinds of messages, but without crashes and reads.
      *
-     * @param members N
-     * @param quorums of the group
-     * @param proposers the first so many propose
-     * @param attempts so many ballots
+     * @param members the number of voters
+     * @param quorums the quorum system
+     * @param proposers the number of voters that propose, counted from n1
+     * @param attempts the number of ballots
      */
     public static SynodBounds of(int members, QuorumSystem quorums, int proposers, int attempts) {
         List<MemberId> voters = new ArrayList<>();
@@ -57,7 +56,7 @@ public record SynodBounds(
         return new SynodBounds(group, proposers, attempts, 0, true, true, true, false);
     }
 
-    /** With so many crashes. */
+    /** Returns a copy that allows this number of crashes. */
     public SynodBounds crashes(int count) {
         return new SynodBounds(group, proposers, attempts, count, slowDisk, refusals, notices, reads);
     }
@@ -82,7 +81,6 @@ public record SynodBounds(
         return new SynodBounds(group, proposers, attempts, crashes, slowDisk, refusals, notices, true);
     }
 
-    /** One line. */
     @Override
     public String toString() {
         return "N = " + group.voters().size() + ", " + group.quorums() + ", " + attempts + " ballots by " + proposers

@@ -12,9 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Single-decree Paxos, every reachable state of small configurations: odd and even sizes, flexible quorums, two
- * ballots, crashes that lose what was not forced. The number of states is printed; {@link ExploreBounds} says how to
- * see more.
+ * Explores every reachable state of small single-decree Paxos groups, and prints the number of states. Covers odd and
+ * even sizes, flexible quorums, competing ballots, and crashes that lose unforced writes. {@link ExploreBounds}
+ * describes how to explore more.
  */
 class SynodExplorationTest {
     private static final QuorumSystem MAJORITY = new QuorumSystem.Majority();

@@ -5,10 +5,9 @@ import io.paxos.model.MemberId;
 import io.paxos.synod.Vote;
 
 /**
- * What an outside observer of single-decree Paxos notes, and what never becomes untrue: this vote was once on the
- * member's disk, forced.
+ * Records permanently that a member of single-decree Paxos forced a vote to its disk.
  *
- * @param member who voted
- * @param vote for what, and at which ballot
+ * @param member the voter
+ * @param vote the ballot and the value
  */
 public record SynodFact(MemberId member, Vote vote) {}

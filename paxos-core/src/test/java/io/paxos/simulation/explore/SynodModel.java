@@ -28,17 +28,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Single-decree Paxos with all that can happen to it: the members are those of {@code io.paxos.synod}, the disk and the
- * network are worked by the explorer.
+ * A model of single-decree Paxos. The members are the real classes of {@code io.paxos.synod}, and the explorer controls
+ * the disks and the network.
  *
- * <p>Moves of a member: it begins an attempt (a timeout: at any time); its disk forces the oldest step that waits, and
- * what waited for it leaves; it crashes, loses what was not forced, and restarts. Each attempt has another wish.
+ * <p>A member has three moves. It can begin an attempt with a new value at any time. Its disk can force the oldest
+ * pending write, which releases the messages that wait for it. It can crash, lose its unforced writes, and restart.
  *
- * <p>A step that lets nothing out before it is forced, behind which nothing else waits, is forced in the same move.
- * That leaves nothing out: until the force nobody can know of the step, so its being late is its message's being late,
- * and its being lost in a crash is its message's being lost.
+ * <p>If a step sends nothing before its force and no other write is pending, the same move forces it. This loses no
+ * behaviour, because no other member sees the step before the force. A late or lost write equals a late or lost
+ * message.
  *
- * <p>Tests break it on purpose: the steps of a member go through the three protected methods.
+ * <p>Tests plant bugs by overriding {@link #begin}, {@link #receive} or {@link #restart}.
  */
 public class SynodModel implements Model<SynodNode, Packet<SynodMessage>, SynodFact> {
     private static final int ATTEMPTS = 0;
@@ -52,32 +52,32 @@ public class SynodModel implements Model<SynodNode, Packet<SynodMessage>, SynodF
         this.voters = bounds.group().voters();
     }
 
-    // ---- what the members do: the real classes -----------------------------------------------------------------
+    // ---- steps of the real members -----------------------------------------------------------------------------
 
     /** A member begins an attempt. */
     protected Step<Member> begin(SynodNode node, @Nullable Value wish) {
         return node.member().begin(wish);
     }
 
-    /** A member takes a message. */
+    /** A member receives a message. */
     protected Step<Member> receive(SynodNode node, Packet<SynodMessage> packet) {
         return node.member().onMessage(packet.from(), packet.message());
     }
 
-    /** A member starts again with what its disk holds. */
+    /** A member restarts from its forced state. */
     protected Member restart(SynodNode node) {
         return Member.start(node.member().self(), bounds.group(), node.forced());
     }
 
     /**
-     * Whether a step that lets nothing out is forced in the same move; see above. Tests show that it makes no
-     * difference.
+     * Returns whether a step that sends nothing is forced in the same move. {@code ReductionsTest} checks this
+     * reduction.
      */
     protected boolean forcesUnseenSteps() {
         return true;
     }
 
-    // ---- what happens to them ----------------------------------------------------------------------------------
+    // ---- disk, network and crashes -----------------------------------------------------------------------------
 
     @Override
     public int members() {
@@ -142,8 +142,8 @@ public class SynodModel implements Model<SynodNode, Packet<SynodMessage>, SynodF
     }
 
     /**
-     * One move in the making. What a member addresses to itself does not travel: it comes back at once, or when the
-     * writes before it are forced, as in the driver.
+     * Collects the effects of one move. As in the driver, a member's messages to itself bypass the network. They arrive
+     * at once, or when the preceding writes are forced.
      */
     private final class Turn {
         private final List<Sent<Packet<SynodMessage>>> sent = new ArrayList<>();
@@ -222,8 +222,9 @@ public class SynodModel implements Model<SynodNode, Packet<SynodMessage>, SynodF
     }
 
     /**
-     * A message is spent when it can change nothing any more, in no future of its receiver: what is on the disk never
-     * goes back, and no ballot is used twice. What a crash makes a member forget, it may have to be told again.
+     * A message is spent if it has no effect in any future state of its receiver. This relies on two rules: forced
+     * promises never decrease, and no ballot is used twice. If crashes are possible, messages that restore volatile
+     * state are kept.
      */
     @Override
     public boolean isSpent(int member, SynodNode node, Packet<SynodMessage> packet) {
@@ -265,9 +266,9 @@ public class SynodModel implements Model<SynodNode, Packet<SynodMessage>, SynodF
         return packet.from().node() + " → " + self + "  " + SynodWording.of(packet.message());
     }
 
-    // ---- members that nobody can tell apart --------------------------------------------------------------------
+    // ---- symmetry ----------------------------------------------------------------------------------------------
 
-    /** All exchanges of the members that never propose: their names stand in no ballot and in no wish. */
+    /** Returns all permutations of the members that never propose. No ballot or value contains their names. */
     @Override
     public List<int[]> symmetries() {
         return SynodRenaming.permutations(voters.size(), bounds.proposers());

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Single-decree Paxos with one rule broken, each by a few lines around the real steps. */
+/** Variants of single-decree Paxos that each break one rule by wrapping the real steps. */
 final class SynodMutants {
     private SynodMutants() {}
 

@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The ledger of planted bugs for single-decree Paxos: each rule of docs/single-decree.md broken, the property that
- * notices, and the length of the shortest way there. The way is printed. A new mutant is a class in
- * {@link SynodMutants} and a line here.
+ * Lists the planted bugs of single-decree Paxos, which break the rules of docs/single-decree.md. Each entry names the
+ * violated property and the length of the shortest counterexample, which the test prints. A new mutant needs a class in
+ * {@link SynodMutants} and an entry here.
  */
 class SynodMutantsTest {
     private static final QuorumSystem MAJORITY = new QuorumSystem.Majority();
@@ -59,10 +59,10 @@ class SynodMutantsTest {
                 "one value a ballot",
                 9);
 
-        @SuppressWarnings("ImmutableEnumChecker") // A constructor.
+        @SuppressWarnings("ImmutableEnumChecker") // a constructor reference has no state
         private final Function<SynodBounds, SynodModel> mutant;
 
-        @SuppressWarnings("ImmutableEnumChecker") // A record of numbers.
+        @SuppressWarnings("ImmutableEnumChecker") // the record is immutable
         private final SynodBounds bounds;
 
         private final String property;

@@ -12,11 +12,11 @@ import java.util.Set;
 /**
  * A member and its disk.
  *
- * @param member as it runs
- * @param forced what a restart would find
+ * @param member the state in memory
+ * @param forced the state that a restart would recover
  * @param unforced steps whose writes or messages still wait for the disk, oldest first
- * @param revealed the highest ballot that the member has told others it promised or voted at; survives crashes
- * @param attempts how often it began; survives crashes, for it only names the next wish
+ * @param revealed the highest ballot of a promise or vote that the member has reported; survives crashes
+ * @param attempts the number of its attempts; survives crashes, so that each attempt proposes a new value
  */
 public record SynodNode(Member member, Memory forced, List<Unforced> unforced, Ballot revealed, int attempts) {
 
@@ -25,17 +25,17 @@ public record SynodNode(Member member, Memory forced, List<Unforced> unforced, B
     }
 
     /**
-     * What one step left behind.
+     * The pending write of one step.
      *
-     * @param memory the disk's content once it is forced
-     * @param held messages that leave then
+     * @param memory the disk's content after the force
+     * @param held the messages to send after the force
      */
     public record Unforced(Memory memory, List<Envelope> held) {
         public Unforced {
             held = List.copyOf(held);
         }
 
-        /** With more messages that wait for it, each once. */
+        /** Returns a copy that also holds these messages, without duplicates. */
         Unforced holding(List<Envelope> more) {
             Set<Envelope> all = new LinkedHashSet<>(held);
             all.addAll(more);

@@ -17,10 +17,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What single-decree Paxos promises, judged from the forced votes alone. */
+/** The safety properties of single-decree Paxos. Only forced votes count towards a quorum. */
 public final class SynodProperties {
 
-    /** A check with its name. */
     private record Named(String name, Check check) implements Property<SynodNode, SynodFact> {
         @Override
         public @Nullable String broken(List<SynodNode> nodes, Collection<SynodFact> facts) {
@@ -36,7 +35,7 @@ public final class SynodProperties {
 
     private SynodProperties() {}
 
-    /** All of them. */
+    /** Returns all properties for this group. */
     public static List<Property<SynodNode, SynodFact>> all(Membership group) {
         return List.of(
                 new Named("agreement", (nodes, facts) -> disagreement(group, facts)),
@@ -46,7 +45,7 @@ public final class SynodProperties {
                 new Named("an empty read was empty", (nodes, facts) -> wronglyEmpty(group, nodes, facts)));
     }
 
-    /** What phase-2 quorums have voted for, by ballot (Paxos Made Simple, section 2.2). */
+    /** Returns the values that have a phase-2 quorum, by ballot (Paxos Made Simple, section 2.2). */
     private static Map<Ballot, Value> chosen(Membership group, Collection<SynodFact> facts) {
         Map<Vote, VoterSet> tallies = new TreeMap<>(SynodProperties::byBallotAndValue);
         Map<Ballot, Value> chosen = new TreeMap<>();
@@ -92,7 +91,7 @@ public final class SynodProperties {
         return null;
     }
 
-    /** A member takes a value for the chosen one only if a phase-2 quorum has voted for it, on disk. */
+    /** A member treats a value as chosen only if a phase-2 quorum has forced votes for it. */
     private static @Nullable String unfounded(Membership group, List<SynodNode> nodes, Collection<SynodFact> facts) {
         for (SynodNode node : nodes) {
             Value known = node.member().chosen();
@@ -104,7 +103,7 @@ public final class SynodProperties {
         return null;
     }
 
-    /** What a member has told others about its promise outlives every crash. */
+    /** A promise that a member has reported survives every crash. */
     private static @Nullable String brokenWord(List<SynodNode> nodes) {
         for (SynodNode node : nodes) {
             if (node.revealed().isAbove(node.forced().promised())) {
@@ -115,7 +114,7 @@ public final class SynodProperties {
         return null;
     }
 
-    /** A read at ballot b found nothing: then nothing is, or ever will be, chosen below b. */
+    /** If a read at ballot b finds no value, no value is ever chosen below b. */
     private static @Nullable String wronglyEmpty(Membership group, List<SynodNode> nodes, Collection<SynodFact> facts) {
         for (SynodNode node : nodes) {
             if (node.member().proposer().phase() == Phase.FOUND_EMPTY) {

@@ -12,11 +12,11 @@ import io.paxos.synod.Proposer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gives members that never propose each other's names. No ballot and no value names them. */
+/** Permutes the names of members that never propose. No ballot or value contains these names. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record SynodRenaming(Membership group, int[] permutation) {
 
-    /** All permutations but the identity that leave the first so many in their place. */
+    /** Returns all permutations that keep the first {@code fixed} members in place, except the identity. */
     static List<int[]> permutations(int members, int fixed) {
         List<int[]> found = new ArrayList<>();
         int[] identity = new int[members];

@@ -12,7 +12,7 @@ import io.paxos.synod.SynodMessage.Rejected;
 import io.paxos.synod.Vote;
 import java.nio.charset.StandardCharsets;
 
-/** Messages as people read them in a counterexample. */
+/** Formats messages for counterexamples. */
 final class SynodWording {
     private SynodWording() {}
 

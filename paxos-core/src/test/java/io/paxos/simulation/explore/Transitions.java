@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers for states, messages and facts, and what the model does with them, worked out once each. */
+/** Numbers states, messages and facts, and caches the model's transitions. */
 final class Transitions<S, M, F> {
     /** A delivery that changes nothing. */
     static final int NOTHING = 0;
 
-    /** In the place of a message, where a member moves by itself. */
+    /** The message number of a move that needs no message. */
     static final int NO_MESSAGE = -1;
 
     private static final int BUDGET_BITS = 4;
@@ -38,7 +38,7 @@ final class Transitions<S, M, F> {
     private final List<Transition> all = new ArrayList<>();
     private final int[] budgets;
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared, never handed out
+    @SuppressWarnings("ArrayRecordComponent") // never compared or exposed
     private record Transition(
             String label,
             int next,
@@ -94,8 +94,8 @@ final class Transitions<S, M, F> {
     }
 
     /**
-     * What a member with these messages may do: by turns a message, or {@link #NO_MESSAGE}, and a transition. A
-     * member's states are its own, so that the key need not name it.
+     * Returns a member's possible steps as pairs of a message, or {@link #NO_MESSAGE}, and a transition. The cache key
+     * omits the member, because members never share a state.
      */
     int[] steps(int member, int local, int inbox) {
         long key = LongIntMap.pair(local, inbox);
@@ -148,7 +148,7 @@ final class Transitions<S, M, F> {
         return all.size() - 1;
     }
 
-    /** A message has one receiver, so the pair of state and message is enough of a key. */
+    /** A message has one receiver, so the cache key needs only the state and the message. */
     private int delivery(int member, int local, int message) {
         long key = LongIntMap.pair(local, message);
         int known = deliveries.get(key);
@@ -183,7 +183,7 @@ final class Transitions<S, M, F> {
         return all.size() - 1;
     }
 
-    /** Changes the vector as the transition says; false if its budget is spent. */
+    /** Applies the transition to the vector. Returns false if its budget is spent. */
     boolean apply(int transition, int member, int[] vector) {
         Transition step = all.get(transition);
         int budgetAt = vector.length - 1;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Every interleaving of a small system, state by state. A {@link io.paxos.simulation.explore.Model} says what each
- * member may do; the {@link io.paxos.simulation.explore.Explorer} tries all of it, breadth first, and looks at each
- * state once.
+ * Explores every interleaving of a small system. A {@link io.paxos.simulation.explore.Model} defines the moves of each
+ * member. The {@link io.paxos.simulation.explore.Explorer} tries them breadth first and checks each state once.
+ * {@link io.paxos.simulation.explore.SynodModel} is the model of single-decree Paxos.
  *
  * <pre>
  *   Model: real members, their disks ──▶ Explorer ──▶ Exploration: states, depth, whole or cut short,
@@ -13,16 +13,14 @@
  *     properties: judged in each state
  * </pre>
  *
- * <p>A state is what every member is (volatile and on disk), the set of messages ever sent to each, and what an outside
- * observer has noted. Messages stay in the set for ever: one that is not delivered is lost or late, one that is
- * delivered again is a duplicate, and every order is a reordering. So no separate moves for the faults of a network are
- * needed.
+ * <p>A state consists of each member's memory, disk and inbox, and the facts of an outside observer. A message stays in
+ * the inbox after delivery. It can arrive late, repeatedly, out of order or never, so network faults need no separate
+ * moves.
  *
- * <p>Member states, messages and sets of messages are numbered as they are first seen, by their {@code equals}; a state
- * is then a few numbers. States are compared number by number, not by a hash of them: two different states are never
- * taken for one, and "every state" has no odds attached. {@link io.paxos.simulation.explore.SynodModel} is
- * single-decree Paxos. What must never happen here: a state skipped without the result saying so; a clock; a result
- * that differs between two runs.
+ * <p>The explorer numbers member states, messages and inboxes by {@code equals}, so a state is a short vector of
+ * numbers. It compares whole vectors, so a hash collision cannot hide a state.
+ *
+ * <p>The explorer must never skip a state without reporting it, read a clock, or give different results in two runs.
  */
 @NullMarked
 package io.paxos.simulation.explore;

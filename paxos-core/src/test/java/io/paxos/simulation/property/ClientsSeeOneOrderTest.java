@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Forged clients of a map: what the oracle must hear of, and what it must not. */
+/** Feeds the property forged client events of a key-value map, and checks which ones it rejects. */
 class ClientsSeeOneOrderTest {
 
     private static final NodeId NODE = new NodeId(1);

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Forged traces: each property lets a good one pass, and rejects at least one that is bad in its way only. */
+/** Feeds each property forged traces. It must accept a correct trace and reject those that break its rule. */
 class PropertiesTest {
 
     private static final MemberId A = member(1);
@@ -46,7 +46,7 @@ class PropertiesTest {
         return new MemberId(new NodeId(number), new Incarnation(incarnation));
     }
 
-    // ---- small events ---------------------------------------------------------------------------------------
+    // ---- event factories ------------------------------------------------------------------------------------
 
     private static TraceEvent applied(MemberId node, long boot, long slot, Value value, long chain) {
         return new TraceEvent.Applied(5, node.node(), boot, new Proposal(slot, ONE, value), chain);
@@ -92,7 +92,7 @@ class PropertiesTest {
                 9_000_000, Arrays.stream(live).map(MemberId::node).toList());
     }
 
-    // ---- judging --------------------------------------------------------------------------------------------
+    // ---- assertions -----------------------------------------------------------------------------------------
 
     private static Judges judge(Property property, TraceEvent... events) {
         Judges judges = new Judges(List.of(property));
@@ -107,7 +107,7 @@ class PropertiesTest {
         assertNull(judges.violation(), String.valueOf(judges.violation()));
     }
 
-    /** All events but the last are fine; the last one is rejected. */
+    /** Asserts that the property accepts all events except the last. */
     private static void rejectsTheLast(Property property, TraceEvent... events) {
         Judges judges = new Judges(List.of(property));
         for (int i = 0; i < events.length; i++) {
@@ -118,7 +118,7 @@ class PropertiesTest {
         assertEquals(property.name(), judges.violation().property());
     }
 
-    // ---- one a property -------------------------------------------------------------------------------------
+    // ---- properties -----------------------------------------------------------------------------------------
 
     @Test
     void agreementRejectsTwoValuesInOneSlot() {
@@ -229,7 +229,7 @@ class PropertiesTest {
         passes(new Durability(), unknown, ended(A, B));
         rejectsTheLast(new Durability(), executed(A, 7, 1, 0), done, ended(A, B));
         rejectsTheLast(new Durability(), executed(A, 7, 1, 0), done, started(A, 2, ONE, 0), ended(A));
-        // Found before everybody started once more, and not after.
+        // The operation is present before the final restart and missing after it.
         rejectsTheLast(new Durability(), executed(A, 7, 1, 0), done, ended(A), started(A, 2, ONE, 0), ended(A));
     }
 
@@ -269,7 +269,7 @@ class PropertiesTest {
                 asked(1_001, 2),
                 answered(5_501, 2, TraceEvent.Answer.DONE));
         rejectsTheLast(new ProgressAfterFaults(), BEGAN, faultsEnded, asked(1_001, 2), ended(A));
-        // An answer to something older is no progress: it may have been chosen before.
+        // An answer to an older request is not progress, because it may have been chosen before the faults ended.
         rejectsTheLast(
                 new ProgressAfterFaults(),
                 BEGAN,
@@ -283,7 +283,7 @@ class PropertiesTest {
     void progressRejectsAClusterThatComesToAStandstillLater() {
         TraceEvent faultsEnded = new TraceEvent.FaultsEnded(1_000_000);
         TraceEvent first = answered(1_100, 2, TraceEvent.Answer.DONE);
-        passes( // nobody waits for most of the time
+        passes( // no request is pending for most of the time
                 new ProgressAfterFaults(),
                 BEGAN,
                 faultsEnded,
@@ -292,7 +292,7 @@ class PropertiesTest {
                 asked(9_000, 3),
                 answered(13_500, 3, TraceEvent.Answer.DONE),
                 ended(A));
-        passes( // one waits for long, and another one is answered
+        passes( // one request waits a long time while another is answered
                 new ProgressAfterFaults(),
                 BEGAN,
                 faultsEnded,
@@ -344,7 +344,7 @@ class PropertiesTest {
                 trimmed,
                 new TraceEvent.MessageSent(
                         5, 1, A.node(), B.node(), new io.paxos.message.Message.Accept(new Proposal(7, ONE, V)), 100));
-        // Another directory under the same name knows nothing of it.
+        // A new incarnation of the node does not inherit the floor.
         passes(new NothingBelowTheFloor(), start, trimmed, started(member(1, 9), 1, ONE, 0), applied(A, 1, V));
     }
 
@@ -379,7 +379,7 @@ class PropertiesTest {
         passes(new StopsOnlyForCause(), unread, refused, started(A, 2, ONE, 0));
     }
 
-    // ---- around them ----------------------------------------------------------------------------------------
+    // ---- quorum observer and property names -----------------------------------------------------------------
 
     @Test
     void theObserverCountsEachDurableVoteOnceAtItsBallot() {

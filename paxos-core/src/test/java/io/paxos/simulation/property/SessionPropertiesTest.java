@@ -11,7 +11,7 @@ import io.paxos.simulation.trace.TraceEvent;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Forged sessions of clients: what is answered to a retry, and in which order commands take effect. */
+/** Uses forged client sessions to test the properties for answers to retries and for the order of commands. */
 class SessionPropertiesTest {
 
     private static final NodeId A = new NodeId(1);

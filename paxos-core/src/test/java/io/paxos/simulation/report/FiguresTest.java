@@ -39,7 +39,7 @@ class FiguresTest {
 
     @Test
     void aWindowIsLostIfSomebodyWaitedAllThroughItInVain() {
-        // Windows 0 to 4; nobody is answered in 1, 2 and 3, and the client fills them all.
+        // The request spans windows 0 to 4. It waits through all of windows 1, 2 and 3 without an answer.
         asks(50_000, 450_000, Answer.DONE);
 
         assertEquals(40.0, counters.whole().availabilityPercent());

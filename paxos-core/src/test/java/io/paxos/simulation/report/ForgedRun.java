@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A run that never was, event by event. */
+/** A trace that a test builds event by event. */
 final class ForgedRun {
 
     static final MemberId A = new MemberId(new NodeId(1), new Incarnation(0x1111));
@@ -35,7 +35,7 @@ final class ForgedRun {
 
     private final List<TraceEvent> events = new ArrayList<>();
 
-    /** One of each kind of event, in an order that could be. */
+    /** Returns a run with every kind of event that the report draws, in a plausible order. */
     static ForgedRun ofEverything() {
         NodeId a = A.node();
         NodeId b = B.node();
@@ -84,7 +84,7 @@ final class ForgedRun {
         return run;
     }
 
-    /** So many messages of one node to another, each delivered. */
+    /** Returns a run in which B receives {@code count} heartbeats from A. */
     static ForgedRun ofMessages(int count) {
         ForgedRun run = new ForgedRun();
         for (int i = 1; i <= count; i++) {

@@ -248,7 +248,7 @@ class RunReportTest {
         return parser.parse(new InputSource(new StringReader(html)));
     }
 
-    /** Every element of that class. */
+    /** Returns all elements with this CSS class. */
     private static List<Element> marks(Document page, String name) {
         return all(page, "*").stream()
                 .filter(each -> new TreeSet<>(List.of(each.getAttribute("class").split(" ", -1))).contains(name))
