@@ -265,7 +265,7 @@ final class NonVotingReplica {
         if (mine != null && !mine.id().equals(theirs.id())) {
             if (memberships.allowsChanges()) {
                 return; // the sender may be a former member, or the only initial voter after a wipe. This
-                        // cluster still exists
+                // cluster still exists
             }
             out.notice(new Notice.MustStop(from + " belongs to founding " + theirs.id() + " but this node follows "
                     + mine.id() + ": the cluster was founded again; reformat this node's directory"));
