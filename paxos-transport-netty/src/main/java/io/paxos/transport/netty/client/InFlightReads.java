@@ -50,7 +50,7 @@ final class InFlightReads {
     @Nullable
     PendingRead remove(long id) {
         int index = (int) (id & CAPACITY_MAX - 1);
-        return index < used && ids[index] == id ? removeAt(index) : null;
+        return id > 0 && index < used && ids[index] == id ? removeAt(index) : null;
     }
 
     private @Nullable PendingRead removeAt(int index) {

@@ -43,6 +43,14 @@ class InFlightReadsTest {
     }
 
     @Test
+    void idZeroDoesNotFreeAnUnusedEntryAgain() {
+        InFlightReads reads = new InFlightReads();
+        reads.remove(reads.add(read(1)));
+        assertNull(reads.remove(0));
+        assertTrue(reads.isEmpty());
+    }
+
+    @Test
     void numbersMapToTheirReadsAfterRandomAddsAndRemoves() {
         SplittableRandom random = new SplittableRandom(7);
         InFlightReads asked = new InFlightReads();
