@@ -307,7 +307,7 @@ public final class PaxosNode implements AutoCloseable {
             Thread.currentThread().interrupt();
             interrupted = true;
         }
-        var end = runtime.end();
+        var end = runtime.stopOutcome();
         if (end != null) {
             throw OutcomeMapper.stoppedBy(end);
         }
@@ -381,13 +381,13 @@ public final class PaxosNode implements AutoCloseable {
     /** Returns the current leader, or empty if this node knows none or has stopped. Never blocks. */
     public Optional<NodeId> leader() {
         NodeId leader = runtime.status().replica().leader().owner().node();
-        return runtime.end() != null || leader.isNone() ? Optional.empty() : Optional.of(leader);
+        return runtime.stopOutcome() != null || leader.isNone() ? Optional.empty() : Optional.of(leader);
     }
 
     /** Returns the latest status. Never blocks, and also works after the node has stopped. */
     public NodeStatus status() {
         DriverStatus status = runtime.status();
-        boolean live = runtime.end() == null;
+        boolean live = runtime.stopOutcome() == null;
         NodeInstruments instruments = runtime.instruments();
         return new NodeStatus(
                 status,
@@ -463,7 +463,7 @@ public final class PaxosNode implements AutoCloseable {
      * machine has not returned for 10 seconds, or its protocol logic has not run for 2 seconds.
      */
     public NodeHealth health() {
-        var end = runtime.end();
+        var end = runtime.stopOutcome();
         return end == null ? NodeHealth.of(status(), configuration) : NodeHealth.ended(OutcomeMapper.stoppedBy(end));
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes size of the values applied since the last report
  * @param results results of the commands that this node's own session submitted in this boot, with consecutive sequence
  *     numbers
- * @param gapExpected the expected sequence number if a command of that session arrived out of order; otherwise 0
+ * @param missingSequence the expected sequence number if a command of that session arrived out of order; otherwise 0
  * @param superseded whether a later boot of this node has opened its session, so this process must stop
  * @param ownProcessId the process that opened the session of this boot; see {@link NodeProcesses#processOf}
  * @param agreedTimeMillis agreed time at the slot
@@ -25,7 +25,7 @@ public record AppliedReport(
         long slot,
         long bytes,
         List<SessionResult> results,
-        long gapExpected,
+        long missingSequence,
         boolean superseded,
         long ownProcessId,
         long agreedTimeMillis,
@@ -35,6 +35,6 @@ public record AppliedReport(
 
     /** Whether the report concerns the node's session, so the driver must process it at once. */
     public boolean isWaitedFor() {
-        return !results.isEmpty() || gapExpected != 0 || superseded;
+        return !results.isEmpty() || missingSequence != 0 || superseded;
     }
 }

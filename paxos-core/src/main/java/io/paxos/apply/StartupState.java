@@ -20,9 +20,9 @@ import java.util.List;
  * @param snapshot the snapshot to restore, or {@link SnapshotId#NONE} for a fresh state machine
  * @param isLost whether no local snapshot covers all trimmed slots
  * @param damaged the snapshots that were skipped as damaged
- * @param partly a partly received snapshot, or {@link SnapshotId#NONE}
+ * @param partial a partly received snapshot, or {@link SnapshotId#NONE}
  */
-public record StartupState(SnapshotId snapshot, boolean isLost, List<DamagedSnapshot> damaged, SnapshotId partly) {
+public record StartupState(SnapshotId snapshot, boolean isLost, List<DamagedSnapshot> damaged, SnapshotId partial) {
 
     public StartupState {
         damaged = List.copyOf(damaged);
@@ -37,9 +37,9 @@ public record StartupState(SnapshotId snapshot, boolean isLost, List<DamagedSnap
         NewestSnapshot newest = store.newest();
         SnapshotId good = newest.id() == null ? SnapshotId.NONE : newest.id();
         boolean isLost = good.slot() < remembered.floor();
-        SnapshotId partly = store.partial();
+        SnapshotId partial = store.partial();
         return new StartupState(
-                isLost ? SnapshotId.NONE : good, isLost, newest.damaged(), partly == null ? SnapshotId.NONE : partly);
+                isLost ? SnapshotId.NONE : good, isLost, newest.damaged(), partial == null ? SnapshotId.NONE : partial);
     }
 
     /**

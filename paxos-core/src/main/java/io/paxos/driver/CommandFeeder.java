@@ -31,7 +31,7 @@ final class CommandFeeder {
         this.chunkBytesMax = chunkBytesMax;
     }
 
-    void ofClients(List<Command> commands) {
+    void addClientCommands(List<Command> commands) {
         clientCommands.addAll(commands);
     }
 

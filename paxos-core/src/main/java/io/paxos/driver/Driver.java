@@ -367,7 +367,7 @@ public final class Driver {
 
     /** Completes the lookup with this id. */
     public void completeLookup(long lookup, CommandOutcome outcome) {
-        outcomeQueries.found(lookup, outcome);
+        outcomeQueries.onLookedUp(lookup, outcome);
     }
 
     /**
@@ -375,7 +375,7 @@ public final class Driver {
      * retried. The applying thread reports outcomes, and {@link DriverPorts#notice} reports refusals.
      */
     public void submitForClients(List<Command> commands) {
-        this.commands.ofClients(commands);
+        this.commands.addClientCommands(commands);
     }
 
     /** Schedules a read. */

@@ -294,7 +294,7 @@ final class NodeSession {
             }
             probeAtMillis = sent.isEmpty() ? Long.MAX_VALUE : nowMillis + backoff.nextMillis();
         }
-        long gap = report.gapExpected();
+        long gap = report.missingSequence();
         if (gap >= firstUnapplied() && gap < nextSequence && gap != lastResentGap) {
             lastResentGap = gap;
             sendAgainFrom(gap);

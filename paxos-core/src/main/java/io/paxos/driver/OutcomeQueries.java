@@ -20,7 +20,7 @@ final class OutcomeQueries {
     private long lastId;
     private long nextDeadlineMillis = Long.MAX_VALUE;
 
-    /** Registers a caller and returns the id for {@link #found}. */
+    /** Registers a caller and returns the id for {@link #onLookedUp}. */
     long begin(long deadlineMillis, SubmittedCommand.Completion completion, CommandOutcome otherwise) {
         waiting.put(++lastId, new Waiting(deadlineMillis, completion, otherwise));
         nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
@@ -28,7 +28,7 @@ final class OutcomeQueries {
     }
 
     /** Completes a lookup, unless it has expired. */
-    void found(long id, CommandOutcome outcome) {
+    void onLookedUp(long id, CommandOutcome outcome) {
         Waiting lookup = waiting.remove(id);
         if (lookup != null) {
             lookup.completion.complete(outcome);

@@ -25,7 +25,7 @@ public final class SurvivingLog {
     private final Identity identity;
     private final DurableStateBuilder stateBuilder;
     private final ChosenValueReader reader;
-    private final Map<Long, Proposal> chosenAboveMark = new TreeMap<>();
+    private final Map<Long, Proposal> chosenAbovePrefix = new TreeMap<>();
     private final Map<Long, Proposal> votes = new TreeMap<>();
     private final List<String> damage = new ArrayList<>();
 
@@ -55,7 +55,7 @@ public final class SurvivingLog {
         stateBuilder = log.stateBuilder();
         reader = new ChosenValueReader(source, identity.self().incarnation(), log.index());
         DurableState state = stateBuilder.toState(identity.withBoot(identity.boot() + 1, identity.forced()), 0);
-        state.chosen().forEach(each -> chosenAboveMark.put(each.slot(), each));
+        state.chosen().forEach(each -> chosenAbovePrefix.put(each.slot(), each));
         state.votes().forEach(each -> votes.put(each.slot(), each));
     }
 
@@ -112,7 +112,7 @@ public final class SurvivingLog {
     public List<Proposal> chosenFrom(long slot) throws IOException {
         long mark = stateBuilder.summary().knownChosen();
         if (slot > mark) {
-            Proposal chosen = chosenAboveMark.get(slot);
+            Proposal chosen = chosenAbovePrefix.get(slot);
             return chosen == null ? List.of() : List.of(chosen);
         }
         try {

@@ -30,7 +30,7 @@ final class Memberships {
     /** Whether the journal lacks the latest history. */
     private boolean unwritten;
 
-    /** Starts with the stored history. A new directory has none until {@link #found} is called. */
+    /** Starts with the stored history. A new directory has none until {@link #onFounded} is called. */
     Memberships(DurableState remembered) {
         this.self = remembered.self();
         MembershipHistory stored = remembered.history();
@@ -38,18 +38,18 @@ final class Memberships {
         if (stored != null) {
             set(stored);
         } else if (founding != null) {
-            found(founding.membership());
+            onFounded(founding.membership());
         }
     }
 
     /** Starts with one membership for all slots. */
     Memberships(MemberId self, Membership membership) {
         this.self = self;
-        found(membership);
+        onFounded(membership);
     }
 
     /** Sets the founding membership, unless there is a history already. */
-    void found(Membership founding) {
+    void onFounded(Membership founding) {
         if (history == null) {
             set(MembershipHistory.founded(founding));
         }

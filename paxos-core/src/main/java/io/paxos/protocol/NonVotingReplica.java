@@ -264,8 +264,8 @@ final class NonVotingReplica {
         }
         if (mine != null && !mine.id().equals(theirs.id())) {
             if (memberships.allowsChanges()) {
-                return; // the sender may be a former member, or the only initial voter after a wipe. This
-                // cluster still exists
+                // This cluster still exists. The sender may be a former member, or the only initial voter after a wipe.
+                return;
             }
             out.notice(new Notice.MustStop(from + " belongs to founding " + theirs.id() + " but this node follows "
                     + mine.id() + ": the cluster was founded again; reformat this node's directory"));
@@ -301,7 +301,7 @@ final class NonVotingReplica {
     private void adopt(Founding theirs, EffectsBuilder out) {
         if (founding == null) {
             founding = theirs;
-            memberships.found(theirs.membership());
+            memberships.onFounded(theirs.membership());
             out.write(new DurableRecord.FoundingAdopted(theirs));
         }
         if (!activated) { // a crash may have left only the adoption on disk
@@ -329,7 +329,7 @@ final class NonVotingReplica {
 
     /** Sends a request for a membership change to the leader, directly or through a relay. Returns whether it did. */
     boolean forward(ChangeRequest request, EffectsBuilder out) {
-        if (!active || followed.ballot().isNone()) {
+        if (!active || followed.ballot().isNone() || removal.isRemoved()) {
             return false;
         }
         out.sendNow(followed.via(), request);

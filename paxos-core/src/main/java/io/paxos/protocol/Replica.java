@@ -303,7 +303,7 @@ public final class Replica {
     private void activateIfAgreed() {
         Founding agreed = founding.adopted();
         if (follower == null && member == null && founding.isActive() && agreed != null) {
-            shared.memberships.found(agreed.membership());
+            shared.memberships.onFounded(agreed.membership());
             member = new VotingReplica(shared, agreed);
         }
     }

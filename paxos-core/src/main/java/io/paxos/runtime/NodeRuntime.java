@@ -136,7 +136,7 @@ public final class NodeRuntime {
                 tickMillis);
         Driver driver =
                 new Driver(replica, recovered, restored, components.options(), limiter, loop, random.nextLong());
-        driver.snapshots().resumeFrom(startupState.partly());
+        driver.snapshots().resumeFrom(startupState.partial());
         this.publisher = new StatusPublisher(driver.status(), tickMillis);
         this.coreLock = loop.coreLock(driver, publisher);
         this.threads = new NodeThreads(node, stop);
@@ -377,7 +377,7 @@ public final class NodeRuntime {
     }
 
     /** Returns why the node has stopped, as the outcome for new commands. Returns null while it runs. */
-    public @Nullable CommandOutcome end() {
+    public @Nullable CommandOutcome stopOutcome() {
         StopSignal.Stop reason = stop.reason();
         return reason == null ? null : reason.outcome();
     }
@@ -391,13 +391,13 @@ public final class NodeRuntime {
                 && !stop.isRequested();
     }
 
-    /** Waits until the shutdown is complete, and returns {@link #end()}. */
+    /** Waits until the shutdown is complete, and returns {@link #stopOutcome()}. */
     public CommandOutcome awaitEnd() throws InterruptedException {
         if (isInsideNode()) {
             throw new IllegalStateException("a thread of " + node + " cannot wait for the end of " + node);
         }
         stop.ended().await();
-        return Objects.requireNonNull(end());
+        return Objects.requireNonNull(stopOutcome());
     }
 
     /**

@@ -76,7 +76,7 @@ final class SimulatedApplyWorker {
         this.logApplier = new LogApplier(
                 new TracingApplication(machine), SessionId.ofNode(recovered.self()), boot, DIGEST_EVERY_SLOTS);
         StartupState found = StartupState.find(snapshots.files().store(), recovered);
-        this.partialSnapshot = found.partly();
+        this.partialSnapshot = found.partial();
         this.restored = found.snapshot().isNone()
                 ? RestorePoint.NOTHING
                 : restore(found.snapshot()).restored();

@@ -57,10 +57,10 @@ class LogApplierTest {
     void lostCommandIsNotOvertakenByTheNextOne() {
         sequence.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2), command(3), command(4))));
         AppliedReport holed = sequence.apply(List.of(slot(2, 0, Command.noOp()), slot(3, 0, command(6))));
-        assertEquals(5, holed.gapExpected());
+        assertEquals(5, holed.missingSequence());
         assertEquals(List.of(), holed.results());
         AppliedReport again = sequence.apply(List.of(slot(4, 0, command(5)), slot(5, 0, command(6))));
-        assertEquals(0, again.gapExpected());
+        assertEquals(0, again.missingSequence());
         assertEquals(5, again.results().get(0).sequence());
         assertEquals(List.of("r5", "r6"), texts(again.results()));
         assertEquals(List.of("2", "3", "4", "5", "6"), applied());
@@ -77,7 +77,7 @@ class LogApplierTest {
 
     @Test
     void aCommandBeforeItsSessionIsOpenIsAGapAtTheOpening() {
-        assertEquals(1, sequence.apply(List.of(slot(1, 0, command(2)))).gapExpected());
+        assertEquals(1, sequence.apply(List.of(slot(1, 0, command(2)))).missingSequence());
     }
 
     @Test
@@ -88,7 +88,7 @@ class LogApplierTest {
                 slot(3, 0, commandOf(OWN, 2, 3))));
         assertEquals(List.of("2"), applied());
         assertEquals(List.of(""), texts(report.results()));
-        assertEquals(0, report.gapExpected());
+        assertEquals(0, report.missingSequence());
     }
 
     @Test

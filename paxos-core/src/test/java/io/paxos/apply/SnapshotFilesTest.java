@@ -222,12 +222,12 @@ class SnapshotFilesTest {
         SnapshotFiles receiving = new SnapshotFiles(SnapshotStore.open(here));
         assertEquals(
                 SnapshotId.NONE,
-                StartupState.find(receiving.store(), remembered(0)).partly());
+                StartupState.find(receiving.store(), remembered(0)).partial());
         receiving.receive(id);
         receiving.store(id, 0, piece);
         assertEquals(
                 id,
                 StartupState.find(SnapshotStore.open(here.afterKill()), remembered(0))
-                        .partly());
+                        .partial());
     }
 }

@@ -330,12 +330,12 @@ class NodeSessionTest {
         session.applied(report(0, 0, expected), nowMillis);
     }
 
-    private static AppliedReport report(long first, int results, long gapExpected) {
+    private static AppliedReport report(long first, int results, long missingSequence) {
         List<SessionResult> told = new ArrayList<>();
         for (int i = 0; i < results; i++) {
             told.add(result(first + i));
         }
-        return new AppliedReport(1, 0, told, gapExpected, false, 77, 0, Long.MAX_VALUE, List.of(), null);
+        return new AppliedReport(1, 0, told, missingSequence, false, 77, 0, Long.MAX_VALUE, List.of(), null);
     }
 
     private static SessionResult result(long sequence) {

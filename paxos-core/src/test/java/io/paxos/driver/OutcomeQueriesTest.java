@@ -26,14 +26,14 @@ class OutcomeQueriesTest {
         long c = begin("c", 100);
         outcomeQueries.expire(49);
         assertEquals(List.of(), told);
-        outcomeQueries.found(a, NodeOutcomes.LOST);
+        outcomeQueries.onLookedUp(a, NodeOutcomes.LOST);
         outcomeQueries.expire(50);
-        outcomeQueries.found(b, NodeOutcomes.LOST);
-        outcomeQueries.found(a, NodeOutcomes.LOST);
+        outcomeQueries.onLookedUp(b, NodeOutcomes.LOST);
+        outcomeQueries.onLookedUp(a, NodeOutcomes.LOST);
         outcomeQueries.expire(99);
         assertEquals(List.of("a found", "b in vain"), told);
         outcomeQueries.expire(100);
-        outcomeQueries.found(c, NodeOutcomes.LOST);
+        outcomeQueries.onLookedUp(c, NodeOutcomes.LOST);
         assertEquals(List.of("a found", "b in vain", "c in vain"), told);
     }
 }

@@ -166,6 +166,20 @@ class PendingChangesTest {
     }
 
     @Test
+    void removedNodeCannotChangeTheMembership() {
+        int leader = cluster.leader().self.node().number();
+        int removed = leader % 3 + 1;
+        int other = removed % 3 + 1;
+        done(leader, FIRST.remove(n(removed)));
+        cluster.run(1_000);
+        MembershipEdits second = MembershipEdits.basedOn(2);
+        assertEquals(ChangeMessages.NODE_REMOVED, ask(removed, second.remove(n(other))));
+        cluster.run(1_000);
+        // This change succeeds only if version 2 is still current.
+        done(other, second.remove(n(leader)));
+    }
+
+    @Test
     void removedLeaderAnswersItsCallersAndRefusesNewOnes() {
         TurnedNode leader = cluster.leader();
         int number = leader.self.node().number();

@@ -123,7 +123,7 @@ class HandOverTest {
         closing.runtime().close();
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
         assertTrue(millis < 10_000, "it took " + millis + " ms");
-        assertEquals(NodeOutcomes.CLOSED, closing.runtime().end());
+        assertEquals(NodeOutcomes.CLOSED, closing.runtime().stopOutcome());
         others.forEach(HangingDisks.Node::goOn);
     }
 
@@ -132,7 +132,7 @@ class HandOverTest {
         cluster.start();
         for (HangingDisks.Node node : cluster.nodes()) {
             node.runtime().close();
-            assertEquals(NodeOutcomes.CLOSED, node.runtime().end());
+            assertEquals(NodeOutcomes.CLOSED, node.runtime().stopOutcome());
         }
         assertEquals(
                 new NodeId(1), cluster.nodes().get(0).runtime().status().self().node());

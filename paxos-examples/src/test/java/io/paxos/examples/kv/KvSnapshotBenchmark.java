@@ -74,8 +74,10 @@ final class KvSnapshotBenchmark {
             measured("no snapshot", () -> TimeUnit.SECONDS.sleep(PLAIN_SECONDS));
             snapshots();
             if (phases.contains("lightfetch")) {
+                long usualRate = half;
                 half /= 5;
                 fetch("a tenth of the peak, an emptied follower is brought up");
+                half = usualRate;
             }
             if (phases.contains("fetch")) {
                 fetch("an emptied follower is brought up");
