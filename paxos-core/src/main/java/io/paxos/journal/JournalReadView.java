@@ -77,7 +77,9 @@ final class JournalReadView {
     }
 
     /**
-     * Returns the leader's timestamp in {@code slot}, which is the commit index. Returns 0 if the log lacks that slot.
+     * Returns the timestamp that the leader gave to the last committed slot, or 0 if the log lacks that slot.
+     *
+     * @param slot the commit index
      */
     static long lastAgreedTime(Storage storage, ChosenValueReader reader, long slot, DurableStateBuilder stateBuilder)
             throws IOException {

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class SegmentScan {
 
     /**
-     * Maximum size of a last segment that startup copies completely into the new segment, to avoid many small files.
+     * Each start creates a new segment. If the previous segment holds at most this many bytes, startup copies all its
+     * records into the new one. This avoids many small files.
      */
     private static final long COPIED_BYTES_MAX = 64 << 10;
 

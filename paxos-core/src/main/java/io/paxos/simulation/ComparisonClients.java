@@ -17,13 +17,15 @@ final class ComparisonClients {
 
     private static final long RETRY_MICROS = 50_000;
     private static final long TIMEOUT_MILLIS_MIN = 10_000;
-    private static final int TIMEOUT_ELECTIONS = 20;
+
+    /** The timeout of a command, as a multiple of the longest election timeout. */
+    private static final int TIMEOUT_FACTOR = 20;
 
     private final ProtocolComparison comparison;
     private final SimulatedCluster cluster;
     private final List<? extends ComparedNode> nodes;
     private final ComparisonMeter meter;
-    private final TicketCheck tickets;
+    private final TicketCheck linearizabilityCheck;
     private final SplittableRandom random;
     private long lastOperation;
     private int unfinished;
@@ -34,17 +36,17 @@ final class ComparisonClients {
             SimulatedCluster cluster,
             List<? extends ComparedNode> nodes,
             ComparisonMeter meter,
-            TicketCheck tickets) {
+            TicketCheck linearizabilityCheck) {
         this.comparison = comparison;
         this.cluster = cluster;
         this.nodes = nodes;
         this.meter = meter;
-        this.tickets = tickets;
+        this.linearizabilityCheck = linearizabilityCheck;
         this.random = cluster.scheduler().independentRandom("compared clients");
     }
 
     long timeoutMillis() {
-        return Math.max(TIMEOUT_MILLIS_MIN, TIMEOUT_ELECTIONS * cluster.config().electionTimeoutMaxMillis());
+        return Math.max(TIMEOUT_MILLIS_MIN, TIMEOUT_FACTOR * cluster.config().electionTimeoutMaxMillis());
     }
 
     /** Starts the measured load. */
@@ -109,7 +111,7 @@ final class ComparisonClients {
     private void submit(int client, LongConsumer completion) {
         long operation = ++lastOperation;
         NodeId node = nodeOf(client);
-        LongConsumer check = tickets.begin();
+        LongConsumer check = linearizabilityCheck.begin();
         EventRecorder recorder = cluster.recorder();
         recorder.record(new TraceEvent.ClientInvoked(
                 cluster.nowMicros(), operation, client + 1, node, ComparedLogNode.INCREMENT));

@@ -62,8 +62,8 @@ final class SimulatedDisk implements Storage {
     // ---- faults ---------------------------------------------------------------------------------------------
 
     /**
-     * Schedules a power cut at the n-th next call that changes the disk. That call and all later changes fail, until
-     * {@link #powerLoss} is called.
+     * Schedules a power cut. The next {@code calls - 1} calls that change the disk are unaffected. All later changes
+     * fail, until {@link #powerLoss} is called.
      */
     void losePowerAtCall(int calls) {
         callsUntilPowerLoss = calls;
@@ -75,17 +75,17 @@ final class SimulatedDisk implements Storage {
         return powerCut;
     }
 
-    /** Makes only the n-th next write fail. */
+    /** Makes one write fail: the n-th from now, where 1 is the next. */
     void failWrite(int n) {
         writesUntilFailure = n;
     }
 
-    /** Makes only the n-th next force fail. */
+    /** Makes one force fail: the n-th from now, where 1 is the next. */
     void failForce(int n) {
         forcesUntilFailure = n;
     }
 
-    /** Makes only the n-th next read fail. */
+    /** Makes one read fail: the n-th from now, where 1 is the next. */
     void failRead(int n) {
         readsUntilFailure = n;
     }
@@ -161,7 +161,7 @@ final class SimulatedDisk implements Storage {
 
     /**
      * Flips a bit in the newest journal segment, before the start of its last completed append. An append starts only
-     * after the previous one is durable, so its presence proves that the earlier bytes were written completely.
+     * after the previous one is durable. The last append thus proves that all earlier bytes were written completely.
      * Recovery therefore cannot mistake the damage for an interrupted write. Returns the location, or null if there are
      * no such bytes.
      */

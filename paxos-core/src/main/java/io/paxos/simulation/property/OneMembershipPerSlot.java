@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * stored commit index.
  *
  * <p>A command in the log enables membership changes by raising the <em>feature level</em>. Voters that have not stored
- * that level may run an older release, which counts the initial voters in all slots. The first change must therefore
- * wait until those voters are too few to elect a leader.
+ * that level may run an older release, which always forms its quorums from the initial voters. The first change must
+ * therefore wait until the voters without that level are too few to elect a leader.
  */
 public final class OneMembershipPerSlot implements Property {
 
@@ -85,16 +85,16 @@ public final class OneMembershipPerSlot implements Property {
         } else if (record instanceof DurableRecord.MembershipUpdated updated) {
             return checkHistory(member, updated.history());
         } else if (record instanceof DurableRecord.KnownChosen mark) {
-            return checkCovered(member, mark.slot());
+            return checkHistoryUpTo(member, mark.slot());
         }
-        return record instanceof DurableRecord.Trimmed trimmed ? checkCovered(member, trimmed.floor()) : null;
+        return record instanceof DurableRecord.Trimmed trimmed ? checkHistoryUpTo(member, trimmed.floor()) : null;
     }
 
     private @Nullable String checkRecovery(DurableState recovered) {
         MembershipHistory history = recovered.history();
         stored.replace(recovered.self(), 0L);
         String violation = history == null ? null : checkHistory(recovered.self(), history);
-        return violation != null ? violation : checkCovered(recovered.self(), recovered.knownChosen());
+        return violation != null ? violation : checkHistoryUpTo(recovered.self(), recovered.knownChosen());
     }
 
     private @Nullable String checkProposal(Proposal proposal) {
@@ -116,7 +116,8 @@ public final class OneMembershipPerSlot implements Property {
         return history.equals(expected) ? null : member + " stores " + history + ", but the log results in " + expected;
     }
 
-    private @Nullable String checkCovered(MemberId member, long prefix) {
+    /** Checks that the member has stored every membership change up to the slot {@code prefix}. */
+    private @Nullable String checkHistoryUpTo(MemberId member, long prefix) {
         long changeSlot = memberships.asOf(prefix).lastChangeSlot();
         return stored.getOrDefault(member, 0L) >= changeSlot
                 ? null

@@ -96,7 +96,7 @@ final class SpaceTimeDiagram {
         axis();
         timeline.partitions().forEach(this::partition);
         dottedLanes();
-        timeline.processes().forEach(this::process);
+        timeline.processes().forEach(this::solidLane);
         timeline.leaderships().forEach(this::leadership);
         MessageArrows arrows = new MessageArrows(page, scale, labels, out);
         List<EventTimeline.Flight> flights = new ArrayList<>(timeline.flights());
@@ -105,10 +105,10 @@ final class SpaceTimeDiagram {
             arrows.draw(flight);
             out.newLine();
         }
-        EventMarks ticks = new EventMarks(page, scale, labels, out);
+        EventMarks unlabeledMarks = new EventMarks(page, scale, labels, out);
         timeline.points().stream()
                 .filter(event -> !EventMarks.needsLabel(event))
-                .forEach(ticks::draw);
+                .forEach(unlabeledMarks::draw);
         clients.draw(page, scale, out);
         out.raw(foreground.toString());
         return out.close().toString();
@@ -204,7 +204,8 @@ final class SpaceTimeDiagram {
         out.close().newLine();
     }
 
-    private void process(EventTimeline.ProcessSpan process) {
+    /** Draws a node's lane as a solid line for the time that its process runs. */
+    private void solidLane(EventTimeline.ProcessSpan process) {
         double x = page.lane(process.node());
         double top = scale.y(process.fromMicros());
         double bottom = scale.y(process.untilMicros());

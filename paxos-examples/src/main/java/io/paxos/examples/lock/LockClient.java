@@ -144,7 +144,10 @@ public final class LockClient implements AutoCloseable {
         return execute(LockCommand.look(name).encode());
     }
 
-    /** Reports the holder, and then each change of the holder and each renewal, without the remaining lease. */
+    /**
+     * Reports the current holder, and reports again when the holder changes or renews its lease. The reports do not
+     * show how much time the lease has left.
+     */
     QueryWatch watch(String name, Consumer<LockAnswer> listener) {
         return client.watch(
                 LockCommand.watch(name).encode(), result -> listener.accept(LockAnswer.decode(result.value())));

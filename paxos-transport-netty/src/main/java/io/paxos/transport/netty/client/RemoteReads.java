@@ -56,14 +56,16 @@ final class RemoteReads {
 
     private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
     private int leaderIndex = NONE;
-    private int lastChosen;
+
+    /** The index of the node that receives the current group of reads. */
+    private int groupNode;
 
     /** The longest query that any node accepts, in bytes. It is 0 until the first node has connected. */
     private int longestQuery;
 
     private boolean allLimitsKnown;
 
-    /** How many more reads of the current {@link #flush} may go to the node that was chosen last. */
+    /** How many more reads of the current {@link #flush} may go to {@link #groupNode}. */
     private int groupLeft;
 
     /**
@@ -156,33 +158,33 @@ final class RemoteReads {
     }
 
     private int choose(PendingRead read) {
-        if (isConfirmedByLeader(read.level())
+        if (needsLeaderConfirmation(read.level())
                 && leaderIndex != NONE
                 && nodes.get(leaderIndex).readsInFlight < AT_LEADER_MAX
                 && isCandidate(leaderIndex, read)) {
             return leaderIndex;
         }
-        if (groupLeft > 0 && isCandidate(lastChosen, read)) {
+        if (groupLeft > 0 && isCandidate(groupNode, read)) {
             groupLeft--;
-            return lastChosen;
+            return groupNode;
         }
         int best = NONE;
         for (int i = 1; i <= nodes.size(); i++) {
-            int node = (lastChosen + i) % nodes.size();
+            int node = (groupNode + i) % nodes.size();
             if (isCandidate(node, read)
                     && (best == NONE || nodes.get(node).readsInFlight < nodes.get(best).readsInFlight)) {
                 best = node;
             }
         }
         if (best == NONE) {
-            return ifAvailable(read.lastFailed(), read);
+            return availableOrNone(read.lastFailed(), read);
         }
-        lastChosen = best;
+        groupNode = best;
         groupLeft = GROUP_MAX - 1;
         return best;
     }
 
-    private static boolean isConfirmedByLeader(ReadLevel level) {
+    private static boolean needsLeaderConfirmation(ReadLevel level) {
         return switch (level.kind()) {
             case LINEARIZABLE, LEASED -> level.ageMillisMax() == 0;
             case AT_LEAST, LOCAL -> false;
@@ -190,10 +192,11 @@ final class RemoteReads {
     }
 
     private boolean isCandidate(int node, PendingRead read) {
-        return node != read.lastFailed() && ifAvailable(node, read) != NONE;
+        return node != read.lastFailed() && availableOrNone(node, read) != NONE;
     }
 
-    private int ifAvailable(int node, PendingRead read) {
+    /** Returns {@code node} if its limits allow this read, otherwise {@link #NONE}. */
+    private int availableOrNone(int node, PendingRead read) {
         if (node == NONE) {
             return NONE;
         }

@@ -55,9 +55,9 @@ final class ResponsePacker {
     }
 
     /** Adds the stored results of the session, followed by {@link ClientMessage.Attached}. */
-    void attached(SessionId session, long due, List<SessionResult> cached) {
+    void attached(SessionId session, long nextSequence, List<SessionResult> cached) {
         results(session, cached);
-        frames.add(new ClientMessage.Attached(session, due, agreedTimeMillis));
+        frames.add(new ClientMessage.Attached(session, nextSequence, agreedTimeMillis));
     }
 
     void read(ReadAnswer answer) {
