@@ -34,9 +34,9 @@ final class RecentFigures implements CommandMeter.AnswerListener {
     }
 
     @Override
-    public synchronized void answered(long nowNanos, long nanos, int commands) {
-        endWait(commands, micros(nowNanos - nanos));
-        windows.succeeded(micros(nowNanos), nanos / 1_000, commands);
+    public synchronized void answered(long nowNanos, long latencyNanos, int commands) {
+        endWait(commands, micros(nowNanos - latencyNanos));
+        windows.succeeded(micros(nowNanos), latencyNanos / 1_000, commands);
     }
 
     @Override
@@ -84,7 +84,10 @@ final class RecentFigures implements CommandMeter.AnswerListener {
         return windows.copy();
     }
 
-    /** Removes commands from the waiting ones. Those that no sample has seen count as begun at the given time. */
+    /**
+     * Subtracts finished commands from {@link #waiting}. A command that began after the last sample is not yet counted
+     * as waiting. For such commands, this method records a start at {@code beganMicros}.
+     */
     private void endWait(long commands, long beganMicros) {
         long seen = Math.min(commands, waiting);
         waiting -= seen;

@@ -20,11 +20,9 @@ final class DiskMonitor {
     private final long backlogBytesMax;
     private final long stopAfterMillis;
 
-    /** The state that the core last received. */
+    // The three values of the last HealthChanged event that was passed to the core.
     private boolean reportedCanLead = true;
-
     private boolean reportedMayVote = true;
-
     private boolean reportedKeepsUp = true;
 
     DiskMonitor(DriverOptions options, PauseAwareClock clock) {
@@ -44,7 +42,7 @@ final class DiskMonitor {
         unforced.forced(writeSequence);
     }
 
-    /** Implements {@link Driver#journalSpace}. */
+    /** Records whether the journal has space. See {@link Driver#journalSpace}. */
     void space(boolean hasNextSegment, String detail) {
         health.space(hasNextSegment, detail);
     }

@@ -15,11 +15,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges {@link StateDigest}s with the voters of their slots, and passes them to the {@link HashComparison}.
+ * Detects members whose states differ. Exchanges the hashes of a slot (a {@link StateDigest}) with that slot's voters,
+ * and passes the hashes to the {@link HashComparison}.
  *
- * <p>Members compute hashes at the same <em>comparison slots</em>. A hash covers only the slots since the last regular
- * comparison. If its message is lost, later hashes may not reveal a difference in those slots. A member therefore asks
- * again for missing hashes: a few times after it applied the slot, and a few times after a voter restarts.
+ * <p>Members compute hashes at the same <em>comparison slots</em>. The log is divided into intervals of
+ * {@link StateDigest#EVERY_SLOTS} slots, and a hash covers only the current interval. If a hash is lost in transit,
+ * later hashes may not reveal a difference in that interval. A member therefore asks again for missing hashes: a few
+ * times after it applied the slot, and a few times after a voter restarts.
  *
  * <p>A member neither resends hashes nor answers requests for slots that it has trimmed from its log. This lets an
  * operator repair a diverged node by trimming the logs of the healthy ones. At its restart, the diverged node replays

@@ -7,7 +7,10 @@ public enum DropReason {
      * The sender and this node have not adopted the same {@link io.paxos.model.Founding}, which identifies a cluster.
      */
     OTHER_FOUNDING,
-    /** The sender tries to lead, but its version does not support the membership changes that the cluster uses. */
+    /**
+     * The sender tries to lead, and this node refuses to vote for it. The cluster has enabled membership changes, which
+     * the sender's version does not support.
+     */
     NO_VOTE,
     /** The frame belongs to another consensus group. A node hosts only group 0. */
     OTHER_GROUP,
@@ -19,7 +22,10 @@ public enum DropReason {
     INBOX_FULL,
     /** The frame carries values, and the journal's backlog is too large. */
     JOURNAL_BEHIND,
-    /** The frame needs a write while the journal has no space, or a write is already blocked for lack of space. */
+    /**
+     * The journal has no space, so frames that need a write are dropped. If a write has waited too long for space, all
+     * frames are dropped.
+     */
     JOURNAL_FULL,
     /** The frame requests chosen values or a snapshot piece, and too many reads are in progress. */
     READS_BUSY

@@ -35,9 +35,10 @@ import org.jspecify.annotations.Nullable;
  * a new nonce until one attempt is answered. Any attempt's answer is valid, because every attempt was sent after its
  * reads arrived.
  *
- * <p>A read with a bound on its age reuses one of the {@link RecentReadPoints}, or runs as a linearizable read. The
- * applying thread checks the age again, because the process may have paused since the iteration began. Once half of the
- * bound has passed, such a read also triggers a request, so that later reads need not wait.
+ * <p>A read that tolerates bounded staleness reuses one of the {@link RecentReadPoints}. If none is recent enough, it
+ * runs as a linearizable read. The applying thread checks the point's age again, because the process may have paused
+ * meanwhile. If the newest point is older than about half the bound, the read also requests a new one. Later reads then
+ * need not wait.
  *
  * <p>Used only by the driver's thread.
  */
@@ -46,7 +47,10 @@ final class ReadScheduler {
     private static final class Waiting {
         private final ReadTask read;
         private final long deadlineMillis;
+
+        /** When the leader's lease or the reused read point expires. 0 if the read relies on neither. */
         private long leaseEndMillis;
+
         private @Nullable ConfirmedPoint reused;
 
         Waiting(ReadTask read, long deadlineMillis) {
@@ -73,7 +77,9 @@ final class ReadScheduler {
     private final TreeMap<Long, List<Waiting>> dispatched = new TreeMap<>();
 
     private final RecentReadPoints recent = new RecentReadPoints();
+    /** Whether to request a new read point for {@link #recent}, even if no read waits for one. */
     private boolean refreshWanted;
+    /** Whether the latest request for a read point still awaits its first answer. */
     private boolean unanswered;
     /** When the first attempt of the latest request was sent. */
     private long askedMillis;

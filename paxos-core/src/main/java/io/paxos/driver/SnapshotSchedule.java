@@ -31,8 +31,13 @@ final class SnapshotSchedule {
     private long slotsDue;
     private long newest;
     private long newestBytes;
+
+    /** The snapshot that was last retained for another member. {@link #held} checks whether the retention has ended. */
     private SnapshotId served = SnapshotId.NONE;
+
+    /** When the retention of {@link #served} began or was last extended. */
     private long servedMillis;
+
     private long bytesSinceServed;
 
     SnapshotSchedule(SnapshotOptions options, long seed) {
@@ -96,7 +101,10 @@ final class SnapshotSchedule {
         newestBytes = size;
     }
 
-    /** Records that a piece was sent. Among several fetched snapshots, the oldest one is retained. */
+    /**
+     * Records that a piece of the snapshot was sent to another member. If members fetch different snapshots at the same
+     * time, only the oldest snapshot is retained for them.
+     */
     void serves(SnapshotId id, long nowMillis) {
         if (!id.equals(served)) {
             if (id.slot() > served.slot() && !held(nowMillis).isNone()) {

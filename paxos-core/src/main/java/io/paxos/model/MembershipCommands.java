@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipCommands {
     private MembershipCommands() {}
 
-    /** Returns the command that raises the feature level. Level 1 enables membership changes, and level 0 has none. */
+    /** Returns the command that raises the cluster's feature level. Membership changes require level 1. */
     public static Command featureLevel(int level) {
         return command(
                 Command.Kind.FEATURE_LEVEL,
@@ -27,7 +27,7 @@ public final class MembershipCommands {
         return command(Command.Kind.MEMBERSHIP, payload.array());
     }
 
-    /** Returns the command that completes the change to this version. */
+    /** Returns the command that completes a membership change. {@code version} identifies the new membership. */
     public static Command complete(long version) {
         return command(
                 Command.Kind.MEMBERSHIP_COMPLETE,

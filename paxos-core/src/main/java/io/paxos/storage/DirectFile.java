@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A file whose writes bypass the page cache and are durable on return ({@code O_DIRECT} and {@code O_DSYNC}). One
- * system call replaces a write and a force. Disks that can persist a single write also avoid a full cache flush. Reads
- * use the page cache, which the file system keeps coherent.
+ * system call replaces a write and a force. If the disk supports Force Unit Access (FUA), it also need not flush its
+ * whole cache. Reads use the page cache, which the file system keeps coherent.
  *
  * <p>This is safe on Linux only. Elsewhere a synchronous write may remain in the disk's cache.
  */

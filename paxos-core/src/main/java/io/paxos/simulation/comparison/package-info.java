@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Logs of Basic and Fast Paxos, and the safety checks of {@link io.paxos.simulation.ProtocolComparison}. Commands,
- * messages and ticks come in. Writes, messages and chosen values go out.
+ * Implements replicated logs with Basic Paxos and Fast Paxos for {@link io.paxos.simulation.ProtocolComparison}. Also
+ * contains the comparison's safety checks. A log receives commands, messages and ticks. It produces writes, messages
+ * and chosen values.
  *
  * <p>A real node must never use these logs. They have no sessions, snapshots, flow control or storage format.
  */

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that only voters promise, vote, or send messages about either.
+ * Checks that only voters write promises and votes, or send the messages of an acceptor or a leader.
  *
  * <p>A learner belongs to no quorum (Reconfiguring a State Machine, section 2.1). A node that lost its directory has
  * forgotten its promises (Paxos Made Simple, section 2.5). Both may fetch chosen values and submit commands.
@@ -22,7 +22,7 @@ public final class OnlyMembersVote implements Property {
     /** The started nodes that have never been voters with their current data directory. */
     private final TreeMap<NodeId, MemberId> nonVoters = new TreeMap<>();
 
-    /** The voters of all memberships so far. {@link RemovedMembersAreSilent} checks the former ones. */
+    /** Every member that has ever been a voter. {@link RemovedMembersAreSilent} checks removed voters. */
     private final Set<MemberId> voters = new TreeSet<>();
 
     /** Creates the property for one run. */

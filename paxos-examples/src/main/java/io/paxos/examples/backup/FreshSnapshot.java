@@ -17,8 +17,8 @@ final class FreshSnapshot {
     private static final long POLL_MILLIS = 100;
 
     /**
-     * Number of polls without a snapshot in progress after which {@code BGSAVE} is sent again. That command only starts
-     * a snapshot, and does not report whether the snapshot succeeded.
+     * Number of idle polls between two {@code BGSAVE} requests. A poll is idle if it finds no snapshot in progress. The
+     * request is repeated because its reply does not report whether the snapshot succeeds.
      */
     private static final int IDLE_POLLS_PER_REQUEST = 20;
 
@@ -38,6 +38,7 @@ final class FreshSnapshot {
         this.console = console;
     }
 
+    /** Checks that the directory belongs to the server, then requests a snapshot and waits for it. */
     void takeIn(Path directory) throws IOException, InterruptedException {
         requireOwner(ask("INFO"), directory);
         // After this linearizable read, even a follower has applied every acknowledged write.

@@ -24,12 +24,12 @@ import java.util.function.Supplier;
  */
 final class OnceSessions implements AutoCloseable {
 
-    /** With this many attached sessions, idle ones are detached. */
+    /** Soft limit of the sessions attached to this node. At the limit, idle sessions are detached for new ones. */
     static final int CLIENTS_MAX = 10_000;
 
     /**
-     * When the replicated session table has this many entries, new names are refused. This leaves a quarter of the
-     * table for {@code PaxosClient} sessions.
+     * Size of the replicated session table at which new client names are refused. This leaves a quarter of the table
+     * for {@code PaxosClient} sessions.
      */
     static final int SESSIONS_MAX = SessionTable.CLIENT_SESSIONS_MAX / 4 * 3;
 

@@ -62,7 +62,7 @@ final class OutboundLink implements PeerConnector.Listener {
     private volatile @Nullable OpenConnection open;
     private volatile int frameVersion = FrameCodec.VERSION;
 
-    /** The peer's {@linkplain ControlFrame.Hello hello} on its open connection to this node, or null without one. */
+    /** The {@linkplain ControlFrame.Hello hello} from the peer's inbound connection. Null while none is open. */
     private volatile @Nullable HandshakeInfo inbound;
 
     // Belongs to the thread that runs the core.
@@ -157,9 +157,9 @@ final class OutboundLink implements PeerConnector.Listener {
     }
 
     /**
-     * Returns the lower of the frame versions of the connections to and from the peer. The versions differ briefly when
-     * the peer restarts with another release. Without a connection, returns the version of the latest one, or 1 before
-     * the first.
+     * Returns the frame version to use with the peer. After the peer restarts with another release, the inbound and
+     * outbound connections can briefly have different versions. The lower version then applies. If neither connection
+     * is open, returns the last negotiated version, which is initially 1.
      */
     int frameVersion() {
         HandshakeInfo hello = inbound;
