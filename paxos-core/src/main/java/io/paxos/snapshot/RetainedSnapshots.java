@@ -39,7 +39,7 @@ final class RetainedSnapshots {
         kept.put(id.slot(), id);
     }
 
-    /** Notes a file that may or may not be a usable snapshot. */
+    /** Marks a file that could not be identified or verified. It stays among the {@link #candidates}. */
     synchronized void markUncertain(long slot) {
         remove(slot);
         uncertain.add(slot);

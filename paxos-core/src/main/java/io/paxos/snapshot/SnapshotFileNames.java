@@ -46,8 +46,10 @@ final class SnapshotFileNames {
 
     /** Returns the slot in the name of a complete snapshot, or -1 for any other name. */
     static long slotOf(String name) {
-        boolean fits = name.length() == PREFIX.length() + LONG_DIGITS + SNAP.length();
-        return fits && name.startsWith(PREFIX) && name.endsWith(SNAP) ? number(name, PREFIX.length(), LONG_DIGITS) : -1;
+        boolean hasExpectedLength = name.length() == PREFIX.length() + LONG_DIGITS + SNAP.length();
+        return hasExpectedLength && name.startsWith(PREFIX) && name.endsWith(SNAP)
+                ? number(name, PREFIX.length(), LONG_DIGITS)
+                : -1;
     }
 
     static boolean isTemporary(String name) {

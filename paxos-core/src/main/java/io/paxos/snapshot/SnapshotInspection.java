@@ -50,20 +50,20 @@ public record SnapshotInspection(String file, long slot, long bytes, State state
      * Inspects the snapshot files of a {@link Storage}, which is an internal type. Applications use {@link #of(Path)}.
      */
     public static List<SnapshotInspection> of(Storage storage) throws IOException {
-        List<SnapshotInspection> found = new ArrayList<>();
+        List<SnapshotInspection> reports = new ArrayList<>();
         for (String name : storage.list()) {
             long slot = SnapshotFileNames.slotOf(name);
             SnapshotId part = SnapshotFileNames.partOf(name);
             if (slot > 0) {
-                found.add(read(storage, name, slot));
+                reports.add(read(storage, name, slot));
             } else if (part != null) {
-                found.add(new SnapshotInspection(name, part.slot(), size(storage, name), State.PART, "of " + part));
+                reports.add(new SnapshotInspection(name, part.slot(), size(storage, name), State.PART, "of " + part));
             } else if (SnapshotFileNames.isTemporary(name) || SnapshotFileNames.isDamaged(name)) {
                 State state = SnapshotFileNames.isTemporary(name) ? State.UNFINISHED : State.SET_ASIDE;
-                found.add(new SnapshotInspection(name, 0, size(storage, name), state, ""));
+                reports.add(new SnapshotInspection(name, 0, size(storage, name), state, ""));
             }
         }
-        return found;
+        return reports;
     }
 
     private static SnapshotInspection read(Storage storage, String name, long slot) {

@@ -49,8 +49,8 @@ public final class SnapshotReader implements Closeable {
     /**
      * Verifies a whole file and returns its id.
      *
-     * @throws SnapshotException of kind {@code DAMAGED} or {@code UNSUPPORTED} if it is no usable snapshot of the slot,
-     *     or {@code FAILED} if a read fails
+     * @throws SnapshotException of kind {@code DAMAGED} or {@code UNSUPPORTED} if the file is not a usable snapshot of
+     *     the slot, or {@code FAILED} if a read fails
      */
     static SnapshotId verify(SnapshotFile file, long slot, WriteThrottle throttle) throws SnapshotException {
         long size = file.size();
@@ -124,12 +124,12 @@ public final class SnapshotReader implements Closeable {
      * @throws SnapshotException if the file is damaged or unreadable
      */
     public long readToEnd() throws SnapshotException {
-        long left = 0;
+        long unreadBytes = 0;
         while (chunks.kind() == SnapshotLayout.KIND_STATE) {
-            left += chunks.payloadLength() - consumedPayloadBytes;
+            unreadBytes += chunks.payloadLength() - consumedPayloadBytes;
             nextChunk();
         }
-        return left;
+        return unreadBytes;
     }
 
     /**
@@ -140,18 +140,18 @@ public final class SnapshotReader implements Closeable {
         Ballot ballot = new Ballot(1, meta.membership().voters().get(0));
         PayloadStream payloads = new PayloadStream(SnapshotLayout.KIND_LOG);
         DataInputStream log = new DataInputStream(payloads);
-        long previous = meta.stateSlot();
+        long previousSlot = meta.stateSlot();
         while (payloads.hasBytes()) {
             long slot = log.readLong();
             int length = log.readInt();
-            if (slot <= previous || slot >= meta.slot() || length < 0 || length > id.bytes()) {
+            if (slot <= previousSlot || slot >= meta.slot() || length < 0 || length > id.bytes()) {
                 throw SnapshotException.damaged(
                         file.path(), chunks.position(), "slot " + slot + " or length " + length + " is out of range");
             }
             byte[] value = new byte[length];
             log.readFully(value);
             consumer.accept(new Proposal(slot, ballot, Value.of(value)));
-            previous = slot;
+            previousSlot = slot;
         }
     }
 

@@ -220,13 +220,13 @@ public final class SnapshotStore {
         }
         SnapshotFile file =
                 SnapshotFile.create(storage, temporaryName, Math.min(forceEveryBytes, THROTTLE_STEP_BYTES), throttle);
-        SnapshotWriter created = null;
+        SnapshotWriter newWriter = null;
         try {
-            created = new SnapshotWriter(this, file, temporaryName, meta, sessions, throttle);
-            writer = created;
-            return created;
+            newWriter = new SnapshotWriter(this, file, temporaryName, meta, sessions, throttle);
+            writer = newWriter;
+            return newWriter;
         } finally {
-            if (created == null) {
+            if (newWriter == null) {
                 file.close();
                 deleteLeftover(temporaryName);
             }
@@ -246,35 +246,38 @@ public final class SnapshotStore {
         String part = SnapshotFileNames.part(id);
         requireNewer(id.slot(), part);
         deletePartsExcept(id);
-        IncomingSnapshot received = null;
+        IncomingSnapshot transfer = null;
         if (list().contains(part)) {
-            received = IncomingSnapshot.resume(this, storage, id, forceEveryBytes);
-            if (received == null) {
+            transfer = IncomingSnapshot.resume(this, storage, id, forceEveryBytes);
+            if (transfer == null) {
                 deleteLeftover(part);
             }
         }
-        if (received == null) {
-            received = IncomingSnapshot.begin(this, storage, id, forceEveryBytes);
+        if (transfer == null) {
+            transfer = IncomingSnapshot.begin(this, storage, id, forceEveryBytes);
         }
-        incoming = received;
-        return received;
+        incoming = transfer;
+        return transfer;
     }
 
     /** Returns the id of a transfer that can be resumed, or null. */
     public @Nullable SnapshotId partial() throws SnapshotException {
-        SnapshotId best = null;
+        SnapshotId newestPartial = null;
         for (String name : list()) {
             SnapshotId id = SnapshotFileNames.partOf(name);
-            if (id != null && id.slot() > kept.newestSlot() && (best == null || id.slot() > best.slot())) {
-                best = id;
+            if (id != null
+                    && id.slot() > kept.newestSlot()
+                    && (newestPartial == null || id.slot() > newestPartial.slot())) {
+                newestPartial = id;
             }
         }
-        return best;
+        return newestPartial;
     }
 
-    private void deletePartsExcept(@Nullable SnapshotId wanted) throws SnapshotException {
+    private void deletePartsExcept(@Nullable SnapshotId keptPart) throws SnapshotException {
         for (String name : list()) {
-            if (SnapshotFileNames.isPart(name) && (wanted == null || !name.equals(SnapshotFileNames.part(wanted)))) {
+            if (SnapshotFileNames.isPart(name)
+                    && (keptPart == null || !name.equals(SnapshotFileNames.part(keptPart)))) {
                 deleteLeftover(name);
             }
         }
@@ -400,6 +403,7 @@ public final class SnapshotStore {
                 if (kept.contains(id)) {
                     throw failed;
                 }
+                // Another thread removed the snapshot after the first check.
             }
         }
         throw new SnapshotException(

@@ -8,7 +8,7 @@ public final class DirectoryLockedException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    public DirectoryLockedException(String holder) {
-        super(holder);
+    public DirectoryLockedException(String message) {
+        super(message);
     }
 }

@@ -50,7 +50,7 @@ public class FileStorage implements Storage {
     @Override
     public List<String> list() throws IOException {
         if (Files.notExists(directory)) {
-            WorkingDirectory.resolve(configuredPath);
+            WorkingDirectory.resolve(configuredPath); // throws if a relative path cannot be resolved
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
@@ -161,7 +161,7 @@ public class FileStorage implements Storage {
 
     @Override
     public Closeable lock(String name) throws IOException {
-        WorkingDirectory.resolve(configuredPath);
+        WorkingDirectory.resolve(configuredPath); // throws if a relative path cannot be resolved
         makeDirectories(directory);
         DirectoryLock acquired = DirectoryLock.acquire(directory, name);
         lock = acquired;
@@ -189,15 +189,15 @@ public class FileStorage implements Storage {
     }
 
     /** Creates the directory and its missing parents, and makes each new entry durable. */
-    private static void makeDirectories(Path wanted) throws IOException {
-        if (Files.isDirectory(wanted)) {
+    private static void makeDirectories(Path path) throws IOException {
+        if (Files.isDirectory(path)) {
             return;
         }
-        Path parent = wanted.getParent();
+        Path parent = path.getParent();
         if (parent != null) {
             makeDirectories(parent);
         }
-        Files.createDirectories(wanted); // tolerates another node that creates a shared parent at the same time
+        Files.createDirectories(path); // tolerates another node that creates a shared parent at the same time
         if (parent != null) {
             force(parent);
         }

@@ -11,7 +11,7 @@ public final class IoFailures {
     /** Returns the message, with the exception's type if the message is missing or only names a file. */
     public static String describe(Exception failure) {
         String message = failure.getMessage();
-        boolean onlyNamesFile = failure instanceof FileSystemException ofFile && ofFile.getReason() == null;
+        boolean onlyNamesFile = failure instanceof FileSystemException fileFailure && fileFailure.getReason() == null;
         return message == null || onlyNamesFile ? failure.toString() : message;
     }
 }

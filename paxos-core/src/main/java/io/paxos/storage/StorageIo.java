@@ -23,7 +23,7 @@ public final class StorageIo {
                 .slice();
     }
 
-    /** Rounds a length up to a multiple of the block size. */
+    /** Rounds a length up to a multiple of the block size, which must be a power of two. */
     public static long wholeBlocks(long bytes, int blockBytes) {
         return (bytes + blockBytes - 1) & -blockBytes;
     }

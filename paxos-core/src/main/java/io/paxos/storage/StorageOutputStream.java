@@ -30,11 +30,11 @@ public final class StorageOutputStream extends OutputStream {
 
     @Override
     public void write(byte[] bytes, int from, int length) throws IOException {
-        int done = 0;
-        while (done < length) {
-            int count = Math.min(length - done, buffer.remaining());
-            buffer.put(bytes, from + done, count);
-            done += count;
+        int copiedBytes = 0;
+        while (copiedBytes < length) {
+            int count = Math.min(length - copiedBytes, buffer.remaining());
+            buffer.put(bytes, from + copiedBytes, count);
+            copiedBytes += count;
             if (!buffer.hasRemaining()) {
                 writeBuffer();
             }

@@ -30,18 +30,18 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
      *
      * @param self one of the group's voters
      * @param group the voters and the quorum system
-     * @param remembered the state on disk; {@link Memory#BLANK} at the first start
+     * @param durableState the state on disk; {@link Memory#BLANK} at the first start
      */
-    public static Member start(MemberId self, Membership group, Memory remembered) {
+    public static Member start(MemberId self, Membership group, Memory durableState) {
         if (!group.isVoter(self)) {
             throw new IllegalArgumentException("member: " + self + " is not one of the voters " + group.voters());
         }
-        Vote vote = remembered.vote();
-        if (vote != null && vote.ballot().isAbove(remembered.promised())) {
+        Vote vote = durableState.vote();
+        if (vote != null && vote.ballot().isAbove(durableState.promised())) {
             throw new IllegalArgumentException("memory: the vote's ballot " + vote.ballot()
-                    + " is outside the allowed range up to the promise " + remembered.promised());
+                    + " is outside the allowed range up to the promise " + durableState.promised());
         }
-        return new Member(self, new Acceptor(remembered), Proposer.idle(group), Learner.initial(group));
+        return new Member(self, new Acceptor(durableState), Proposer.idle(group), Learner.initial(group));
     }
 
     /**
@@ -53,12 +53,12 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
         if (learner.chosen() != null) {
             return new Step<>(this, Effects.NONE);
         }
-        Step<Proposer> begun = proposer.begin(self, acceptor.memory().promised(), preferredValue);
-        Prepare own = new Prepare(begun.next().ballot());
-        Step<Acceptor> promised = acceptor.onPrepare(self, own);
+        Step<Proposer> proposerStep = proposer.begin(self, acceptor.memory().promised(), preferredValue);
+        Prepare ownPrepare = new Prepare(proposerStep.next().ballot());
+        Step<Acceptor> acceptorStep = acceptor.onPrepare(self, ownPrepare);
         return new Step<>(
-                new Member(self, promised.next(), begun.next(), learner),
-                promised.effects().and(begun.effects()));
+                new Member(self, acceptorStep.next(), proposerStep.next(), learner),
+                acceptorStep.effects().and(proposerStep.effects()));
     }
 
     /**
@@ -112,12 +112,12 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
     private Step<Member> withProposer(Step<Proposer> step) {
         Proposer next = step.next();
         Value value = next.value();
-        boolean begins = proposer.phase() == Phase.PREPARING && next.phase() == Phase.PROPOSING;
-        if (!begins || value == null) {
+        boolean beginsPhase2 = proposer.phase() == Phase.PREPARING && next.phase() == Phase.PROPOSING;
+        if (!beginsPhase2 || value == null) {
             return new Step<>(new Member(self, acceptor, next, learner), step.effects());
         }
-        Step<Acceptor> voted = acceptor.onAccept(self, new Accept(next.ballot(), value));
+        Step<Acceptor> acceptorStep = acceptor.onAccept(self, new Accept(next.ballot(), value));
         return new Step<>(
-                new Member(self, voted.next(), next, learner), step.effects().and(voted.effects()));
+                new Member(self, acceptorStep.next(), next, learner), step.effects().and(acceptorStep.effects()));
     }
 }

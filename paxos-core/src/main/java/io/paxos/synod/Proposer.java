@@ -64,12 +64,13 @@ public record Proposer(
      * Begins phase 1 at a new ballot. The prepare messages wait until the local acceptor's promise is durable.
      * Otherwise this member could reuse the ballot after a restart.
      */
-    Step<Proposer> begin(MemberId self, Ballot promisedHere, @Nullable Value preferredValue) {
-        Ballot known = Ballot.max(ballot, Ballot.max(highestSeen, promisedHere));
-        Ballot next = new Ballot(known.round() + 1, self);
-        Effects ask = Effects.afterWrites(toOthers(self, new Prepare(next)));
+    Step<Proposer> begin(MemberId self, Ballot localPromise, @Nullable Value preferredValue) {
+        Ballot highestKnown = Ballot.max(ballot, Ballot.max(highestSeen, localPromise));
+        Ballot next = new Ballot(highestKnown.round() + 1, self);
+        Effects prepares = Effects.afterWrites(toOthers(self, new Prepare(next)));
         return new Step<>(
-                new Proposer(group, Phase.PREPARING, next, highestSeen, preferredValue, VoterSet.EMPTY, null), ask);
+                new Proposer(group, Phase.PREPARING, next, highestSeen, preferredValue, VoterSet.EMPTY, null),
+                prepares);
     }
 
     Step<Proposer> onPromise(MemberId self, MemberId from, Promise promise) {
@@ -102,7 +103,7 @@ public record Proposer(
         return b.ballot().isAbove(a.ballot()) ? b : a;
     }
 
-    /** Leaves phase 1 and discards the collected promises. */
+    /** Enters the given phase, and discards the collected promises. */
     private Proposer ended(Phase next, @Nullable Value proposed) {
         return new Proposer(group, next, ballot, highestSeen, proposed, VoterSet.EMPTY, null);
     }

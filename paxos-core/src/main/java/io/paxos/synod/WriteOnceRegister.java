@@ -28,10 +28,10 @@ public final class WriteOnceRegister {
      *
      * @param self one of the group's voters
      * @param group the voters and the quorum system
-     * @param remembered the last of the {@link Effects#writes} that became durable, or {@link Memory#BLANK} if none did
+     * @param durableState the last of the {@link Effects#writes} that was forced, or {@link Memory#BLANK} if none was
      */
-    public WriteOnceRegister(MemberId self, Membership group, Memory remembered) {
-        this.member = Member.start(self, group, remembered);
+    public WriteOnceRegister(MemberId self, Membership group, Memory durableState) {
+        this.member = Member.start(self, group, durableState);
     }
 
     /** Tries to write the value. Another value may be chosen instead. */

@@ -75,8 +75,8 @@ public final class InProcessTransport implements Transport {
             throw new IllegalArgumentException(
                     "self: " + self.self() + " starts a transport that was made for " + node);
         }
-        Member started = new Member(new BootRegistry.TransportStart(self, network.nextRun()), receiver);
-        if (closed || !member.compareAndSet(null, started)) {
+        Member local = new Member(new BootRegistry.TransportStart(self, network.nextRun()), receiver);
+        if (closed || !member.compareAndSet(null, local)) {
             throw new IllegalStateException("the in-process transport of " + node + " was started or closed before");
         }
         if (!network.join(node, this)) {

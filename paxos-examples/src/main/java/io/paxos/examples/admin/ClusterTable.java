@@ -86,18 +86,18 @@ final class ClusterTable {
                 node.reasons());
     }
 
-    /** Compares a node with the highest slot that any node knows as chosen. An isolated node cannot know its lag. */
+    /** Returns the distance to the highest chosen slot that any node reports. An isolated node cannot know its lag. */
     private String lag(InfoFields node) {
         OptionalLong applied = node.number("applied_slot");
         if (applied.isEmpty() || mixesClusters()) {
             return InfoFields.ABSENT;
         }
-        long chosen = nodes.stream()
+        long highestChosenSlot = nodes.stream()
                 .mapToLong(each -> each.number("known_chosen_slot").orElse(0)
                         + each.number("lag_slots").orElse(0))
                 .max()
                 .orElse(0);
-        return Long.toString(Math.max(0, chosen - applied.getAsLong()));
+        return Long.toString(Math.max(0, highestChosenSlot - applied.getAsLong()));
     }
 
     private static List<String> align(List<List<String>> rows) {

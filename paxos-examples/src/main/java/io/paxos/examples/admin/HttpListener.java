@@ -46,7 +46,7 @@ final class HttpListener implements AutoCloseable {
      * @param routes returns the reply for a path; it runs on the event loop and must not block
      */
     void bind(InetSocketAddress address, Function<String, CompletableFuture<HttpReply>> routes) throws IOException {
-        var bound = new ServerBootstrap()
+        var bindResult = new ServerBootstrap()
                 .group(eventLoop)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -60,8 +60,8 @@ final class HttpListener implements AutoCloseable {
                 })
                 .bind(address)
                 .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException(bound.cause().getMessage(), bound.cause());
+        if (!bindResult.isSuccess()) {
+            throw new IOException(bindResult.cause().getMessage(), bindResult.cause());
         }
     }
 

@@ -96,9 +96,9 @@ public final class StatusCommand implements Callable<Integer> {
             List<CompletableFuture<InfoAnswer>> answers = new ArrayList<>();
             for (Address address : addresses) {
                 // The socket's timeout covers neither a name lookup nor a reply that arrives slowly.
-                InfoAnswer late = InfoAnswer.failed(address, "timed out after " + timeoutMillis + " ms");
+                InfoAnswer timeoutAnswer = InfoAnswer.failed(address, "timed out after " + timeoutMillis + " ms");
                 answers.add(CompletableFuture.supplyAsync(() -> InfoAnswer.fetch(address, timeoutMillis), threads)
-                        .completeOnTimeout(late, timeoutMillis, TimeUnit.MILLISECONDS));
+                        .completeOnTimeout(timeoutAnswer, timeoutMillis, TimeUnit.MILLISECONDS));
             }
             return answers.stream().map(CompletableFuture::join).toList();
         } finally {

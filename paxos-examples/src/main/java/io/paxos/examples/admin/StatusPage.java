@@ -86,13 +86,13 @@ final class StatusPage {
     }
 
     private String tiles() {
-        long reached = info.members().stream().filter(info::reaches).count();
+        long reachableCount = info.members().stream().filter(info::reaches).count();
         long elections = info.number("elections").orElse(0);
         return tile(
                         "Leader",
                         info.has("leader") ? text("leader") : "none",
                         elections + (elections == 1 ? " election seen" : " elections seen"))
-                + tile("Members", reached + " of " + info.members().size(), "reachable from here")
+                + tile("Members", reachableCount + " of " + info.members().size(), "reachable from here")
                 + tile(
                         "Throughput",
                         String.format(Locale.ROOT, "%,.0f", history.commandsPerSecond()),

@@ -62,8 +62,8 @@ public final class RestoreCommand implements Callable<Integer> {
         RestoreReport report;
         try {
             report = Backup.restore(source, target, new ClusterId(clusterName), NodeId.parse(id), console);
-        } catch (IllegalArgumentException wrong) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(invalid.getMessage()), invalid);
         } catch (IOException failed) {
             return console.fail(failed);
         }

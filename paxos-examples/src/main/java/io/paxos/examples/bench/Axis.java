@@ -70,11 +70,11 @@ record Axis(double min, double max, boolean isLog) {
 
     /** Returns a short label, such as 500, 20k or 3M. */
     static String label(double value) {
-        double size = Math.abs(value);
-        if (size >= 1e6) {
+        double magnitude = Math.abs(value);
+        if (magnitude >= 1e6) {
             return withoutTrailingZeros(value / 1e6) + "M";
         }
-        return size >= 1e4 ? withoutTrailingZeros(value / 1e3) + "k" : withoutTrailingZeros(value);
+        return magnitude >= 1e4 ? withoutTrailingZeros(value / 1e3) + "k" : withoutTrailingZeros(value);
     }
 
     private static String withoutTrailingZeros(double value) {
@@ -84,6 +84,7 @@ record Axis(double min, double max, boolean isLog) {
                 : text.contains(".") ? text.replaceAll("\\.?0+$", "") : text;
     }
 
+    /** Rounds up to 1, 2 or 5 times a power of ten. */
     private static double roundedUp(double value) {
         double power = Math.pow(10, Math.floor(Math.log10(value)) - 1);
         while (true) {
@@ -96,6 +97,7 @@ record Axis(double min, double max, boolean isLog) {
         }
     }
 
+    /** Rounds down to 1, 2 or 5 times a power of ten. */
     private static double roundedDown(double value) {
         double power = Math.pow(10, Math.floor(Math.log10(value)) + 1);
         while (true) {

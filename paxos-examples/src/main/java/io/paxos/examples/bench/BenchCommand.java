@@ -130,9 +130,9 @@ public final class BenchCommand implements Callable<Integer> {
             lines = SoakRun.summary(minutes);
             page.soak(minutes, lines);
         } else {
-            List<Measurement> all = new PlanRun(options, plan, leftovers, raw, progress, tsv).run();
-            lines = ResultTable.lines(all, options.nodes(), raw);
-            page.loads(all, options.nodes());
+            List<Measurement> measurements = new PlanRun(options, plan, leftovers, raw, progress, tsv).run();
+            lines = ResultTable.lines(measurements, options.nodes(), raw);
+            page.loads(measurements, options.nodes());
         }
         Path html = Path.of(options.out() + ".html");
 

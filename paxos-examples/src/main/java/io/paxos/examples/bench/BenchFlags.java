@@ -233,8 +233,9 @@ final class BenchFlags {
         }
     }
 
-    private static void rejectIfBoth(String one, boolean isOne, String other, boolean isOther) throws BadFlagException {
-        if (isOne && isOther) {
+    private static void rejectIfBoth(String one, boolean hasOne, String other, boolean hasOther)
+            throws BadFlagException {
+        if (hasOne && hasOther) {
             throw new BadFlagException(one + " and " + other + ": use only one of them");
         }
     }
@@ -267,17 +268,17 @@ final class BenchFlags {
     }
 
     private List<Boolean> memberTls() throws BadFlagException {
-        List<Boolean> clusters =
+        List<Boolean> tlsPerCluster =
                 switch (memberTls) {
                     case "off" -> List.of(false);
                     case "on" -> List.of(true);
                     case "both" -> List.of(false, true);
                     default -> throw new BadFlagException("--member-tls: '" + memberTls + "' is none of off, on, both");
                 };
-        if (clusters.contains(true) && nodes == 1) {
+        if (tlsPerCluster.contains(true) && nodes == 1) {
             throw new BadFlagException("--member-tls needs at least two nodes");
         }
-        return clusters;
+        return tlsPerCluster;
     }
 
     private long snapshots() throws BadFlagException {
@@ -293,9 +294,9 @@ final class BenchFlags {
                 .format(LocalDateTime.now(ZoneId.systemDefault()));
     }
 
-    private static int checked(String flag, @Nullable Integer value, int max, int otherwise) throws BadFlagException {
+    private static int checked(String flag, @Nullable Integer value, int max, int fallback) throws BadFlagException {
         if (value == null) {
-            return otherwise;
+            return fallback;
         }
         require(flag, value, 1, max);
         return value;

@@ -110,11 +110,11 @@ final class BenchNode implements Callable<Integer> {
     }
 
     private NettyTransport transport(NodeId self, ClusterOption members) {
-        ClusterOption.Address own = members.addresses().get(self);
-        if (own == null) {
+        ClusterOption.Address ownAddress = members.addresses().get(self);
+        if (ownAddress == null) {
             throw new IllegalArgumentException("id: " + self + " is not in " + members);
         }
-        var builder = NettyTransport.builder().bind(own.host(), own.port());
+        var builder = NettyTransport.builder().bind(ownAddress.host(), ownAddress.port());
         members.addresses().forEach((peer, address) -> {
             if (!peer.equals(self)) {
                 builder.peer(peer, address.host(), address.port());

@@ -116,7 +116,7 @@ final class Chart {
                     "M" + coordinate(LEFT) + " " + coordinate(at) + " H" + coordinate(RIGHT));
             out.element("text", Axis.label(tick), "class", "left", "x", coordinate(LEFT - 7), "y", coordinate(at + 4));
         }
-        double previous = Double.NEGATIVE_INFINITY;
+        double lastLabelX = Double.NEGATIVE_INFINITY;
         for (double tick : x.ticks()) {
             double at = pixelX(x, tick);
             out.leaf(
@@ -125,10 +125,10 @@ final class Chart {
                     "grid",
                     "d",
                     "M" + coordinate(at) + " " + coordinate(TOP) + " V" + coordinate(BOTTOM));
-            if (at - previous >= LABEL_WIDTH) {
+            if (at - lastLabelX >= LABEL_WIDTH) {
                 out.element(
                         "text", Axis.label(tick), "class", "below", "x", coordinate(at), "y", coordinate(BOTTOM + 17));
-                previous = at;
+                lastLabelX = at;
             }
         }
         out.element("text", xName, "class", "below", "x", coordinate((LEFT + RIGHT) / 2), "y", coordinate(HEIGHT - 8));
@@ -160,7 +160,7 @@ final class Chart {
 
     private static void drawMarker(Markup out, int index, double x, double y) {
         String from = "M" + coordinate(x - MARKER_RADIUS) + " ";
-        String d =
+        String pathData =
                 switch (index % 4) {
                     case 0 -> "";
                     case 1 ->
@@ -174,7 +174,7 @@ final class Chart {
                                 + coordinate(x + MARKER_RADIUS) + " " + coordinate(y) + " L" + coordinate(x) + " "
                                 + coordinate(y + MARKER_RADIUS) + " z";
                 };
-        if (d.isEmpty()) {
+        if (pathData.isEmpty()) {
             out.leaf(
                     "circle",
                     "class",
@@ -186,7 +186,7 @@ final class Chart {
                     "r",
                     coordinate(MARKER_RADIUS));
         } else {
-            out.leaf("path", "class", "mark", "d", d);
+            out.leaf("path", "class", "mark", "d", pathData);
         }
     }
 

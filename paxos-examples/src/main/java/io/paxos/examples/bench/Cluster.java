@@ -168,12 +168,12 @@ final class Cluster implements AutoCloseable {
 
     /** Samples the resource usage of all processes and of the machine. */
     Costs.Sample sample() {
-        List<ProcessUsage> used = new ArrayList<>();
+        List<ProcessUsage> nodeUsages = new ArrayList<>();
         for (NodeProcess node : nodes) {
-            used.add(ProcessUsage.of(node.handle()));
+            nodeUsages.add(ProcessUsage.of(node.handle()));
         }
         return new Costs.Sample(
-                System.nanoTime(), used, ProcessUsage.of(ProcessHandle.current()), MachineUsage.of(home));
+                System.nanoTime(), nodeUsages, ProcessUsage.of(ProcessHandle.current()), MachineUsage.of(home));
     }
 
     /** Returns the number of commands that the leader has applied. */
@@ -187,28 +187,28 @@ final class Cluster implements AutoCloseable {
      * @throws IOException after a timeout, or if the nodes' digests differ
      */
     long awaitConvergence() throws IOException {
-        List<NodeProcess.Status> all = new ArrayList<>();
+        List<NodeProcess.Status> statuses = new ArrayList<>();
         for (long pollsLeft = TimeUnit.SECONDS.toMillis(CONVERGENCE_SECONDS) / POLL_MILLIS;
                 pollsLeft > 0;
                 pollsLeft--) {
-            all.clear();
+            statuses.clear();
             for (NodeProcess node : nodes) {
-                all.add(node.status());
+                statuses.add(node.status());
             }
-            if (all.stream().mapToLong(NodeProcess.Status::count).distinct().count() == 1) {
-                if (all.stream()
+            if (statuses.stream().mapToLong(NodeProcess.Status::count).distinct().count() == 1) {
+                if (statuses.stream()
                                 .mapToLong(NodeProcess.Status::digest)
                                 .distinct()
                                 .count()
                         > 1) {
-                    throw new IOException("the nodes applied different commands: " + all);
+                    throw new IOException("the nodes applied different commands: " + statuses);
                 }
-                return all.get(0).count();
+                return statuses.get(0).count();
             }
             pause();
         }
         throw new IOException(
-                "the nodes have not applied the same commands after " + CONVERGENCE_SECONDS + " s: " + all);
+                "the nodes have not applied the same commands after " + CONVERGENCE_SECONDS + " s: " + statuses);
     }
 
     /** Kills the nodes and deletes their directories. */

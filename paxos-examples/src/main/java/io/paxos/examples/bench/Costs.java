@@ -50,27 +50,27 @@ record Costs(
             Sample before, Sample after, int leader, boolean hasRemoteClient, long operations, long payloadBytes) {
         int nodes = before.nodes.size();
         double nodesCpu = 0;
-        double written = 0;
+        double writtenBytes = 0;
         for (int i = 0; i < nodes; i++) {
             nodesCpu += cpu(before.nodes.get(i), after.nodes.get(i));
-            written += after.nodes.get(i).writtenBytes() - before.nodes.get(i).writtenBytes();
+            writtenBytes += after.nodes.get(i).writtenBytes() - before.nodes.get(i).writtenBytes();
         }
         double leaderCpu = cpu(before.nodes.get(leader), after.nodes.get(leader));
         double ownCpu = cpu(before.own, after.own);
         double totalCpu = nodesCpu + (hasRemoteClient ? ownCpu : 0);
         double machineMicros =
                 (after.nanos - before.nanos) / 1e3 * Runtime.getRuntime().availableProcessors();
-        double busy = after.machine.busyMicros() - before.machine.busyMicros();
-        double payload = payloadBytes == 0 ? Double.NaN : (double) payloadBytes * nodes;
+        double busyMicros = after.machine.busyMicros() - before.machine.busyMicros();
+        double replicatedBytes = payloadBytes == 0 ? Double.NaN : (double) payloadBytes * nodes;
         double operationCount = operations == 0 ? Double.NaN : operations;
         return new Costs(
                 leaderCpu / operationCount,
                 nodes == 1 ? Double.NaN : (nodesCpu - leaderCpu) / (nodes - 1) / operationCount,
                 hasRemoteClient ? ownCpu / operationCount : Double.NaN,
                 totalCpu / operationCount,
-                Math.max(0, busy - nodesCpu - ownCpu) / machineMicros * PERCENT,
-                (after.machine.deviceBytes() - before.machine.deviceBytes()) / payload,
-                written / payload,
+                Math.max(0, busyMicros - nodesCpu - ownCpu) / machineMicros * PERCENT,
+                (after.machine.deviceBytes() - before.machine.deviceBytes()) / replicatedBytes,
+                writtenBytes / replicatedBytes,
                 after.nodes.get(leader).residentBytes());
     }
 

@@ -59,8 +59,8 @@ final class DigestMachine implements StateMachine {
 
     @Override
     public OptionalLong digest() {
-        State now = state;
-        return OptionalLong.of(now.digest ^ now.count);
+        State current = state;
+        return OptionalLong.of(current.digest ^ current.count);
     }
 
     @Override
@@ -70,10 +70,10 @@ final class DigestMachine implements StateMachine {
 
     @Override
     public Snapshot snapshot() {
-        State now = state;
+        State current = state;
         return out -> {
-            out.writeLong(now.count);
-            out.writeLong(now.digest);
+            out.writeLong(current.count);
+            out.writeLong(current.digest);
         };
     }
 

@@ -42,7 +42,7 @@ final class FailOverRun {
         LoadPlan plan = LoadPlan.of(options);
         LoadSpec spec = plan.loads().get(0);
         progress.begin("starting " + options.nodes() + " nodes");
-        List<FailOver> all = new ArrayList<>();
+        List<FailOver> kills = new ArrayList<>();
         try (Cluster cluster = Cluster.start(PlanRun.settings(options, plan), leftovers)) {
             try (LoadSource source = new LoadSource(cluster, LoadPlace.CLIENT)) {
                 progress.begin("warm-up, " + plan.warmUpMillis() / 1_000 + " s at most");
@@ -55,7 +55,7 @@ final class FailOverRun {
                 loop.start();
                 try {
                     for (int i = 1; i <= options.kills(); i++) {
-                        all.add(kill(i, cluster, gaps));
+                        kills.add(kill(i, cluster, gaps));
                     }
                 } finally {
                     loop.stop();
@@ -64,7 +64,7 @@ final class FailOverRun {
             progress.printLine(
                     "all nodes have applied the same " + cluster.awaitConvergence() + " commands in the same order");
         }
-        return all;
+        return kills;
     }
 
     private FailOver kill(int number, Cluster cluster, Gaps gaps) throws IOException, InterruptedException {
@@ -96,15 +96,15 @@ final class FailOverRun {
         return failOver;
     }
 
-    private static List<String> row(FailOver each) {
-        return List.of("" + each.number(), each.leader(), each.successor(), Figure.text(each.millis(), 1, false));
+    private static List<String> row(FailOver kill) {
+        return List.of("" + kill.number(), kill.leader(), kill.successor(), Figure.text(kill.millis(), 1, false));
     }
 
     /** Returns the median and the worst failover time as text. */
-    static List<String> summary(List<FailOver> all) {
-        double[] millis = all.stream().mapToDouble(FailOver::millis).toArray();
-        double worst = all.stream().mapToDouble(FailOver::millis).max().orElse(Double.NaN);
-        return List.of("fail-over, " + all.size() + (all.size() == 1 ? " kill" : " kills")
+    static List<String> summary(List<FailOver> kills) {
+        double[] millis = kills.stream().mapToDouble(FailOver::millis).toArray();
+        double worst = kills.stream().mapToDouble(FailOver::millis).max().orElse(Double.NaN);
+        return List.of("fail-over, " + kills.size() + (kills.size() == 1 ? " kill" : " kills")
                 + ": from kill -9 of the leader to the first answer, median "
                 + Figure.text(Medians.of(millis), 0, true) + " ms, worst " + Figure.text(worst, 0, true) + " ms");
     }

@@ -43,7 +43,7 @@ final class Figures {
 
     private Figures() {}
 
-    private static Figure cpu(String title, String key, ToDoubleFunction<Measurement> of) {
-        return new Figure(title, key, of, 1, true);
+    private static Figure cpu(String title, String key, ToDoubleFunction<Measurement> extractor) {
+        return new Figure(title, key, extractor, 1, true);
     }
 }

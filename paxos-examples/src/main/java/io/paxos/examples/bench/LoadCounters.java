@@ -61,9 +61,9 @@ final class LoadCounters {
         }
     }
 
-    void failed(Object why) {
+    void failed(Object failure) {
         failed.increment();
-        lastFailure = why;
+        lastFailure = failure;
     }
 
     /** Returns the number of operations measured so far. */

@@ -69,12 +69,12 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
 
     /** Returns a warm-up load with the lowest concurrency of this plan. A fixed-rate load counts as concurrency 1. */
     LoadSpec lowConcurrencyWarmUp(Operation operation, long millis) {
-        LoadSpec busy = warmUp(operation, millis);
-        int min = WARM_OUTSTANDING;
+        LoadSpec regularWarmUp = warmUp(operation, millis);
+        int outstandingMin = WARM_OUTSTANDING;
         for (LoadSpec load : loads) {
-            min = Math.min(min, load.isOpen() ? 1 : load.outstanding());
+            outstandingMin = Math.min(outstandingMin, load.isOpen() ? 1 : load.outstanding());
         }
-        return LoadSpec.closed(operation, busy.sizeBytes(), min, 0, millis);
+        return LoadSpec.closed(operation, regularWarmUp.sizeBytes(), outstandingMin, 0, millis);
     }
 
     boolean hasReads() {
@@ -102,11 +102,12 @@ record LoadPlan(List<LoadSpec> loads, int rounds, long warmUpMillis, List<Long> 
 
     /** Returns the maximum duration, without the time for prefills. */
     long millisMax() {
-        long round = warmUpMillis * (hasReads() ? 3 : 2) / 2;
+        // The warm-up of reads takes at most half as long as that of writes.
+        long roundMillis = warmUpMillis * (hasReads() ? 3 : 2) / 2;
         for (LoadSpec load : loads) {
-            round += (load.settleMillis() + load.spanMillis()) * Math.max(1, prefills.size());
+            roundMillis += (load.settleMillis() + load.spanMillis()) * Math.max(1, prefills.size());
         }
-        return round * rounds;
+        return roundMillis * rounds;
     }
 
     /** Returns the largest prefill, or 0 without one. */

@@ -17,22 +17,22 @@ final class LoadRun {
         loop.start();
         try {
             Thread.sleep(spec.settleMillis());
-            long span = TimeUnit.MILLISECONDS.toNanos(spec.spanMillis());
+            long spanNanos = TimeUnit.MILLISECONDS.toNanos(spec.spanMillis());
             watcher.begun();
             long begin = System.nanoTime();
-            counters.measure(begin, span);
-            for (long left = span; left > 0; left = begin + span - System.nanoTime()) {
+            counters.measure(begin, spanNanos);
+            for (long left = spanNanos; left > 0; left = begin + spanNanos - System.nanoTime()) {
                 TimeUnit.NANOSECONDS.sleep(Math.min(left, TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS)));
                 watcher.onProgress(counters.counted(), System.nanoTime() - begin);
             }
             watcher.ended();
             loop.stop();
-            int lost = drain(loop);
+            int unanswered = drain(loop);
             // At a fixed rate, an overloaded cluster still answers after the measured time. The duration then extends
             // to the last answer, so that the throughput is not overstated.
-            long nanos = spec.isOpen() ? Math.max(span, counters.lastAnswerNanos() - begin) : span;
-            String failure = lost > 0 ? lost + " operations without an answer" : counters.lastFailure();
-            return new LoadResult(nanos, counters.failures() + lost, failure, counters.latencies());
+            long nanos = spec.isOpen() ? Math.max(spanNanos, counters.lastAnswerNanos() - begin) : spanNanos;
+            String failure = unanswered > 0 ? unanswered + " operations without an answer" : counters.lastFailure();
+            return new LoadResult(nanos, counters.failures() + unanswered, failure, counters.latencies());
         } finally {
             loop.stop();
         }

@@ -9,6 +9,6 @@ interface Loop {
     /** Stops sending new operations. */
     void stop();
 
-    /** Returns the number of operations in flight. */
+    /** Returns the number of operations in flight or about to be sent. Call it after {@link #stop}. */
     int unanswered();
 }

@@ -29,6 +29,7 @@ record MachineUsage(double busyMicros, double deviceBytes) {
             String[] fields =
                     Files.readAllLines(Path.of("/proc/stat")).get(0).trim().split("\\s+", -1);
             double ticks = 0;
+            // The columns are user, nice, system, idle, iowait, irq, softirq and steal.
             for (int i = 1; i <= 8; i++) {
                 boolean isIdle = i == 4 || i == 5;
                 ticks += isIdle ? 0 : Double.parseDouble(fields[i]);

@@ -70,14 +70,14 @@ final class NodeProcess {
 
     /** Starts or restarts the process. */
     synchronized void start() throws IOException {
-        Process started = new ProcessBuilder(command)
+        Process newProcess = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
-        process = started;
-        toNode = new OutputStreamWriter(started.getOutputStream(), StandardCharsets.UTF_8);
+        process = newProcess;
+        toNode = new OutputStreamWriter(newProcess.getOutputStream(), StandardCharsets.UTF_8);
         LinkedBlockingQueue<String> newAnswers = new LinkedBlockingQueue<>();
         answers = newAnswers;
-        Thread reader = new Thread(() -> read(started, newAnswers), "bench-" + id);
+        Thread reader = new Thread(() -> read(newProcess, newAnswers), "bench-" + id);
         reader.setDaemon(true);
         reader.start();
     }
@@ -233,16 +233,16 @@ final class NodeProcess {
 
     /** Explains the end of the process with its last log lines. */
     String describeExit() {
-        String last;
+        String logTail;
         try {
             List<String> lines = new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("\t")) // stack frames would hide the reason
                     .toList();
-            last = String.join("; ", lines.subList(Math.max(0, lines.size() - QUOTED_LOG_LINES), lines.size()));
+            logTail = String.join("; ", lines.subList(Math.max(0, lines.size() - QUOTED_LOG_LINES), lines.size()));
         } catch (IOException e) {
-            last = "its log cannot be read: " + e;
+            logTail = "its log cannot be read: " + e;
         }
-        return id + " ended" + (last.isEmpty() ? "" : ": " + last);
+        return id + " ended" + (logTail.isEmpty() ? "" : ": " + logTail);
     }
 }

@@ -64,14 +64,14 @@ final class OpenLoop implements Loop {
         long begin = System.nanoTime();
         try {
             for (long i = 0; !stopped; i++) {
-                long due = begin + dueNanos(i, ratePerSecond);
-                for (long waitNanos = due - System.nanoTime();
+                long sendTime = begin + dueNanos(i, ratePerSecond);
+                for (long waitNanos = sendTime - System.nanoTime();
                         waitNanos > 0 && !stopped;
-                        waitNanos = due - System.nanoTime()) {
+                        waitNanos = sendTime - System.nanoTime()) {
                     LockSupport.parkNanos(waitNanos);
                 }
                 permits.acquire();
-                sendOne(command, due);
+                sendOne(command, sendTime);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -80,12 +80,12 @@ final class OpenLoop implements Loop {
 
     /** Returns the scheduled time of an operation, relative to the first. */
     static long dueNanos(long number, long ratePerSecond) {
-        long second = TimeUnit.SECONDS.toNanos(1);
-        return number / ratePerSecond * second + number % ratePerSecond * second / ratePerSecond;
+        long nanosPerSecond = TimeUnit.SECONDS.toNanos(1);
+        return number / ratePerSecond * nanosPerSecond + number % ratePerSecond * nanosPerSecond / ratePerSecond;
     }
 
-    private void sendOne(byte[] command, long due) {
-        Target.Completion completion = failure -> completed(due, failure);
+    private void sendOne(byte[] command, long sendTime) {
+        Target.Completion completion = failure -> completed(sendTime, failure);
         if (operation == Operation.READ) {
             target.read(completion);
         } else {
@@ -94,9 +94,9 @@ final class OpenLoop implements Loop {
         }
     }
 
-    private void completed(long due, @Nullable Object failure) {
+    private void completed(long sendTime, @Nullable Object failure) {
         if (failure == null) {
-            counters.answered(due, System.nanoTime());
+            counters.answered(sendTime, System.nanoTime());
         } else {
             counters.failed(failure);
         }

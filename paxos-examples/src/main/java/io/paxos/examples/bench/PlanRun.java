@@ -69,7 +69,7 @@ final class PlanRun {
 
     private void measureLoads(int round, boolean memberTls, String prefix, Cluster cluster, LoadSource source)
             throws IOException, InterruptedException {
-        int number = 0;
+        int loadIndex = 0;
         for (long prefill : plan.prefills().isEmpty() ? List.of(0L) : plan.prefills()) {
             if (prefill > 0) {
                 new Prefill(cluster, source, progress)
@@ -77,16 +77,16 @@ final class PlanRun {
             }
             for (LoadSpec spec : plan.loads()) {
                 progress.begin(prefix + spec.title());
-                long inLog = cluster.applied();
+                long appliedBefore = cluster.applied();
                 LoadSource.Measured measured = source.measure(spec, prefix + spec.title(), progress);
                 Measurement measurement = new Measurement(
                         round,
-                        number++,
+                        loadIndex++,
                         spec,
                         options.place(),
                         memberTls,
                         prefill,
-                        inLog,
+                        appliedBefore,
                         measured.result(),
                         measured.costs(),
                         measured.leaderChanged(),

@@ -31,14 +31,14 @@ final class Prefill {
         long spanMillis = FIRST_SPAN_MILLIS;
         for (long left = commands - cluster.applied(); left > 0; left = commands - cluster.applied()) {
             LoadSpec spec = LoadSpec.closed(Operation.WRITE, sizeBytes, outstanding, 0, spanMillis);
-            long before = commands - left;
+            long appliedBefore = commands - left;
             LoadResult result = source.run(spec, new LoadWatcher() {
                 @Override
                 public void begun() {}
 
                 @Override
                 public void onProgress(long operations, long nanos) {
-                    progress.update("prefill: " + (before + operations) + " of " + commands, operations, nanos);
+                    progress.update("prefill: " + (appliedBefore + operations) + " of " + commands, operations, nanos);
                 }
 
                 @Override

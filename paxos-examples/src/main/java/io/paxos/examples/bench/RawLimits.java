@@ -110,7 +110,7 @@ record RawLimits(
             echo.start();
             try (SocketChannel channel = SocketChannel.open(server.getLocalAddress())) {
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-                pingPong(channel, spanNanos / 2);
+                pingPong(channel, spanNanos / 2); // warm-up
                 return pingPong(channel, spanNanos);
             }
         }
@@ -163,18 +163,19 @@ record RawLimits(
         double best = 0;
         int windows = 4;
         for (int window = 0; window < windows; window++) {
-            long count = 0;
+            long totalBytes = 0;
             long begin = System.nanoTime();
             long now = begin;
             while (now - begin < spanNanos / windows) {
                 for (int i = 0; i < CRC_REPEATS; i++) {
                     crc.update(bytes, 0, CRC_BYTES);
-                    count += CRC_BYTES;
+                    totalBytes += CRC_BYTES;
                 }
                 now = System.nanoTime();
             }
-            best = Math.max(best, count * NANOS_PER_SECOND / (now - begin));
+            best = Math.max(best, totalBytes * NANOS_PER_SECOND / (now - begin));
         }
+        // Never true. Using the result keeps the JIT compiler from removing the computation.
         if (crc.getValue() < 0) {
             throw new UncheckedIOException(new IOException("a checksum below 0"));
         }
