@@ -26,10 +26,10 @@ enum FramePriority {
         if (message instanceof Message.SnapshotPiece || message instanceof Message.CatchUpPage) {
             return BULK;
         }
-        boolean ordered = message instanceof Message.Accept
+        boolean keepsOrder = message instanceof Message.Accept
                 || message instanceof Message.ChosenNotice
                 || message instanceof Message.ChosenValues
                 || message instanceof Message.Forward;
-        return ordered || bytes > TransportLimits.SMALL_FRAME_BYTES_MAX ? VALUES : URGENT;
+        return keepsOrder || bytes > TransportLimits.SMALL_FRAME_BYTES_MAX ? VALUES : URGENT;
     }
 }

@@ -57,11 +57,11 @@ record HandshakeInfo(
     }
 
     /** Creates an instance with the frame versions of this release. */
-    static HandshakeInfo of(Introduction self, long run, NodeId other, int frameBytesMax) {
+    static HandshakeInfo of(Introduction introduction, long run, NodeId other, int frameBytesMax) {
         return new HandshakeInfo(
-                self.cluster(),
-                self.self(),
-                self.boot(),
+                introduction.cluster(),
+                introduction.self(),
+                introduction.boot(),
                 run,
                 other,
                 0,

@@ -55,7 +55,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     interface PeerListener {
 
         /** Called after the peer was authenticated and admitted, and before its first frame. */
-        void onPeerConnected(HandshakeInfo hello, @Nullable Address announced);
+        void onPeerConnected(HandshakeInfo hello, @Nullable Address announcedAddress);
 
         default void onPeerDisconnected(HandshakeInfo hello) {}
     }
@@ -180,8 +180,8 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             return;
         }
         if (in.getInt(in.readerIndex()) != ControlCodec.MAGIC) {
-            int shown = Math.min(in.readableBytes(), ForeignProtocol.SHOWN_BYTES_MAX);
-            closeUnidentified(ctx, ForeignProtocol.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shown)));
+            int shownBytes = Math.min(in.readableBytes(), ForeignProtocol.SHOWN_BYTES_MAX);
+            closeUnidentified(ctx, ForeignProtocol.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shownBytes)));
             return;
         }
         security = ConnectionSecurity.of(ctx.channel());
@@ -360,12 +360,12 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         local.warn(RateLimitedLog.Kind.UNIDENTIFIED, "closed a connection from " + remote + ": " + why);
     }
 
-    private void closeMisbehaving(ChannelHandlerContext ctx, String what) {
+    private void closeMisbehaving(ChannelHandlerContext ctx, String violation) {
         deliver(ctx); // the earlier frames were valid
         local.metrics().strangersClosed.increment();
         local.warn(
                 RateLimitedLog.Kind.MISBEHAVING_PEER,
-                "closed the connection of " + peer + " from " + remote + ": it sent " + what);
+                "closed the connection of " + peer + " from " + remote + ": it sent " + violation);
         close(ctx);
     }
 
@@ -387,9 +387,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         active = false;
         state = State.CLOSED;
         stopWaitingForHello(ctx);
-        Future<?> pending = receiptTimer;
-        if (pending != null) {
-            pending.cancel(false);
+        Future<?> timer = receiptTimer;
+        if (timer != null) {
+            timer.cancel(false);
         }
         HandshakeInfo closedPeer = peer;
         if (closedPeer != null) {

@@ -49,13 +49,13 @@ final class MemberTls {
 
     MemberTls(
             TlsSettings settings,
-            Introduction self,
+            Introduction introduction,
             PeerDirectory directory,
             @Nullable Address ownAddress,
             TransportLimits limits) {
-        NodeId node = self.self().node();
+        NodeId node = introduction.self().node();
         this.settings = settings;
-        this.cluster = self.cluster();
+        this.cluster = introduction.cluster();
         this.directory = directory;
         this.reloader = new CertificateReloader(settings, cluster, node, ownAddress);
         int tasksMax =
@@ -102,12 +102,12 @@ final class MemberTls {
     }
 
     SslHandler newHandler(SSLEngine engine, Channel channel) {
-        Executor whileOpen = task -> handshakes.execute(() -> {
+        Executor executorWhileOpen = task -> handshakes.execute(() -> {
             if (channel.isOpen()) {
                 task.run();
             }
         });
-        SslHandler handler = new SslHandler(engine, whileOpen);
+        SslHandler handler = new SslHandler(engine, executorWhileOpen);
         handler.setHandshakeTimeoutMillis(0); // helloTimeoutMillis already limits the TLS handshake
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS_MAX);
         return handler;
@@ -125,8 +125,8 @@ final class MemberTls {
             return isRequired() ? "it does not use TLS" : null;
         }
         try {
-            Certificate[] presented = handler.engine().getSession().getPeerCertificates();
-            X509Certificate[] chain = Arrays.copyOf(presented, presented.length, X509Certificate[].class);
+            Certificate[] certificates = handler.engine().getSession().getPeerCertificates();
+            X509Certificate[] chain = Arrays.copyOf(certificates, certificates.length, X509Certificate[].class);
             if (!handler.engine().getUseClientMode()) {
                 // Check the certificate again, because the JDK skips its check when a peer resumes a TLS session. The
                 // certificate may have expired meanwhile, or the trusted CAs may have changed. The JDK caches verified
@@ -136,9 +136,9 @@ final class MemberTls {
             CertificateNames names = CertificateNames.of(chain[0]);
             // Ignore the address that the peer announces for itself. Otherwise any host with a certificate could claim
             // to be any node.
-            boolean named = names.matches(cluster, claimed, directory.configuredAddress(claimed))
+            boolean namesNode = names.matches(cluster, claimed, directory.configuredAddress(claimed))
                     || names.matches(cluster, claimed, directory.addressInLog(claimed));
-            return named ? null : "its certificate names " + names.describe(cluster);
+            return namesNode ? null : "its certificate names " + names.describe(cluster);
         } catch (SSLPeerUnverifiedException | CertificateException invalid) {
             return "its certificate is invalid: " + FailureText.of(invalid);
         }

@@ -47,13 +47,13 @@ final class MemberTrust implements X509TrustManager {
     /** Checks the validity period. The JDK omits this check for a certificate that is itself in the CA file. */
     void checkDates(X509Certificate certificate) throws CertificateException {
         Instant now = clock.instant();
-        Instant first = certificate.getNotBefore().toInstant();
-        Instant last = certificate.getNotAfter().toInstant();
-        if (now.isAfter(last)) {
-            throw new CertificateException("certificate expired at " + last);
+        Instant notBefore = certificate.getNotBefore().toInstant();
+        Instant notAfter = certificate.getNotAfter().toInstant();
+        if (now.isAfter(notAfter)) {
+            throw new CertificateException("certificate expired at " + notAfter);
         }
-        if (now.isBefore(first)) {
-            throw new CertificateException("certificate not valid before " + first);
+        if (now.isBefore(notBefore)) {
+            throw new CertificateException("certificate not valid before " + notBefore);
         }
     }
 

@@ -102,9 +102,9 @@ public final class NettyTransport implements Transport {
         }
         NodeId node = self.self().node();
         TransportContext local = newContext(self, receiver);
-        EventLoopGroup given = settings.eventLoopGroup();
-        EventLoopGroup group = given != null
-                ? given
+        EventLoopGroup sharedGroup = settings.eventLoopGroup();
+        EventLoopGroup group = sharedGroup != null
+                ? sharedGroup
                 : EventLoops.of(
                         settings.limits().ioThreads(),
                         "paxos-" + node + "-io",
@@ -189,7 +189,7 @@ public final class NettyTransport implements Transport {
     private Channel bind(TransportContext local, EventLoopGroup group, ChannelGroup accepted, PeerLinks links)
             throws IOException {
         Address address = settings.bindAddress(local.greeting().self().node());
-        ChannelFuture bound = new ServerBootstrap()
+        ChannelFuture binding = new ServerBootstrap()
                 .group(group)
                 .channelFactory(local.sockets().listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -209,14 +209,14 @@ public final class NettyTransport implements Transport {
                     }
                 })
                 .bind(address.resolveForBind());
-        if (!bound.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
-            bound.channel().close();
+        if (!binding.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
+            binding.channel().close();
             throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");
         }
-        if (!bound.isSuccess()) {
-            throw new IOException("cannot bind " + address + ": " + FailureText.of(bound.cause()), bound.cause());
+        if (!binding.isSuccess()) {
+            throw new IOException("cannot bind " + address + ": " + FailureText.of(binding.cause()), binding.cause());
         }
-        return bound.channel();
+        return binding.channel();
     }
 
     void warnIfOpenToOthers(InetSocketAddress address) {

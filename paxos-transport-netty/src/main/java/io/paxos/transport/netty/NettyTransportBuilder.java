@@ -231,20 +231,20 @@ public final class NettyTransportBuilder {
     }
 
     /** Sets the buffer allocator. Default: Netty's pooled allocator, regardless of system properties. */
-    public NettyTransportBuilder allocator(ByteBufAllocator given) {
-        allocator = given;
+    public NettyTransportBuilder allocator(ByteBufAllocator bufferAllocator) {
+        allocator = bufferAllocator;
         return this;
     }
 
     /** Sets the socket implementation, which must match any {@link #eventLoopGroup}. Default: {@link Sockets#NIO}. */
-    public NettyTransportBuilder sockets(Sockets given) {
-        sockets = given;
+    public NettyTransportBuilder sockets(Sockets implementation) {
+        sockets = implementation;
         return this;
     }
 
     /** Uses the application's event loops, which must match {@link #sockets}. The transport does not shut them down. */
-    public NettyTransportBuilder eventLoopGroup(EventLoopGroup given) {
-        eventLoopGroup = given;
+    public NettyTransportBuilder eventLoopGroup(EventLoopGroup group) {
+        eventLoopGroup = group;
         return this;
     }
 

@@ -195,9 +195,9 @@ final class OutboundConnection extends ByteToMessageDecoder {
     }
 
     private void cancelTimeout() {
-        Future<?> running = timeout;
-        if (running != null) {
-            running.cancel(false);
+        Future<?> timer = timeout;
+        if (timer != null) {
+            timer.cancel(false);
         }
     }
 

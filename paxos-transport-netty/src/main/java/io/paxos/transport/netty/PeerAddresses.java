@@ -44,12 +44,12 @@ final class PeerAddresses {
         announced = address;
     }
 
-    /** Records that {@code used} led to the peer, and that the peer announced {@code inWelcome} as its address. */
-    void onConnected(Address used, @Nullable Address inWelcome) {
-        preferred = used;
-        announced = inWelcome;
-        if (used.equals(directory.configuredAddress(peer))) {
-            behindProxy = used.equals(inWelcome) ? null : inWelcome;
+    /** Records that {@code usedAddress} led to the peer, and that the peer announced {@code welcomeAddress}. */
+    void onConnected(Address usedAddress, @Nullable Address welcomeAddress) {
+        preferred = usedAddress;
+        announced = welcomeAddress;
+        if (usedAddress.equals(directory.configuredAddress(peer))) {
+            behindProxy = usedAddress.equals(welcomeAddress) ? null : welcomeAddress;
         }
     }
 

@@ -134,9 +134,9 @@ final class PeerConnector implements OutboundConnection.Owner {
     }
 
     /** Like {@link #wake}, but also closes a connection to the peer's previous process. Any thread may call it. */
-    void onPeerConnected(HandshakeInfo hello, @Nullable Address announced) {
+    void onPeerConnected(HandshakeInfo hello, @Nullable Address announcedAddress) {
         EventLoops.executeUnlessShutDown(loop, () -> {
-            addresses.onAnnounced(announced);
+            addresses.onAnnounced(announcedAddress);
             if (state == State.OPEN && channel != null && welcome != null && replaces(hello, welcome)) {
                 channel.close();
             }
@@ -144,10 +144,10 @@ final class PeerConnector implements OutboundConnection.Owner {
         });
     }
 
-    private boolean replaces(HandshakeInfo hello, HandshakeInfo connected) {
-        return hello.self().equals(connected.self())
-                ? hello.boot() > connected.boot()
-                : !local.directory().isVoter(connected.self());
+    private boolean replaces(HandshakeInfo hello, HandshakeInfo currentPeer) {
+        return hello.self().equals(currentPeer.self())
+                ? hello.boot() > currentPeer.boot()
+                : !local.directory().isVoter(currentPeer.self());
     }
 
     /** Closes the connection permanently. Any thread may call it. */
@@ -235,8 +235,8 @@ final class PeerConnector implements OutboundConnection.Owner {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, local.limits().connectTimeoutMillis())
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
-                    protected void initChannel(Channel created) {
-                        initialize(created, engine);
+                    protected void initChannel(Channel newChannel) {
+                        initialize(newChannel, engine);
                     }
                 });
         InetSocketAddress target = new InetSocketAddress(
@@ -244,20 +244,20 @@ final class PeerConnector implements OutboundConnection.Owner {
         channel = Connector.connect(bootstrap, loop, target, this::onFailure);
     }
 
-    private void initialize(Channel created, @Nullable SSLEngine engine) {
-        local.limits().keepAlive().applyTo(created);
+    private void initialize(Channel newChannel, @Nullable SSLEngine engine) {
+        local.limits().keepAlive().applyTo(newChannel);
         MemberTls tls = local.tls();
         if (tls != null && engine != null) {
-            SslHandler handler = tls.newHandler(engine, created);
-            created.pipeline().addLast(new TlsHandshakeLimit(handler), handler);
+            SslHandler handler = tls.newHandler(engine, newChannel);
+            newChannel.pipeline().addLast(new TlsHandshakeLimit(handler), handler);
         }
-        created.pipeline().addLast(new OutboundConnection(local, peer, this));
+        newChannel.pipeline().addLast(new OutboundConnection(local, peer, this));
     }
 
     @Override
-    public void onWelcome(Channel welcomed, HandshakeInfo answer) {
+    public void onWelcome(Channel openChannel, HandshakeInfo answer) {
         if (state != State.CONNECTING) {
-            welcomed.close();
+            openChannel.close();
             return;
         }
         state = State.OPEN;
@@ -265,7 +265,7 @@ final class PeerConnector implements OutboundConnection.Owner {
         outageLogged = false;
         welcome = answer;
         addresses.onConnected(
-                Objects.requireNonNull(address), answer.announcement().usableAddress(welcomed.remoteAddress()));
+                Objects.requireNonNull(address), answer.announcement().usableAddress(openChannel.remoteAddress()));
         lastWorking = candidates.getFirst();
         candidates.clear();
         local.metrics().connectionsOpened.increment();
@@ -277,9 +277,9 @@ final class PeerConnector implements OutboundConnection.Owner {
                 local.name(),
                 answer,
                 address,
-                ConnectionSecurity.of(welcomed) == ConnectionSecurity.TLS ? "TLS" : "plain TCP",
+                ConnectionSecurity.of(openChannel) == ConnectionSecurity.TLS ? "TLS" : "plain TCP",
                 local.greeting().commonVersion(answer));
-        listener.onConnected(welcomed, answer);
+        listener.onConnected(openChannel, answer);
     }
 
     @Override
@@ -303,11 +303,11 @@ final class PeerConnector implements OutboundConnection.Owner {
             connect(null);
             return;
         }
-        String unresolvedTlsFailure = tlsRejected ? reason : tlsFailure;
-        if (unresolvedTlsFailure != null && state == State.CONNECTING) {
+        String tlsFailureToLog = tlsRejected ? reason : tlsFailure;
+        if (tlsFailureToLog != null && state == State.CONNECTING) {
             warnings.warn(
                     RateLimitedLog.Kind.REFUSED,
-                    local.name() + ": TLS with " + peer + " at " + address + " failed: " + unresolvedTlsFailure);
+                    local.name() + ": TLS with " + peer + " at " + address + " failed: " + tlsFailureToLog);
         }
         tlsFailure = null;
         candidates.pollFirst();

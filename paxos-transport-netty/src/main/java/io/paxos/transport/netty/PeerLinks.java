@@ -64,11 +64,11 @@ final class PeerLinks implements InboundConnection.PeerListener {
     }
 
     @Override
-    public synchronized void onPeerConnected(HandshakeInfo hello, @Nullable Address announced) {
+    public synchronized void onPeerConnected(HandshakeInfo hello, @Nullable Address announcedAddress) {
         reconcile();
         OutboundLink link = links.get(hello.self().node());
         if (link != null) {
-            link.onPeerConnected(hello, announced);
+            link.onPeerConnected(hello, announcedAddress);
         }
     }
 
@@ -83,14 +83,14 @@ final class PeerLinks implements InboundConnection.PeerListener {
 
     private void reconcile() {
         local.registry().forgetUnknownNodes();
-        Set<NodeId> wanted = local.directory().activePeers();
-        wanted.addAll(local.registry().connectedNodes());
-        if (closed || wanted.equals(links.keySet())) {
+        Set<NodeId> neededPeers = local.directory().activePeers();
+        neededPeers.addAll(local.registry().connectedNodes());
+        if (closed || neededPeers.equals(links.keySet())) {
             return;
         }
         Map<NodeId, OutboundLink> obsolete = new TreeMap<>(links);
         Map<NodeId, OutboundLink> next = new TreeMap<>();
-        for (NodeId peer : wanted) {
+        for (NodeId peer : neededPeers) {
             OutboundLink link = obsolete.remove(peer);
             next.put(peer, link != null ? link : new OutboundLink(local, peer, group.next(), resolver));
         }

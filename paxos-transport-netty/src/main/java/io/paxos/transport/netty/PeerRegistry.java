@@ -108,22 +108,22 @@ final class PeerRegistry {
     }
 
     /**
-     * Checks the answer to this node's own hello. The answer must come from the wanted node, and pass the same identity
-     * checks as a hello. Returns null if it does, or else the refusal.
+     * Checks the answer to this node's own hello. The answer must come from the expected node, and pass the same
+     * identity checks as a hello. Returns null if it does, or else the refusal.
      *
      * @param remoteAddress the remote address for log and error messages
      */
     @Nullable
-    Refusal verify(HandshakeInfo answer, NodeId wanted, String remoteAddress) {
-        if (!answer.self().node().equals(wanted) && answer.cluster().equals(self.cluster())) {
-            return new Refusal(Reason.WRONG_NODE, "wanted " + wanted + ", but " + answer.self() + " answered");
+    Refusal verify(HandshakeInfo answer, NodeId expectedNode, String remoteAddress) {
+        if (!answer.self().node().equals(expectedNode) && answer.cluster().equals(self.cluster())) {
+            return new Refusal(Reason.WRONG_NODE, "wanted " + expectedNode + ", but " + answer.self() + " answered");
         }
         Refusal refusal = refusalIfIncompatible(answer, true);
         if (refusal != null) {
             return refusal;
         }
         synchronized (registrations) {
-            Registration known = registrations.get(wanted);
+            Registration known = registrations.get(expectedNode);
             return known == null ? null : refusalIfConflicting(answer, remoteAddress, known);
         }
     }
@@ -212,13 +212,14 @@ final class PeerRegistry {
     }
 
     private @Nullable Refusal refusalIfFull(NodeId node) {
-        long unknown = registrations.keySet().stream()
+        long unknownNodes = registrations.keySet().stream()
                 .filter(other -> !directory.isKnown(other))
                 .count();
-        return directory.isKnown(node) || unknown < UNKNOWN_NODES_MAX
+        return directory.isKnown(node) || unknownNodes < UNKNOWN_NODES_MAX
                 ? null
                 : new Refusal(
-                        Reason.UNKNOWN_NODE, self.self() + " is already connected to " + unknown + " unknown nodes");
+                        Reason.UNKNOWN_NODE,
+                        self.self() + " is already connected to " + unknownNodes + " unknown nodes");
     }
 
     private @Nullable Refusal refusalIfConflicting(HandshakeInfo hello, String from, Registration known) {

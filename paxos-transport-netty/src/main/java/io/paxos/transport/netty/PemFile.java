@@ -32,9 +32,9 @@ final class PemFile {
     }
 
     static PemFile read(Path path) throws IOException {
-        String unreadable = FailureText.whyUnreadable(path);
-        if (unreadable != null || !Files.isRegularFile(path)) {
-            throw new IOException(path + ": " + (unreadable != null ? unreadable : "is not a regular file"));
+        String problem = FailureText.whyUnreadable(path);
+        if (problem != null || !Files.isRegularFile(path)) {
+            throw new IOException(path + ": " + (problem != null ? problem : "is not a regular file"));
         }
         byte[] bytes;
         try (InputStream in = Files.newInputStream(path)) {

@@ -50,15 +50,15 @@ final class SendQueue {
      * Removes and returns the frames that fit into the channel. The caller must call {@link #onWriteFinished} for each.
      */
     List<OutboundLink.Outgoing> next() {
-        List<OutboundLink.Outgoing> next = new ArrayList<>();
+        List<OutboundLink.Outgoing> frames = new ArrayList<>();
         for (OutboundLink.Outgoing first = waiting.peek();
                 first != null && hasCapacityFor(first);
                 first = waiting.peek()) {
             waiting.remove();
             inSocketBytes += first.bytes();
-            next.add(first);
+            frames.add(first);
         }
-        return next;
+        return frames;
     }
 
     /** Records that a write of this many bytes has completed or failed. */
@@ -68,8 +68,8 @@ final class SendQueue {
 
     /** Removes and returns all queued frames. */
     List<OutboundLink.Outgoing> clear() {
-        List<OutboundLink.Outgoing> left = List.copyOf(waiting);
+        List<OutboundLink.Outgoing> frames = List.copyOf(waiting);
         waiting.clear();
-        return left;
+        return frames;
     }
 }

@@ -53,7 +53,7 @@ record TlsCredentials(
         List<X509Certificate> chain = PemFile.read(files.certificate()).certificates();
         PKCS8EncodedKeySpec encodedKey = PemFile.read(files.privateKey()).privateKey();
         List<X509Certificate> cas = PemFile.read(files.trustedCas()).certificates();
-        String pair = files.certificate() + " and " + files.privateKey();
+        String fileNames = files.certificate() + " and " + files.privateKey();
         try {
             PublicKey publicKey = chain.get(0).getPublicKey();
             PrivateKey key = KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(encodedKey);
@@ -61,9 +61,9 @@ record TlsCredentials(
             MemberTrust trust = new MemberTrust(cas, clock);
             return new TlsCredentials(chain, cas, firstToExpire(chain, cas), trust, newContext(key, chain, trust));
         } catch (InvalidKeySpecException | SignatureException mismatch) {
-            throw new IOException(pair + " do not belong together", mismatch);
+            throw new IOException(fileNames + " do not belong together", mismatch);
         } catch (GeneralSecurityException unusable) {
-            throw new IOException(pair + " cannot be used: " + FailureText.of(unusable), unusable);
+            throw new IOException(fileNames + " cannot be used: " + FailureText.of(unusable), unusable);
         }
     }
 
@@ -112,10 +112,10 @@ record TlsCredentials(
         new SecureRandom().nextBytes(challenge);
         signature.initSign(key);
         signature.update(challenge);
-        byte[] signed = signature.sign();
+        byte[] signatureBytes = signature.sign();
         signature.initVerify(publicKey);
         signature.update(challenge);
-        if (!signature.verify(signed)) {
+        if (!signature.verify(signatureBytes)) {
             throw new SignatureException("the certificate does not verify a signature of the key");
         }
     }

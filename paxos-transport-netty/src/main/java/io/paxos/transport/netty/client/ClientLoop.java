@@ -313,12 +313,12 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
     }
 
     private void packReads(int link) {
-        List<ReadRequest> all = unsentReads.get(link);
-        if (all.isEmpty()) {
+        List<ReadRequest> requests = unsentReads.get(link);
+        if (requests.isEmpty()) {
             return;
         }
         unsentReads.set(link, new ArrayList<>());
-        FramePacker.reads(all, links.get(link).limits().frameBytesMax(), links.get(link)::send);
+        FramePacker.reads(requests, links.get(link).limits().frameBytesMax(), links.get(link)::send);
     }
 
     // ---- events of the connections ----------------------------------------------------------------------------------
@@ -379,11 +379,11 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
                     reads.answered(answer, now);
                 }
             }
-        } else if (message instanceof ClientMessage.Leader changed) {
-            selector.onLeaderReported(link, changed.leader().node());
+        } else if (message instanceof ClientMessage.Leader report) {
+            selector.onLeaderReported(link, report.leader().node());
             updateLeader();
-            discovery.follow(changed.leader());
-            router.onLeaderChanged(link, changed.leader().node(), now);
+            discovery.follow(report.leader());
+            router.onLeaderChanged(link, report.leader().node(), now);
         } else {
             router.onMessage(link, message, now);
         }
@@ -407,11 +407,11 @@ final class ClientLoop implements NodeConnection.Owner, RemoteReads.Port {
 
     private void updateLeader() {
         noteLeader();
-        int leading = selector.leader();
-        reads.leader(leading);
-        leader = leading == NONE
+        int leaderIndex = selector.leader();
+        reads.leader(leaderIndex);
+        leader = leaderIndex == NONE
                 ? Optional.empty()
-                : Optional.of(links.get(leading).node());
+                : Optional.of(links.get(leaderIndex).node());
     }
 
     // ---- requests of the reads --------------------------------------------------------------------------------------

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster empty to accept any cluster
  * @param tls null for plain TCP
  * @param executor null to use the client's own threads
+ * @param commandBytesMax maximum total size of the commands in flight; the builder's {@code inFlightBytesMax}
  */
 record ClientSettings(
         List<Address> addresses,

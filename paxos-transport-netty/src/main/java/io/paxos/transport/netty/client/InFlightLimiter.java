@@ -34,12 +34,12 @@ final class InFlightLimiter {
         if (!commands.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
             return false;
         }
-        boolean taken = false;
+        boolean hasBytes = false;
         try {
-            taken = commandBytes.tryAcquire(bytes, Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
-            return taken;
+            hasBytes = commandBytes.tryAcquire(bytes, Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+            return hasBytes;
         } finally {
-            if (!taken) {
+            if (!hasBytes) {
                 commands.release();
             }
         }

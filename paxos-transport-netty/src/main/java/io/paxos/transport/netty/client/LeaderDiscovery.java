@@ -32,16 +32,16 @@ final class LeaderDiscovery {
     }
 
     void tick(long nowMillis) {
-        boolean connected = false;
+        boolean anyConnected = false;
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).isOpen()) {
-                connected = true;
+                anyConnected = true;
                 follow(links.get(i).reportedLeader());
             }
         }
         // Drop addresses only while some node is connected. After an outage of the whole cluster, a discovered address
         // may be the only one that works again.
-        for (int i = settings.addresses().size(); connected && i < links.size(); i++) {
+        for (int i = settings.addresses().size(); anyConnected && i < links.size(); i++) {
             NodeConnection link = links.get(i);
             boolean dead =
                     nowMillis - link.lastOpenMillis() > settings.connectTimeoutMillis() + 2L * settings.silenceMillis();
@@ -76,11 +76,11 @@ final class LeaderDiscovery {
      * index of the discovered address that has been down longest.
      */
     private int freeIndex() {
-        int configured = settings.addresses().size();
-        if (links.size() < configured + DISCOVERED_MAX) {
+        int configuredCount = settings.addresses().size();
+        if (links.size() < configuredCount + DISCOVERED_MAX) {
             return links.size();
         }
-        return IntStream.range(configured, links.size())
+        return IntStream.range(configuredCount, links.size())
                 .boxed()
                 .filter(index -> !links.get(index).isOpen() && !isReported(links.get(index)))
                 .min(Comparator.comparingLong(index -> links.get(index).lastOpenMillis()))

@@ -93,11 +93,11 @@ public final class NettyClientEndpoint implements AutoCloseable {
             throw failed;
         }
         warnIfOpenToOthers(context, localAddress(), tls);
-        Address bound = new Address(
+        Address boundAddress = new Address(
                 address.isWildcard() ? "0.0.0.0" : address.host(),
                 localAddress().getPort());
         gateway.advertiseClientAddress(
-                addresses.getOrDefault(gateway.node(), bound).toString());
+                addresses.getOrDefault(gateway.node(), boundAddress).toString());
         stopWatchingLeader = gateway.watchLeader(leader -> context.announceLeader(leader.orElse(null)));
         int seconds = EndpointLimits.STALL_CHECK_SECONDS;
         stallChecks = server.eventLoop()
@@ -117,7 +117,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
 
     private Channel bind(Address address, Sockets sockets, EventLoopGroup group, @Nullable TlsFactory tls)
             throws IOException {
-        ChannelFuture bound = new ServerBootstrap()
+        ChannelFuture binding = new ServerBootstrap()
                 .group(group)
                 .channelFactory(sockets.listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -142,14 +142,14 @@ public final class NettyClientEndpoint implements AutoCloseable {
                     }
                 })
                 .bind(address.resolveForBind());
-        if (!bound.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
-            ChannelFuture unused = bound.channel().close();
+        if (!binding.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
+            ChannelFuture unused = binding.channel().close();
             throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");
         }
-        if (!bound.isSuccess()) {
-            throw new IOException("cannot bind " + address + ": " + FailureText.of(bound.cause()), bound.cause());
+        if (!binding.isSuccess()) {
+            throw new IOException("cannot bind " + address + ": " + FailureText.of(binding.cause()), binding.cause());
         }
-        return bound.channel();
+        return binding.channel();
     }
 
     private static void warnIfOpenToOthers(

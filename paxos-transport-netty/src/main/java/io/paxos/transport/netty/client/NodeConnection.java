@@ -246,19 +246,19 @@ final class NodeConnection {
     private void beginAttempt(long nowMillis) {
         state = State.CONNECTING;
         attemptStartMillis = nowMillis;
-        long attempt = nowMillis;
+        long attemptId = nowMillis; // the start time identifies the attempt, so results of older ones are ignored
         try {
             // A slow name server must not delay the other connections.
-            resolver.execute(() -> resolveAndConnect(attempt));
+            resolver.execute(() -> resolveAndConnect(attemptId));
         } catch (RejectedExecutionException closing) {
             LOG.debug("not connecting, because the client is closing");
         }
     }
 
-    private void resolveAndConnect(long attempt) {
+    private void resolveAndConnect(long attemptId) {
         List<InetAddress> resolved = resolve();
         try {
-            loop.execute(() -> connect(resolved, attempt));
+            loop.execute(() -> connect(resolved, attemptId));
         } catch (RejectedExecutionException closed) {
             LOG.debug("the client was closed during a name lookup");
         }
@@ -272,8 +272,8 @@ final class NodeConnection {
         }
     }
 
-    private void connect(List<InetAddress> resolved, long attempt) {
-        if (state != State.CONNECTING || attempt != attemptStartMillis) {
+    private void connect(List<InetAddress> resolved, long attemptId) {
+        if (state != State.CONNECTING || attemptId != attemptStartMillis) {
             return;
         }
         if (resolved.isEmpty()) {
@@ -281,31 +281,31 @@ final class NodeConnection {
             return;
         }
         TlsFactory tls = settings.tls();
-        Bootstrap connection = new Bootstrap()
+        Bootstrap bootstrap = new Bootstrap()
                 .channelFactory(settings.sockets().dialling())
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, settings.connectTimeoutMillis())
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
-                    protected void initChannel(SocketChannel opened) {
-                        KeepAlive.CLIENTS.applyTo(opened);
+                    protected void initChannel(SocketChannel socket) {
+                        KeepAlive.CLIENTS.applyTo(socket);
                         if (tls != null) {
-                            SSLEngine engine = tls.newEngine(opened.alloc(), address.host(), address.port());
-                            handshakes.addTls(opened, engine);
+                            SSLEngine engine = tls.newEngine(socket.alloc(), address.host(), address.port());
+                            handshakes.addTls(socket, engine);
                         }
-                        opened.pipeline().addLast(new Connection());
+                        socket.pipeline().addLast(new Connection());
                     }
                 });
         channel = Connector.connect(
-                connection,
+                bootstrap,
                 loop,
                 new InetSocketAddress(hostAddresses.select(resolved), address.port()),
-                failure -> onConnectFailed(attempt, FailureText.of(failure)));
+                failure -> onConnectFailed(attemptId, FailureText.of(failure)));
     }
 
-    private void onConnectFailed(long attempt, String why) {
-        if (state == State.CONNECTING && attempt == attemptStartMillis) {
+    private void onConnectFailed(long attemptId, String why) {
+        if (state == State.CONNECTING && attemptId == attemptStartMillis) {
             onLost(why, settings.nowMillis());
         }
     }
@@ -403,8 +403,8 @@ final class NodeConnection {
                 LOG.debug("{}: refused by {}: {}", settings.name(), address, refusal);
                 onLost("refused, " + refusal.reason() + ": " + refusal.text(), settings.nowMillis());
             } else if (state == State.OPEN) {
-                if (message instanceof ClientMessage.Leader changed) {
-                    reportedLeader = changed.leader();
+                if (message instanceof ClientMessage.Leader report) {
+                    reportedLeader = report.leader();
                 }
                 owner.onMessage(index, message);
             } else if (message instanceof ClientMessage.Leader redirect) {

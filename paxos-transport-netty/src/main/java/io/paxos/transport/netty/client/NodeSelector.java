@@ -106,8 +106,8 @@ final class NodeSelector {
     int leader() {
         int best = NONE;
         for (int i = 0; i < candidates.size(); i++) {
-            boolean later = best == NONE || candidates.get(i).claimNumber > candidates.get(best).claimNumber;
-            best = candidates.get(i).leads() && later ? i : best;
+            boolean newerClaim = best == NONE || candidates.get(i).claimNumber > candidates.get(best).claimNumber;
+            best = candidates.get(i).leads() && newerClaim ? i : best;
         }
         return best;
     }
@@ -118,9 +118,9 @@ final class NodeSelector {
      * @param current the index of the session's node, or {@link #NONE}
      */
     int choose(int current, long nowMillis) {
-        int leading = leader();
-        if (leading != NONE && !candidates.get(leading).isAvoided(nowMillis)) {
-            return leading;
+        int leaderIndex = leader();
+        if (leaderIndex != NONE && !candidates.get(leaderIndex).isAvoided(nowMillis)) {
+            return leaderIndex;
         }
         if (current != NONE && candidates.get(current).open) {
             return current;

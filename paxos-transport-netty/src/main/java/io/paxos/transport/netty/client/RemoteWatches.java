@@ -34,7 +34,9 @@ final class RemoteWatches {
         /** The id of the open subscription or poll, or 0. */
         private long id;
 
+        /** The slot (log index) of the last accepted answer, or 0. */
         private long slot;
+
         private long notBeforeMillis = Long.MIN_VALUE;
 
         WatchState(QueryWatch watch) {

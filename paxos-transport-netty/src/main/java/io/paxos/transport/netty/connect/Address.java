@@ -93,13 +93,13 @@ public record Address(String host, int port) {
     public static Map<NodeId, Address> parseList(String field, String list) {
         Map<NodeId, Address> addresses = new TreeMap<>();
         for (String entry : list.split(",", -1)) {
-            int equals = entry.indexOf('=');
-            Matcher parts = HOST_AND_PORT.matcher(entry.substring(equals + 1).strip());
-            if (equals < 0 || !parts.matches()) {
+            int separator = entry.indexOf('=');
+            Matcher parts = HOST_AND_PORT.matcher(entry.substring(separator + 1).strip());
+            if (separator < 0 || !parts.matches()) {
                 throw new IllegalArgumentException(field + ": '" + FailureText.printable(entry)
                         + "' is not of the form n1=host:port or n1=[IPv6 address]:port");
             }
-            NodeId node = NodeId.parse(entry.substring(0, equals).strip());
+            NodeId node = NodeId.parse(entry.substring(0, separator).strip());
             String host = parts.group(1) != null ? parts.group(1) : parts.group(2);
             Address address = checked(field + " " + node, host, Integer.parseInt(parts.group(3)), 1);
             if (addresses.containsKey(node)) {

@@ -22,24 +22,24 @@ public final class Connector {
     /**
      * Starts to connect. The caller must run on the event loop.
      *
-     * @param connection a bootstrap without event loop and remote address
-     * @param failed called once after this method returns, if the attempt fails and the event loop still runs
+     * @param bootstrap a bootstrap without event loop and remote address
+     * @param onFailure called once after this method returns, if the attempt fails and the event loop still runs
      * @return the connecting channel, or null if no socket could be created
      */
     public static @Nullable Channel connect(
-            Bootstrap connection, EventLoop loop, InetSocketAddress address, Consumer<Throwable> failed) {
-        ChannelFuture connecting = connection.group(loop).connect(address);
-        connecting.addListener((ChannelFutureListener) connected -> {
-            Throwable why = connected.isSuccess() ? null : connected.cause();
-            if (why != null) {
+            Bootstrap bootstrap, EventLoop loop, InetSocketAddress address, Consumer<Throwable> onFailure) {
+        ChannelFuture attempt = bootstrap.group(loop).connect(address);
+        attempt.addListener((ChannelFutureListener) result -> {
+            Throwable cause = result.isSuccess() ? null : result.cause();
+            if (cause != null) {
                 try {
-                    loop.execute(() -> failed.accept(why));
+                    loop.execute(() -> onFailure.accept(cause));
                 } catch (RejectedExecutionException shutDown) {
                     // The event loop has shut down, so no caller waits for the failure.
                 }
             }
         });
-        Channel channel = connecting.channel();
+        Channel channel = attempt.channel();
         return channel.isRegistered() ? channel : null;
     }
 }

@@ -64,8 +64,8 @@ public final class EventLoops {
      * the task. A task scheduled from the calling thread could already be due on arrival, and run before the select.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the method waits for both futures
-    public static void awaitSelect(Channel closed, long secondsMax) {
-        EventLoop loop = closed.eventLoop();
+    public static void awaitSelect(Channel closedChannel, long secondsMax) {
+        EventLoop loop = closedChannel.eventLoop();
         if (!loop.isShuttingDown() && !loop.inEventLoop()) {
             try {
                 Future<Future<?>> scheduling = loop.submit(() -> loop.isShuttingDown()
@@ -75,7 +75,7 @@ public final class EventLoops {
                     scheduling.getNow().awaitUninterruptibly(secondsMax, TimeUnit.SECONDS);
                 }
             } catch (RejectedExecutionException shutDown) {
-                LOG.debug("the event loop of {} was shut down meanwhile, and its port is free", closed);
+                LOG.debug("the event loop of {} was shut down meanwhile, and its port is free", closedChannel);
             }
         }
     }
@@ -93,8 +93,8 @@ public final class EventLoops {
         for (Channel channel : channels) {
             EventLoop loop = channel.eventLoop();
             if (!loop.inEventLoop() && !loop.isTerminated()) {
-                long left = Math.max(0, deadline - System.nanoTime());
-                channel.closeFuture().awaitUninterruptibly(left, TimeUnit.NANOSECONDS);
+                long remainingNanos = Math.max(0, deadline - System.nanoTime());
+                channel.closeFuture().awaitUninterruptibly(remainingNanos, TimeUnit.NANOSECONDS);
             }
             allClosed &= channel.closeFuture().isDone();
         }

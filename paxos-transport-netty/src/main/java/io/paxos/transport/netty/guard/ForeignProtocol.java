@@ -36,29 +36,29 @@ public final class ForeignProtocol {
     private ForeignProtocol() {}
 
     /** Names the likely protocol and shows the first received bytes. */
-    public static String describe(byte[] first) {
-        String text = new String(first, StandardCharsets.ISO_8859_1);
+    public static String describe(byte[] firstBytes) {
+        String text = new String(firstBytes, StandardCharsets.ISO_8859_1);
         for (Map.Entry<String, String> prefix : PROTOCOL_BY_PREFIX) {
             if (text.startsWith(prefix.getKey())) {
-                return "it looks like " + prefix.getValue() + ": " + formatBytes(first);
+                return "it looks like " + prefix.getValue() + ": " + formatBytes(firstBytes);
             }
         }
-        if (first.length >= 2 && first[0] == TLS_HANDSHAKE && first[1] == TLS_MAJOR) {
-            return "it looks like TLS: " + formatBytes(first);
+        if (firstBytes.length >= 2 && firstBytes[0] == TLS_HANDSHAKE && firstBytes[1] == TLS_MAJOR) {
+            return "it looks like TLS: " + formatBytes(firstBytes);
         }
-        if (first.length >= 2 && first[0] == '*' && first[1] >= '0' && first[1] <= '9') {
-            return "it looks like a Redis client: " + formatBytes(first);
+        if (firstBytes.length >= 2 && firstBytes[0] == '*' && firstBytes[1] >= '0' && firstBytes[1] <= '9') {
+            return "it looks like a Redis client: " + formatBytes(firstBytes);
         }
-        return "it uses an unknown protocol: " + formatBytes(first);
+        return "it uses an unknown protocol: " + formatBytes(firstBytes);
     }
 
     /** Formats printable bytes as text, and others in hexadecimal. */
-    private static String formatBytes(byte[] first) {
+    private static String formatBytes(byte[] firstBytes) {
         StringBuilder text = new StringBuilder("'");
         StringBuilder digits = new StringBuilder("bytes");
         boolean printable = true;
-        for (int i = 0; i < first.length && i < SHOWN_BYTES_MAX; i++) {
-            byte b = first[i];
+        for (int i = 0; i < firstBytes.length && i < SHOWN_BYTES_MAX; i++) {
+            byte b = firstBytes[i];
             digits.append(String.format(" %02x", b));
             if (b == '\r' || b == '\n') {
                 text.append(b == '\r' ? "\\r" : "\\n");

@@ -196,11 +196,11 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             if (in.readableBytes() < ClientCodec.HEADER_BYTES) {
                 return;
             }
-            int max = state == State.AWAITING_HELLO
+            int bytesMax = state == State.AWAITING_HELLO
                     ? ClientCodec.HELLO_BYTES_MAX
                     : endpoint.limits().frameBytesMax();
             arrivingLength =
-                    ClientCodec.lengthOf(in.internalNioBuffer(in.readerIndex(), ClientCodec.HEADER_BYTES), max);
+                    ClientCodec.lengthOf(in.internalNioBuffer(in.readerIndex(), ClientCodec.HEADER_BYTES), bytesMax);
         }
         int length = arrivingLength;
         if (in.readableBytes() < length) {
@@ -445,9 +445,9 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         sendScheduled.set(false);
         ResponsePacker answers = new ResponsePacker(
                 frames, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
-        for (Object next = updates.poll(); next != null; next = updates.poll()) {
+        for (Object update = updates.poll(); update != null; update = updates.poll()) {
             if (state == State.SERVING) {
-                pack(next, answers);
+                pack(update, answers);
             }
         }
         if (state != State.SERVING) {
@@ -496,18 +496,18 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         }
     }
 
-    private void pack(Object next, ResponsePacker answers) {
-        if (next instanceof EndpointReads.GroupResult group) {
+    private void pack(Object update, ResponsePacker answers) {
+        if (update instanceof EndpointReads.GroupResult group) {
             reads.answered(group);
             group.answers().forEach(answers::read);
-        } else if (next instanceof EndpointWatches.Evaluated evaluated && watches != null) {
+        } else if (update instanceof EndpointWatches.Evaluated evaluated && watches != null) {
             watches.onEvaluated(evaluated, answers);
-        } else if (next instanceof ClientMessage.ReadAnswer answer) {
+        } else if (update instanceof ClientMessage.ReadAnswer answer) {
             answers.read(answer);
-        } else if (next instanceof ClientMessage message) {
+        } else if (update instanceof ClientMessage message) {
             answers.message(message);
-        } else if (next instanceof EndpointSession.Update ofSession) {
-            sessions.report(ofSession, answers);
+        } else if (update instanceof EndpointSession.Update sessionUpdate) {
+            sessions.report(sessionUpdate, answers);
         }
     }
 }

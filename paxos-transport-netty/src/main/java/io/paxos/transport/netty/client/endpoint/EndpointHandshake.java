@@ -63,8 +63,8 @@ final class EndpointHandshake {
             return false;
         }
         if (in.getInt(in.readerIndex()) != ClientCodec.MAGIC) {
-            int shown = Math.min(in.readableBytes(), ForeignProtocol.SHOWN_BYTES_MAX);
-            onFailure.accept(ForeignProtocol.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shown)));
+            int shownBytes = Math.min(in.readableBytes(), ForeignProtocol.SHOWN_BYTES_MAX);
+            onFailure.accept(ForeignProtocol.describe(ByteBufUtil.getBytes(in, in.readerIndex(), shownBytes)));
             return false;
         }
         return true;

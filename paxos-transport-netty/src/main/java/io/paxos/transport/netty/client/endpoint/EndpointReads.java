@@ -165,18 +165,18 @@ final class EndpointReads {
         }
 
         @Override
-        public void answered(int query, byte[] result, long slot, long ageMillis) {
+        public void answered(int queryIndex, byte[] result, long slot, long ageMillis) {
             hasAnswer = true;
-            add(new ReadAnswer(group.get(query).id(), ReadStatus.ANSWERED, slot, ageMillis, result));
+            add(new ReadAnswer(group.get(queryIndex).id(), ReadStatus.ANSWERED, slot, ageMillis, result));
         }
 
         @Override
-        public void refused(int query, ReadRefusal reason, String detail) {
+        public void refused(int queryIndex, ReadRefusal reason, String detail) {
             if (reason == ReadRefusal.OVERLOADED && hasAnswer) {
-                skipped.add(group.get(query));
+                skipped.add(group.get(queryIndex));
                 reportIfComplete();
             } else {
-                add(refusal(group.get(query).id(), reason, detail));
+                add(refusal(group.get(queryIndex).id(), reason, detail));
             }
         }
 

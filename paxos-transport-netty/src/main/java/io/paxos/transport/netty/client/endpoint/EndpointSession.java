@@ -73,8 +73,8 @@ final class EndpointSession implements SessionReceiver {
     // ---- threads of the node ----------------------------------------------------------------------------------------
 
     @Override
-    public void attached(long due, List<SessionResult> cached) {
-        connection.enqueue(new Update.Attached(this, due, cached));
+    public void attached(long nextSequence, List<SessionResult> cachedResults) {
+        connection.enqueue(new Update.Attached(this, nextSequence, cachedResults));
     }
 
     @Override
@@ -83,8 +83,8 @@ final class EndpointSession implements SessionReceiver {
     }
 
     @Override
-    public void gap(long due) {
-        connection.enqueue(new Update.Gap(this, due));
+    public void gap(long nextSequence) {
+        connection.enqueue(new Update.Gap(this, nextSequence));
     }
 
     @Override

@@ -99,15 +99,15 @@ final class EndpointSessions {
     String submit(List<Command> commands) {
         EndpointSession session = null;
         for (Command command : commands) {
-            boolean same = session != null && session.id().equals(command.session());
-            session = same ? session : sessions.get(command.session());
+            boolean sameSession = session != null && session.id().equals(command.session());
+            session = sameSession ? session : sessions.get(command.session());
             if (session == null || session.fence().isBlocked(command.sequence())) {
                 continue;
             }
             if (!isAllowedFromClient(command)) {
                 return "a " + command;
             }
-            session.sent(command.sequence(), command.payload().length, !same, load);
+            session.sent(command.sequence(), command.payload().length, !sameSession, load);
             intake.add(command);
         }
         return null;

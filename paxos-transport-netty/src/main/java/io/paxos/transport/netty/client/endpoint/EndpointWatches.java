@@ -128,13 +128,13 @@ final class EndpointWatches {
     }
 
     private void beginRound() {
-        boolean all = stateChanged.getAndSet(false);
+        boolean evaluateAll = stateChanged.getAndSet(false);
         ReadLevel level = hasNewWatch ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL;
         hasNewWatch = false;
         roundStartNanos = channel.eventLoop().ticker().nanoTime();
         List<ReadRequest> requests = new ArrayList<>();
         watches.forEach((id, watch) -> {
-            if (all || watch.isNew()) {
+            if (evaluateAll || watch.isNew()) {
                 round.put(id, watch);
                 requests.add(new ReadRequest(id, level, READ_TIMEOUT_MILLIS, watch.query()));
             }

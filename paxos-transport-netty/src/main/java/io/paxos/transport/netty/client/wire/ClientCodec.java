@@ -120,29 +120,29 @@ public final class ClientCodec {
     /**
      * Decodes one frame. Checks each length before it allocates memory.
      *
-     * @param whole contains exactly one frame between position and limit, which stay unchanged
+     * @param frame contains exactly one frame between position and limit, which stay unchanged
      * @throws MalformedFrameException if the frame is invalid
      */
-    public static ClientMessage decode(ByteBuffer whole) {
-        int start = whole.position();
-        if (whole.remaining() < HEADER_BYTES || lengthOf(whole, whole.remaining()) != whole.remaining()) {
-            throw new MalformedFrameException("client frame: " + whole.remaining() + " bytes are not one frame");
+    public static ClientMessage decode(ByteBuffer frame) {
+        int start = frame.position();
+        if (frame.remaining() < HEADER_BYTES || lengthOf(frame, frame.remaining()) != frame.remaining()) {
+            throw new MalformedFrameException("client frame: " + frame.remaining() + " bytes are not one frame");
         }
         int bodyStart = start + HEADER_BYTES;
-        compare("body", whole.getInt(start + BODY_CHECKSUM_OFFSET), checksum(whole, bodyStart, whole.limit()));
-        ClientMessageKind kind = ClientMessageKind.ofCode(Short.toUnsignedInt(whole.getShort(start + KIND_OFFSET)));
-        whole.position(bodyStart);
+        compare("body", frame.getInt(start + BODY_CHECKSUM_OFFSET), checksum(frame, bodyStart, frame.limit()));
+        ClientMessageKind kind = ClientMessageKind.ofCode(Short.toUnsignedInt(frame.getShort(start + KIND_OFFSET)));
+        frame.position(bodyStart);
         try {
-            ClientMessage message = ClientFields.read(kind, whole);
-            if (whole.hasRemaining()) {
+            ClientMessage message = ClientFields.read(kind, frame);
+            if (frame.hasRemaining()) {
                 throw new MalformedFrameException(
-                        "client message " + kind + ": " + whole.remaining() + " bytes left over");
+                        "client message " + kind + ": " + frame.remaining() + " bytes left over");
             }
             return message;
         } catch (BufferUnderflowException | IllegalArgumentException | CorruptValueException malformed) {
             throw new MalformedFrameException("client message " + kind + ": " + malformed);
         } finally {
-            whole.position(start);
+            frame.position(start);
         }
     }
 

@@ -350,11 +350,11 @@ public final class ClientFields {
     }
 
     /** Reads the length of a list, and checks that the remaining bytes can hold that many elements. */
-    private static int readCount(String what, ByteBuffer in, int bytesEach) {
+    private static int readCount(String listName, ByteBuffer in, int elementBytesMin) {
         int count = in.getInt();
-        if (count < 1 || (long) count * bytesEach > in.remaining()) {
+        if (count < 1 || (long) count * elementBytesMin > in.remaining()) {
             throw new MalformedFrameException(
-                    "count of " + what + ": " + count + " with " + in.remaining() + " bytes remaining");
+                    "count of " + listName + ": " + count + " with " + in.remaining() + " bytes remaining");
         }
         return count;
     }
@@ -439,9 +439,9 @@ public final class ClientFields {
 
     /** An unknown code is an error, because a new code requires a new protocol version. */
     private static <C extends Coded> C ofCode(C[] all, byte code) {
-        for (C each : all) {
-            if (each.code() == code) {
-                return each;
+        for (C constant : all) {
+            if (constant.code() == code) {
+                return constant;
             }
         }
         throw new MalformedFrameException(

@@ -14,25 +14,25 @@ public final class FramePacker {
 
     private FramePacker() {}
 
-    public static void commands(List<Command> all, int frameBytesMax, Consumer<ClientMessage> to) {
-        pack(all, Command::encodedLength, frameBytesMax, part -> to.accept(new ClientMessage.Submit(part)));
+    public static void commands(List<Command> all, int frameBytesMax, Consumer<ClientMessage> sink) {
+        pack(all, Command::encodedLength, frameBytesMax, part -> sink.accept(new ClientMessage.Submit(part)));
     }
 
-    public static void reads(List<ReadRequest> all, int frameBytesMax, Consumer<ClientMessage> to) {
+    public static void reads(List<ReadRequest> all, int frameBytesMax, Consumer<ClientMessage> sink) {
         pack(
                 all,
                 read -> ClientFields.READ_BYTES + (long) read.query().length,
                 frameBytesMax,
-                part -> to.accept(new ClientMessage.Reads(part)));
+                part -> sink.accept(new ClientMessage.Reads(part)));
     }
 
     public static void results(
-            SessionId session, List<SessionResult> all, int frameBytesMax, Consumer<ClientMessage> to) {
+            SessionId session, List<SessionResult> all, int frameBytesMax, Consumer<ClientMessage> sink) {
         pack(
                 all,
                 result -> ClientFields.RESULT_BYTES + (long) result.result().length,
                 frameBytesMax,
-                part -> to.accept(new ClientMessage.Results(session, part)));
+                part -> sink.accept(new ClientMessage.Results(session, part)));
     }
 
     /** Returns how many bytes of list elements fit into a frame. */
@@ -54,21 +54,21 @@ public final class FramePacker {
      * Splits the list into parts that each fit into a frame. Callers must first remove any element that is too large
      * for a frame, because it would produce an oversized frame.
      */
-    private static <T> void pack(List<T> all, ToLongFunction<T> length, int frameBytesMax, Consumer<List<T>> to) {
+    private static <T> void pack(List<T> all, ToLongFunction<T> length, int frameBytesMax, Consumer<List<T>> sink) {
         long bytesMax = bodyBytesMax(frameBytesMax);
         int from = 0;
         long bytes = 0;
         for (int i = 0; i < all.size(); i++) {
-            long next = length.applyAsLong(all.get(i));
-            if (i > from && bytes + next > bytesMax) {
-                to.accept(all.subList(from, i));
+            long elementBytes = length.applyAsLong(all.get(i));
+            if (i > from && bytes + elementBytes > bytesMax) {
+                sink.accept(all.subList(from, i));
                 from = i;
                 bytes = 0;
             }
-            bytes += next;
+            bytes += elementBytes;
         }
         if (!all.isEmpty()) {
-            to.accept(from == 0 ? all : all.subList(from, all.size()));
+            sink.accept(from == 0 ? all : all.subList(from, all.size()));
         }
     }
 }

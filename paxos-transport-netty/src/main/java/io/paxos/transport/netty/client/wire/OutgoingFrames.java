@@ -48,11 +48,11 @@ public final class OutgoingFrames {
         while (from < collected.size()) {
             int to = from;
             long bytes = 0;
-            long next = ClientCodec.encodedLength(collected.get(from));
-            while (to == from || (to < collected.size() && bytes + next <= BUFFER_BYTES)) {
-                bytes += next;
+            long nextFrameBytes = ClientCodec.encodedLength(collected.get(from));
+            while (to == from || (to < collected.size() && bytes + nextFrameBytes <= BUFFER_BYTES)) {
+                bytes += nextFrameBytes;
                 to++;
-                next = to < collected.size() ? ClientCodec.encodedLength(collected.get(to)) : 0;
+                nextFrameBytes = to < collected.size() ? ClientCodec.encodedLength(collected.get(to)) : 0;
             }
             write(channel, from, to, Math.toIntExact(bytes));
             from = to;
@@ -74,7 +74,7 @@ public final class OutgoingFrames {
             throw failed;
         }
         bytesWritten += bytes;
-        ChannelFuture written = channel.write(buffer);
-        ChannelFuture unused = written.addListener(done -> bytesSent += bytes);
+        ChannelFuture writeFuture = channel.write(buffer);
+        ChannelFuture unused = writeFuture.addListener(done -> bytesSent += bytes);
     }
 }

@@ -40,27 +40,27 @@ public interface TlsFactory {
     }
 
     /** Returns the server side, with the application's context and optionally with client certificates. */
-    static TlsFactory forServer(SSLContext context, boolean clientCertificates) {
+    static TlsFactory forServer(SSLContext context, boolean requireClientCertificate) {
         return (allocator, host, port) -> {
             SSLEngine engine = context.createSSLEngine();
             engine.setUseClientMode(false);
-            engine.setNeedClientAuth(clientCertificates);
+            engine.setNeedClientAuth(requireClientCertificate);
             return engine;
         };
     }
 
     /** Returns the client side, which trusts the certificates in a PEM file and verifies the host name. */
-    static TlsFactory forClient(Path trusted) {
-        FailureText.requireReadable("tls", trusted);
+    static TlsFactory forClient(Path trustedCertificates) {
+        FailureText.requireReadable("tls", trustedCertificates);
         try {
             SslContext context = SslContextBuilder.forClient()
-                    .trustManager(trusted.toFile())
+                    .trustManager(trustedCertificates.toFile())
                     .sslProvider(SslProvider.JDK)
                     .build();
             return context::newEngine;
         } catch (SSLException | IllegalArgumentException unusable) {
             throw new IllegalArgumentException(
-                    "tls: " + trusted + " cannot be used: " + FailureText.of(unusable), unusable);
+                    "tls: " + trustedCertificates + " cannot be used: " + FailureText.of(unusable), unusable);
         }
     }
 
